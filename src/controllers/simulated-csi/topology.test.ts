@@ -23,6 +23,7 @@ const allowedTopologies = [{ matchLabelExpressions: [{ key: zoneLabel, values: [
 it.each<[string, string, Partial<StorageClass> & { volumes?: PersistentVolume[]; topologyKeys?: string[] }]>([
   ['ebs.csi.aws.com', 'a1 a2', {}],
   ['ebs.csi.eks.amazonaws.com', 'a1 a2', { topologyKeys: ['topology.ebs.csi.eks.amazonaws.com/zone'] }],
+  ['cinder.csi.openstack.org', 'a1 a2', { volumes: [{ metadata: { name: 'static' }, spec: { storageClassName: 'fast' } }] }],
   ['efs.csi.aws.com', all, { topologyKeys: [zoneLabel] }],
   ['pd.csi.storage.gke.io', 'a1 a2 b1', { parameters: regional }],
   ['pd.csi.storage.gke.io', 'a1 a2 c1', { parameters: regional, allowedTopologies }],

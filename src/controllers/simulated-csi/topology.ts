@@ -2,7 +2,7 @@
 import { isInTopologies } from '../../api/selectors/node.js'
 import type { Node, NodeSelectorRequirement, PersistentVolume, VolumeNodeAffinity } from '../../api/types/core-v1.js'
 import type { CSINode, StorageClass } from '../../api/types/storage-v1.js'
-import { hostnameLabel, zoneLabel } from '../../api/well-known.js'
+import { hostnameLabel, provisionedByAnnotation, zoneLabel } from '../../api/well-known.js'
 
 export interface TopologyEvidence {
   readonly driver: string
@@ -20,7 +20,9 @@ const localDisks = /local(-path)?$|^local\.|host-?path|lvm/
 /** Returns the node affinity of a volume that is provisioned for `node`, or undefined if all nodes can use it. */
 export function affinityFor(node: Node, evidence: TopologyEvidence): VolumeNodeAffinity | undefined {
   const { storageClass, volumes, nodes } = evidence
-  const sibling = volumes.find(({ spec }) => spec?.storageClassName === storageClass.metadata.name)
+  const ofClass = volumes.filter(({ spec }) => spec?.storageClassName === storageClass.metadata.name)
+  // The lack of a node affinity is evidence only if the driver created the volume.
+  const sibling = ofClass.find(({ metadata, spec }) => spec?.nodeAffinity ?? metadata.annotations?.[provisionedByAnnotation])
   const inferred = sibling ? keysOf(sibling) : driverKeys(evidence)
   // A node from a manifest lacks the zone label that the driver would have added.
   const usable = inferred.map((key) => (isZoneKey(key) && labelOf(node, key) === undefined ? zoneLabel : key))
