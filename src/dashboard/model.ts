@@ -265,7 +265,9 @@ export interface LossView extends Omit<LossEffects, 'tolerance'> {
   readonly unknown: readonly string[]
 }
 
-export interface RehearsalView extends Pick<Rehearsal, 'assumptions' | 'gaps'>, Pick<ScenarioResult, 'controlPlane' | 'simulatedSeconds'> {
+export interface RehearsalView
+  extends Pick<Rehearsal, 'assumptions' | 'gaps'>,
+    Pick<ScenarioResult, 'controlPlane' | 'effects' | 'simulatedSeconds'> {
   /** The worst of the affected workloads. */
   readonly workloads: readonly WorkloadResult[]
   readonly affected: number

@@ -12,7 +12,17 @@ it('keeps the worst of 5,000 workloads, and the shortest outage of a long timeli
     return { kind: 'Deployment', namespace: 'shop', name: `app-${at}`, outcome, timeline }
   })
   const controlPlane = { outcome: 'unaffected', reason: '' } as const
-  const scenario = { name: '', type: 'lose', nodes: [], simulatedSeconds: 3_000, controlPlane, workloads, blockers: [] } as const
+  const scenario = {
+    name: '',
+    type: 'lose',
+    nodes: [],
+    simulatedSeconds: 3_000,
+    controlPlane,
+    workloads,
+    blockers: [],
+    effects: [],
+    runs: 1,
+  } as const
   const result: Rehearsal = {
     source: '',
     nodes: 1,

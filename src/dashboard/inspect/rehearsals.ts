@@ -33,10 +33,11 @@ export class Rehearsals {
 
 function viewOf({ scenarios: [scenario], assumptions, gaps }: Rehearsal): RehearsalView {
   if (!scenario) throw new Error('The rehearsal returned no scenario.')
-  const { controlPlane, simulatedSeconds, workloads } = scenario
+  const { controlPlane, effects, simulatedSeconds, workloads } = scenario
   const affected = workloads.filter(({ outcome }) => outcome !== 'unaffected').sort((a, b) => worseFirst(a.outcome, b.outcome))
   return {
     controlPlane,
+    effects,
     simulatedSeconds,
     workloads: affected.slice(0, workloadsMax).map((each) => ({ ...each, timeline: each.timeline && thinned(each.timeline) })),
     affected: affected.length,

@@ -96,6 +96,7 @@ describe.skipIf(!chromiumPath)('the dashboard on another cluster (needs chromium
     ]
     const json: RehearsalView = {
       controlPlane: { outcome: 'unknown', reason: html },
+      effects: ['The cluster DNS is down.'],
       simulatedSeconds: 400,
       workloads: [
         {
@@ -119,7 +120,7 @@ describe.skipIf(!chromiumPath)('the dashboard on another cluster (needs chromium
     await click('Rehearse')
     await shows(
       rehearsal,
-      /1 workload affected, 4,999 unaffected.*The copy is incomplete.*Condition: <img.*Possible outcomes: interrupted, down/,
+      /1 workload affected, 4,999 unaffected.*DNS is down.*The copy is incomplete.*Condition: <img.*Possible outcomes: interrupted, down/,
     )
     await rehearsal
       .getByRole('img', { name: 'Ready replicas: 3 before the loss, 0 after 0 s, 2 after 5 min 50 s' })

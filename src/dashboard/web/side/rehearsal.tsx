@@ -43,12 +43,17 @@ export function Rehearsal({ of }: { readonly of: Subject }): ReactNode {
   )
 }
 
-function Result({ controlPlane, workloads, affected, simulatedSeconds, gaps, assumptions }: RehearsalView): ReactNode {
+function Result({ controlPlane, effects, workloads, affected, simulatedSeconds, gaps, assumptions }: RehearsalView): ReactNode {
   return (
     <>
       <StatusMessage tone={states[controlPlane.outcome].tone}>
         <strong>Control plane: {controlPlane.outcome}.</strong> <Prose text={controlPlane.reason} />
       </StatusMessage>
+      {effects.map((effect) => (
+        <StatusMessage key={effect} tone="bad">
+          <Prose text={effect} />
+        </StatusMessage>
+      ))}
       <Notes title="The copy is incomplete" notes={gaps} />
       <ul className="stack" aria-label="Affected workloads">
         {workloads.map((workload, at) => (
