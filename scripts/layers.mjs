@@ -39,7 +39,7 @@ const shell = [
 ]
 
 /** The folders that may import storage/. */
-const storeUsers = new Set(['apiserver', 'storage', 'components', 'copy', 'local', 'cli', 'sdk', 'adm', 'doctor'])
+const storeUsers = new Set(['apiserver', 'storage', 'components', 'copy', 'local', 'cli', 'sdk', 'adm', 'doctor', 'rehearse'])
 /** These components must not import the API server. They reach the cluster through the client. */
 const clientOnly = new Set(['controllers', 'scheduler', 'kubelet', 'proxy', 'dns', 'network', 'lb'])
 

@@ -17,6 +17,7 @@ export function assumptionsOf(start: Start, scenarios: readonly Scenario[], runs
     drain && ofDrain(drain),
     ofStartUp(start),
     flagsOf('kube-scheduler', start.inventory).has('config') && "The scheduler's configuration file is not visible, so its defaults apply.",
+    start.inventory.objects.some(({ kind }) => kind === 'VolumeAttachment') && 'Storage drivers keep working, and take no time.',
     'No autoscaler adds nodes or pods.',
     runsMax === 1 && "Each scenario ran once, and the scheduler's ties can fall otherwise. Compare several runs with --runs.",
   ].filter((sentence) => typeof sentence === 'string')

@@ -1,6 +1,5 @@
 /** Brings a copy to rest, with the user's changes, and keeps that state as the start of every scenario. */
 import type { UnknownObject } from '../api/object.js'
-import type { Pod } from '../api/types/core-v1.js'
 import { QuorateError } from '../base/errors.js'
 import type { ClusterCopy, Gap } from '../copy/copy.js'
 import { applyManifests } from '../copy/seed/apply.js'
@@ -8,6 +7,7 @@ import { seedOf } from '../copy/seed/seed.js'
 import { createKeys } from '../sdk/runtime/runtime.js'
 import { applyAutoscalerLimits } from './autoscalers.js'
 import { nodeTimingsOf } from './control-plane.js'
+import { allControllers, controllersFor } from './controllers.js'
 import { isWebhookConfiguration } from './explain/shared-services.js'
 import { Inventory } from './inventory.js'
 import { unschedulableMessage } from './play/observer.js'
@@ -20,34 +20,6 @@ export interface Baseline {
   readonly gaps: readonly string[]
 }
 
-/** The controllers that react to a failure. Autoscalers and CronJobs follow the load and the time of day instead. */
-const controllers = [
-  'daemonset-controller',
-  'deployment-controller',
-  'disruption-controller',
-  'endpointslice-controller',
-  'job-controller',
-  'node-lifecycle-controller',
-  'persistentvolume-attach-detach-controller',
-  'persistentvolume-binder-controller',
-  'pod-garbage-collector-controller',
-  'replicaset-controller',
-  'replicationcontroller-controller',
-  'resourcequota-controller',
-  'serviceaccount-controller',
-  'simulated-csi-controller',
-  'statefulset-controller',
-  'taint-eviction-controller',
-]
-
-/** These create and remove the claims that belong to one pod. */
-const podClaimControllers = [
-  'ephemeral-volume-controller',
-  'garbage-collector-controller',
-  'persistentvolumeclaim-protection-controller',
-  'resourceclaim-controller',
-]
-
 export async function baselineOf(copy: ClusterCopy, changes: readonly UnknownObject[]): Promise<Baseline> {
   if (![copy.objects, copy.manifests, changes].flat().some(({ kind }) => kind === 'Node'))
     throw new QuorateError('CopyWithoutNodes', `${copy.source} has no Nodes, so there is nothing to lose or drain`, {
@@ -59,7 +31,7 @@ export async function baselineOf(copy: ClusterCopy, changes: readonly UnknownObj
     contents: { ...seed, objects: inventory.objects },
     inventory,
     atMs: copy.takenAtMs,
-    controllers: [...controllers, ...podClaimControllers],
+    controllers: allControllers,
     timings: nodeTimingsOf(inventory),
     replacements: new Replacements(inventory),
     keys: await createKeys(),
@@ -75,7 +47,7 @@ export async function baselineOf(copy: ClusterCopy, changes: readonly UnknownObj
       contents: { ...seed, objects },
       inventory: atRest,
       atMs: simulation.clock.now(),
-      controllers: atRest.pods.some(hasOwnClaims) ? first.controllers : controllers,
+      controllers: controllersFor(atRest),
     }
     return { start, gaps: [...[...seed.gaps, ...rejected].map(({ message }) => message), ...stuckRollouts(simulation)] }
   } finally {
@@ -101,8 +73,4 @@ async function applyChanges(simulation: Simulation, changes: readonly UnknownObj
 function stuckRollouts({ observer, inventory }: Simulation): string[] {
   const stuck = new Map(observer.unschedulablePods().map((pod) => [inventory.workloadIdOf(pod), unschedulableMessage(pod)]))
   return [...stuck].map(([id, message]) => `Before any failure, a new pod of ${id} fits no node: ${message}`)
-}
-
-function hasOwnClaims({ spec }: Pod): boolean {
-  return spec?.resourceClaims !== undefined || (spec?.volumes?.some(({ ephemeral }) => ephemeral) ?? false)
 }

@@ -32,8 +32,7 @@ export class Checkpoint {
   }
 }
 
-/** Leaves out the keys that expire, which hold the API server's address. */
 async function entriesOf(store: Store): Promise<Map<string, Entry>> {
   const { entries } = await store.range('/registry/')
-  return new Map(entries.filter(({ lease }) => !lease).map((entry) => [entry.key, entry]))
+  return new Map(entries.map((entry) => [entry.key, entry]))
 }

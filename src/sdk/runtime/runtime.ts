@@ -283,6 +283,7 @@ export class Runtime {
       simulation: { permissive, route },
       faults,
       intercept,
+      reconcileEndpoints: !this.#options.isQuiet,
       admission: this.#options.admission,
       onResponse: (response) => this.activity.record(response),
     })

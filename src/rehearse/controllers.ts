@@ -1,0 +1,49 @@
+/** Selects the controllers of a simulation. Each one that can be left out saves work on every change of a pod. */
+import { controllerOf } from '../api/owner.js'
+import type { ReplicaSet } from '../api/types/apps-v1.js'
+import type { Pod } from '../api/types/core-v1.js'
+import { objectsOfKind } from '../copy/copy.js'
+import type { Inventory } from './inventory.js'
+
+/** The controllers that react to a failure. Autoscalers and CronJobs follow the load and the time of day instead. */
+const controllers = [
+  'daemonset-controller',
+  'disruption-controller',
+  'endpointslice-controller',
+  'job-controller',
+  'node-lifecycle-controller',
+  'persistentvolume-attach-detach-controller',
+  'persistentvolume-binder-controller',
+  'pod-garbage-collector-controller',
+  'replicaset-controller',
+  'replicationcontroller-controller',
+  'resourcequota-controller',
+  'serviceaccount-controller',
+  'simulated-csi-controller',
+  'statefulset-controller',
+  'taint-eviction-controller',
+]
+
+/** These create and remove the claims that belong to one pod. */
+const podClaimControllers = [
+  'ephemeral-volume-controller',
+  'garbage-collector-controller',
+  'persistentvolumeclaim-protection-controller',
+  'resourceclaim-controller',
+]
+
+const rolloutControllers = ['deployment-controller']
+
+export const allControllers: readonly string[] = [...controllers, ...podClaimControllers, ...rolloutControllers]
+
+/** Returns the controllers that a cluster at rest needs. */
+export function controllersFor({ objects, pods }: Inventory): string[] {
+  const revisions = objectsOfKind<ReplicaSet>(objects, 'apps/v1', 'ReplicaSet').filter(({ spec }) => spec?.replicas)
+  const owners = revisions.flatMap((revision) => controllerOf(revision)?.uid ?? [])
+  const hasRollout = new Set(owners).size < owners.length
+  return [...controllers, ...(pods.some(hasOwnClaims) ? podClaimControllers : []), ...(hasRollout ? rolloutControllers : [])]
+}
+
+function hasOwnClaims({ spec }: Pod): boolean {
+  return spec?.resourceClaims !== undefined || (spec?.volumes?.some(({ ephemeral }) => ephemeral) ?? false)
+}
