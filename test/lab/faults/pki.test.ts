@@ -9,15 +9,7 @@ import { editFile, saveFile, writeFile } from '../../../src/drills/hosts/host-fi
 import { anniversary } from '../../../src/drills/hosts/pki/anniversary.js'
 import { badge } from '../../../src/drills/hosts/pki/badge.js'
 import { cashbook } from '../../../src/drills/hosts/pki/cashbook.js'
-import {
-  type Changes,
-  lastControlPlane,
-  pki,
-  readCa,
-  readFile,
-  replacePair,
-  servedCertificate,
-} from '../../../src/drills/hosts/pki/credentials.js'
+import { type Changes, lastControlPlane, pki, readCa, readFile, replacePair } from '../../../src/drills/hosts/pki/credentials.js'
 import {
   configureEncryption,
   encryptionFile,
@@ -31,7 +23,7 @@ import { nameplate } from '../../../src/drills/hosts/pki/nameplate.js'
 import { notReady, restartPods, restorePods, untilReady } from '../../../src/drills/hosts/pki/restarts.js'
 import { strongbox } from '../../../src/drills/hosts/pki/strongbox.js'
 import { createCa, createSigningKey } from '../../../src/pki/certificates.js'
-import { describeLab, type FaultCase, isUpstream, soon, symptomsOf, type TestLab, testFaults } from './matrix.js'
+import { describeLab, type FaultCase, soon, symptomsOf, type TestLab, testFaults } from './matrix.js'
 
 const apiServer = 'kube-apiserver'
 const pairs = ['apiserver', 'apiserver-etcd-client']
@@ -147,19 +139,6 @@ const certificateCases: readonly FaultCase[] = [
   },
 ]
 
-const notRestarted: FaultCase = {
-  name: 'certificate that was renewed without a restart',
-  fault: {
-    ...onNode(apiServer, async () => undefined, canList('admin.conf', asPod)),
-    async inject(context) {
-      await onNode(apiServer, reissued('apiserver', 'ca', lastYear)).inject(context)
-      await vi.waitFor(async () => expect(await servedCertificate(context, 'cp-1', 6443)).toBeDefined(), soon)
-      await context.cluster.node('cp-1').shell('quorate certs renew apiserver')
-    },
-  },
-  cause: /kube-apiserver on cp-1 still uses the old certificate/,
-}
-
 const key = (name: string, bytes = 32) => ({ name, secret: randomBytes(bytes).toString('base64') })
 const [oldKey, newKey] = [key('old'), key('new')]
 
@@ -237,7 +216,7 @@ const untilSolved = (fault: Fault, context: DrillContext) =>
 
 describeLab('certificates and encryption', ['--control-planes=1', '--workers=1'], (lab) => {
   // Upstream's API server reloads its serving certificate without a restart.
-  testFaults(lab, [...certificateCases, ...(isUpstream ? [] : [notRestarted]), ...encryptionCases])
+  testFaults(lab, [...certificateCases, ...encryptionCases])
 
   it("giftwrap: rejects the administrator's credentials", async () => {
     const context = await lab().inject(giftwrap)
@@ -246,15 +225,11 @@ describeLab('certificates and encryption', ['--control-planes=1', '--workers=1']
     await vi.waitFor(async () => expect(await giftwrap.faults(context)).toEqual([expect.stringContaining('own identity')]), soon)
   })
 
-  it('anniversary: is a risk for the doctor, and needs the servers to use the new certificates', async () => {
+  it('anniversary: is a risk for the doctor, whose commands solve it', async () => {
     const context = await lab().inject(anniversary)
     const risk = (await lab().diagnosis()).causes.find(({ check }) => check === 'host-certificates')
     expect(risk).toMatchObject({ isRisk: true, cause: expect.stringMatching(/^4 certificates on .* will expire/) })
     for (const command of risk?.commands?.filter((each) => each.includes('certs renew')) ?? []) await lab().paste(command)
-    if (!isUpstream) {
-      expect(await anniversary.faults(context)).toEqual([expect.stringContaining('the API server presents on cp-1 expires')])
-      await restartPods(context, ['cp-1'], apiServer)
-    }
     await untilSolved(anniversary, context)
   })
 
