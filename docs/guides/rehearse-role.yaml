@@ -5,7 +5,19 @@ metadata:
   name: quorate-rehearse
 rules:
   - apiGroups: [""]
-    resources: [limitranges, namespaces, nodes, persistentvolumeclaims, persistentvolumes, pods, replicationcontrollers, resourcequotas, serviceaccounts, services]
+    resources:
+      [
+        limitranges,
+        namespaces,
+        nodes,
+        persistentvolumeclaims,
+        persistentvolumes,
+        pods,
+        replicationcontrollers,
+        resourcequotas,
+        serviceaccounts,
+        services,
+      ]
     verbs: [list]
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations, validatingwebhookconfigurations]

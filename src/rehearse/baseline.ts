@@ -22,7 +22,7 @@ export interface Baseline {
 
 export async function baselineOf(copy: ClusterCopy, changes: readonly UnknownObject[]): Promise<Baseline> {
   if (![copy.objects, copy.manifests, changes].flat().some(({ kind }) => kind === 'Node'))
-    throw new QuorateError('CopyWithoutNodes', `${copy.source} has no Nodes, so there is nothing to lose or drain`, {
+    throw new QuorateError('BadSource', `${copy.source} has no Nodes, so there is nothing to lose or drain`, {
       remedy: 'Save them with "kubectl get nodes -o yaml > nodes.yaml", and add --from nodes.yaml.',
     })
   const seed = seedOf(copy)
@@ -67,7 +67,7 @@ async function install(simulation: Simulation, manifests: readonly UnknownObject
 async function applyChanges(simulation: Simulation, changes: readonly UnknownObject[]): Promise<void> {
   const [rejected] = await install(simulation, changes)
   if (rejected)
-    throw new QuorateError('BadConfig', `--apply failed. ${rejected.message}`, { remedy: 'Correct the manifest, and try again.' })
+    throw new QuorateError('BadSource', `--apply failed. ${rejected.message}`, { remedy: 'Correct the manifest, and try again.' })
 }
 
 function stuckRollouts({ observer, inventory }: Simulation): string[] {

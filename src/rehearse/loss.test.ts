@@ -39,7 +39,7 @@ test('each workload gets its outcome, the reason and a fix', async () => {
     single: {
       outcome: 'interrupted',
       interruptedSeconds: 365,
-      fix: having(`2 replicas, with a topology spread constraint on ${zoneLabel}`),
+      fix: having(`2 replicas, and add a topology spread constraint on ${zoneLabel}`),
     },
     patient: { outcome: 'interrupted', interruptedSeconds: 3665 },
     forever: { outcome: 'down', fix: having('tolerationSeconds') },

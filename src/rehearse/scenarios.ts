@@ -70,11 +70,11 @@ function selectNodes(flag: string, selection: string, nodes: readonly Node[]): r
 
 function parseSelection(flag: string, text: string): Selector {
   const remedy = 'Specify zone=NAME, node=NAME, a label selector such as pool=general, or all.'
-  if (text.trim() === '') throw new QuorateError('BadFlag', `--${flag} is empty`, { remedy })
+  if (text.trim() === '') throw new QuorateError('BadUsage', `--${flag} is empty`, { remedy })
   try {
     return parseLabelSelector(text)
   } catch (error) {
-    throw new QuorateError('BadFlag', `--${flag} ${text} is invalid: ${messageOf(error)}`, { remedy })
+    throw new QuorateError('BadUsage', `--${flag} ${text} is invalid: ${messageOf(error)}`, { remedy })
   }
 }
 

@@ -78,7 +78,7 @@ async function run(flags: Flags): Promise<void> {
   // Code 1 is a verdict on the cluster, so no error may exit with it.
   process.exitCode = 2
   if (flags.surge !== undefined && flags.lose && !flags.drain)
-    throw new QuorateError('BadFlag', '--surge applies only to a drain', { remedy: 'Add --drain, or remove --surge.' })
+    throw new QuorateError('BadUsage', '--surge applies only to a drain', { remedy: 'Add --drain, or remove --surge.' })
   const context = localContext()
   const changes = flags.apply ? readChanges(flags.apply) : []
   const rehearsal = await withStatusLine(context.clock, process.stderr, 'Reading the cluster', async (onProgress) =>

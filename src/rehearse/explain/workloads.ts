@@ -96,7 +96,7 @@ function prevention({ scenario, simulation: { inventory } }: Played, { kind, rea
   if (hasSingleWriter && kind !== 'StatefulSet') return 'Its volume serves one node at a time. Run replicas with volumes of their own.'
   const key = scenario.nodes.length > 1 || scenario.name.includes('zone=') ? zoneLabel : hostnameLabel
   const rule = scenario.type === 'drain' ? 'a PodDisruptionBudget with maxUnavailable: 1' : `a topology spread constraint on ${key}`
-  if (ready === 1) return `${hasSingleWriter ? 'If it can replicate its data, run' : 'Run'} 2 replicas, with ${rule}.`
+  if (ready === 1) return `${hasSingleWriter ? 'If it can replicate its data, run' : 'Run'} 2 replicas, and add ${rule}.`
   if (scenario.type === 'drain')
     return pods.some((pod) => inventory.budgetsOf(pod).length > 0) ? 'Change its PodDisruptionBudget to maxUnavailable: 1.' : `Add ${rule}.`
   if (hasSingleWriter) return `Add ${rule}, and a replica, because the existing ones stay with their volumes.`
