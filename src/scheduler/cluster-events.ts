@@ -104,8 +104,15 @@ function onAssignedPod(pod: Pod, old: Pod | undefined, { cache, queue, nominator
   if (!old) {
     queue.delete(info.key)
     nominator.remove(info.key)
-    queue.event({ kind: 'AssignedPodAdd', pod: info })
-  } else if (known) queue.event({ kind: 'AssignedPodUpdate', pod: info, old: new PodInfo(old) })
+    // A new pod can only even out a spread in its own namespace, or satisfy an affinity.
+    queue.event({ kind: 'AssignedPodAdd', pod: info }, ({ namespace, terms }) => namespace === info.namespace || terms.affinity.length > 0)
+  } else if (known && queue.count('unschedulable') > 0) onAssignedPodUpdate(info, new PodInfo(old), queue)
+}
+
+/** An event is checked against every waiting pod. Most updates change only a status, which can help none of them. */
+function onAssignedPodUpdate(pod: PodInfo, old: PodInfo, queue: Sink['queue']): void {
+  const relevant = ({ labels, requests }: PodInfo): unknown => [labels, { ...requests, scalars: [...(requests.scalars ?? [])] }]
+  if (!sameJson(relevant(pod), relevant(old))) queue.event({ kind: 'AssignedPodUpdate', pod, old })
 }
 
 function onPodDeleted(pod: Pod, { cache, queue, nominator }: Sink): void {

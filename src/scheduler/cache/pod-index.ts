@@ -14,7 +14,11 @@ interface Counter extends Counts {
   matches(info: PodInfo): boolean
   /** Whether the match depends on namespace labels. */
   readonly byNamespaceLabels: boolean
+  /** The only namespace in which pods can match, or `anyNamespace`. */
+  readonly namespace: string
 }
+
+const anyNamespace = '*'
 
 /** An affinity term, and the number of pods on each node that declare it. */
 export interface HeldTerm extends Counts {
@@ -28,7 +32,12 @@ export type HeldKind = 'affinity' | 'antiAffinity' | 'preferredAffinity' | 'pref
 const heldKinds: readonly HeldKind[] = ['affinity', 'antiAffinity', 'preferredAffinity', 'preferredAntiAffinity']
 
 export class PodIndex {
-  readonly #counters = new LRUCache<string, Counter>({ max: countersMax })
+  readonly #counters = new LRUCache<string, Counter>({ max: countersMax, dispose: (counter) => this.#forget(counter) })
+  /** Nearly all terms concern one namespace, so a pod's change need not visit the counters of the others. */
+  readonly #countersByNamespace = new Map<string, Set<Counter>>()
+  readonly #slotsByNamespace = new Map<string, Map<PodInfo, number>>()
+  /** The number of pods with each priority. */
+  readonly #priorities = new Map<number, number>()
   readonly #bySelector = new SelectorCounts()
   readonly #held: Readonly<Record<HeldKind, Map<string, HeldTerm>>> = {
     affinity: new Map(),
@@ -47,17 +56,14 @@ export class PodIndex {
 
   /** Counts the pods that match a term, including terminating pods. */
   matchingTerm(term: PodTerm): Counts {
-    return this.#counter(`t\0${term.text}`, term.namespaceSelector !== nothing, (info) => termMatches(term, info, this.#labelsOf))
+    return this.#counter(`t\0${term.text}`, [term])
   }
 
   /** Counts the pods that match all of the terms. */
   matchingTerms(terms: readonly PodTerm[]): Counts {
     const [only] = terms
     if (only && terms.length === 1) return this.matchingTerm(only)
-    const byLabels = terms.some(({ namespaceSelector }) => namespaceSelector !== nothing)
-    return this.#counter(`a\0${terms.map(({ text }) => text).join('\n')}`, byLabels, (info) =>
-      terms.every((term) => termMatches(term, info, this.#labelsOf)),
-    )
+    return this.#counter(`a\0${terms.map(({ text }) => text).join('\n')}`, terms)
   }
 
   /** Counts the pods in a namespace that match a selector, excluding terminating pods. */
@@ -74,11 +80,20 @@ export class PodIndex {
     return this.#held[kind].size > 0
   }
 
+  hasPriorityBelow(priority: number): boolean {
+    return [...this.#priorities.keys()].some((each) => each < priority)
+  }
+
   add(slot: number, info: PodInfo): void {
+    const slots = this.#slotsByNamespace.get(info.namespace) ?? new Map<PodInfo, number>()
+    this.#slotsByNamespace.set(info.namespace, slots.set(info, slot))
     this.#change(slot, info, 1)
   }
 
   remove(slot: number, info: PodInfo): void {
+    const slots = this.#slotsByNamespace.get(info.namespace)
+    slots?.delete(info)
+    if (slots?.size === 0) this.#slotsByNamespace.delete(info.namespace)
     this.#change(slot, info, -1)
   }
 
@@ -88,8 +103,12 @@ export class PodIndex {
   }
 
   #change(slot: number, info: PodInfo, by: 1 | -1): void {
+    const withPriority = (this.#priorities.get(info.priority) ?? 0) + by
+    if (withPriority > 0) this.#priorities.set(info.priority, withPriority)
+    else this.#priorities.delete(info.priority)
     this.#bySelector.change(slot, info, by)
-    for (const counter of this.#counters.values()) if (counter.matches(info)) bump(counter, slot, by)
+    for (const namespace of [info.namespace, anyNamespace])
+      for (const counter of this.#countersByNamespace.get(namespace) ?? []) if (counter.matches(info)) bump(counter, slot, by)
     for (const kind of heldKinds) {
       const terms = info.terms[kind]
       if (terms.length === 0) continue
@@ -104,13 +123,26 @@ export class PodIndex {
     }
   }
 
-  #counter(key: string, byNamespaceLabels: boolean, matches: (info: PodInfo) => boolean): Counts {
+  #counter(key: string, terms: readonly PodTerm[]): Counts {
     const known = this.#counters.get(key)
     if (known) return known
     const all = this.#all()
-    const counter: Counter = { counts: new Int32Array(all.length), matches, byNamespaceLabels }
-    for (const [slot, pods] of all.entries()) for (const info of pods) if (matches(info)) bump(counter, slot, 1)
+    const matches = (info: PodInfo): boolean => terms.every((term) => termMatches(term, info, this.#labelsOf))
+    const byNamespaceLabels = terms.some(({ namespaceSelector }) => namespaceSelector !== nothing)
+    const [namespace = anyNamespace] = !byNamespaceLabels && terms[0]?.namespaces.size === 1 ? terms[0].namespaces : []
+    const counter: Counter = { counts: new Int32Array(all.length), matches, byNamespaceLabels, namespace }
+    for (const [podNamespace, slots] of this.#slotsByNamespace) {
+      if (namespace !== anyNamespace && namespace !== podNamespace) continue
+      for (const [info, slot] of slots) if (matches(info)) bump(counter, slot, 1)
+    }
     this.#counters.set(key, counter)
+    this.#countersByNamespace.set(namespace, (this.#countersByNamespace.get(namespace) ?? new Set<Counter>()).add(counter))
     return counter
+  }
+
+  #forget(counter: Counter): void {
+    const counters = this.#countersByNamespace.get(counter.namespace)
+    counters?.delete(counter)
+    if (counters?.size === 0) this.#countersByNamespace.delete(counter.namespace)
   }
 }

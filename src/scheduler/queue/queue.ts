@@ -129,7 +129,7 @@ export class SchedulingQueue {
     const woken = new Set<QueuedPod>()
     for (const [plugin, pods] of this.#rejected) {
       for (const pod of pods) {
-        if (woken.has(pod) || !concerns(pod.info)) continue
+        if (!concerns(pod.info) || woken.has(pod)) continue
         // Extenders have no queueing hints, so any event may change their decision.
         if (plugin === '' || plugin === byExtender) woken.add(pod)
         else if (this.#options.hintsOf(pod.info).get(plugin)?.get(event.kind)?.(pod.info, event)) woken.add(pod)

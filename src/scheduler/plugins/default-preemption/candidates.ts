@@ -24,7 +24,7 @@ export interface DryRun {
   readonly nowMs: number
 }
 
-const noVictims = unresolvable('DefaultPreemption', 'No preemption victims found for incoming pod')
+export const noVictims = unresolvable('DefaultPreemption', 'No preemption victims found for incoming pod')
 
 /**
  * Returns a minimal set of victims that lets `pod` fit on the node, or the reason that preemption does not help. It restores the cache

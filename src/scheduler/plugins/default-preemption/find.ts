@@ -5,7 +5,7 @@ import { fitMessage } from '../../framework/fit-error.js'
 import type { PreemptionOptions } from '../../framework/profile.js'
 import { isStatus, type NodeStatus, unresolvable } from '../../framework/status.js'
 import type { Random } from '../../../base/random.js'
-import { type Candidate, type DryRun, selectVictimsOnNode, pickOneNodeForPreemption } from './candidates.js'
+import { type Candidate, type DryRun, noVictims, pickOneNodeForPreemption, selectVictimsOnNode } from './candidates.js'
 import { messageOf } from '../../../base/errors.js'
 
 export type Preemption =
@@ -23,11 +23,17 @@ export function findPreemption(run: DryRun, options: PreemptionOptions, random: 
   if (reason) return { kind: 'not eligible', message: `preemption: ${reason}` }
   const { failure, snapshot, nowMs } = run
   const potential = failure.preFilter ? [] : [...snapshot.nodes.order].filter((slot) => failure.statuses[slot]?.code === 'unschedulable')
+  // Without this shortcut, every attempt of every waiting pod would read all pods of the cluster.
+  if (!snapshot.index.hasPriorityBelow(run.pod.priority))
+    return useless(Array.from(snapshot.nodes.order, (_, at) => (at < potential.length ? noVictims : notHelpful)))
   const { candidates, statuses } = dryRunPreemption(run, potential, options, random)
   const candidate = pickOneNodeForPreemption(candidates, nowMs)
   if (candidate) return { kind: 'preempt', candidate, candidates }
-  const all = [...snapshot.nodes.order].map((slot) => statuses.get(slot) ?? notHelpful)
-  return { kind: 'useless', message: `preemption: ${fitMessage({ nodeCount: all.length, statuses: all })}` }
+  return useless([...snapshot.nodes.order].map((slot) => statuses.get(slot) ?? notHelpful))
+}
+
+function useless(statuses: readonly NodeStatus[]): Preemption {
+  return { kind: 'useless', message: `preemption: ${fitMessage({ nodeCount: statuses.length, statuses })}` }
 }
 
 /** Chooses again among the candidates that `review` returns. If none is left, the pod keeps its nomination, as upstream. */

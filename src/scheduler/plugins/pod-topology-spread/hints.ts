@@ -1,5 +1,5 @@
 /** Queueing hints for PodTopologySpread. */
-import { sameJson } from '../../../api/same-json.js'
+import { untoleratedTaint } from '../../../api/selectors/node.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import { nodeHint, isMoreTolerant, isRelabeled } from '../../framework/events.js'
@@ -27,7 +27,10 @@ export function spreadHints(constraints: Constraints): ReadonlyMap<EventKind, Hi
     if (!old) return takesPart(node)
     if (takesPart(node) !== takesPart(old)) return true
     const moved = keys.some((key) => node.metadata.labels?.[key] !== old.metadata.labels?.[key])
-    return takesPart(node) && (moved || !sameJson(node.spec?.taints ?? [], old.spec?.taints ?? []))
+    // Each node of a lost zone gets a second taint, which would retry every waiting pod in vain.
+    const repels = ({ spec }: Node): boolean =>
+      Boolean(untoleratedTaint(spec?.taints, pod.pod.spec?.tolerations, ['NoSchedule', 'NoExecute']))
+    return takesPart(node) && (moved || repels(node) !== repels(old))
   })
 
   return hints({
