@@ -167,3 +167,9 @@ test('the node controller evicts nothing when most of a small zone is down', asy
   const { of } = await play([...many, app('web', { nodeSelector: { pool: 'old' } })], { lose: ['pool=old'] })
   expect(of.web).toMatchObject({ outcome: 'down', reason: having('stops evicting') })
 })
+
+test('the nodes of a lost zone are tainted ten seconds apart', async () => {
+  const zone = (name: string) => [1, 2, 3, 4, 5].map((number) => node(name + number))
+  const { of } = await play([...zone('a'), ...zone('b'), app('web', { zone: 'a', replicas: 5, cpu: '3' })], zoneA)
+  expect(of.web.timeline.slice(2).map(({ seconds }) => Math.round(seconds))).toEqual([365, 375, 385, 395, 405])
+})

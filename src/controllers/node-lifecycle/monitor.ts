@@ -56,6 +56,8 @@ export class Monitor {
   #states: ReadonlyMap<string, ZoneState> = new Map()
   /** The nodes for which marking the pods as not ready must be retried. */
   readonly #unmarked = new Set<string>()
+  /** The cached versions of nodes that have been tainted since. Queuing one again would use up a turn of the rate limit. */
+  readonly #outdated = new WeakSet<Node>()
   #isMonitoring = false
 
   constructor(options: NodeLifecycleOptions) {
@@ -182,7 +184,7 @@ export class Monitor {
     const change = noExecuteChange(ready)
     if (change.remove.some((taint) => hasTaint(node, taint))) return writeTaints(view, node, change)
     const queue = this.#queueOf(zoneOf(node))
-    if (!change.add.every((taint) => hasTaint(node, taint))) queue.remove(name)
+    if (!this.#outdated.has(node) && !change.add.every((taint) => hasTaint(node, taint))) queue.remove(name)
     queue.add(name)
   }
 
@@ -208,6 +210,7 @@ export class Monitor {
         const node = view.lister<Node>(resources.nodes).get(name)
         const ready = this.#ready.get(name)?.status
         if (!node || !ready || ready === 'True') continue
+        this.#outdated.add(node)
         try {
           await writeTaints(view, node, noExecuteChange(ready))
         } catch (error) {
