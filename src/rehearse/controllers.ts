@@ -14,7 +14,6 @@ const controllers = [
   'node-lifecycle-controller',
   'persistentvolume-attach-detach-controller',
   'persistentvolume-binder-controller',
-  'pod-garbage-collector-controller',
   'replicaset-controller',
   'replicationcontroller-controller',
   'resourcequota-controller',
@@ -34,7 +33,12 @@ const podClaimControllers = [
 
 const rolloutControllers = ['deployment-controller']
 
-export const allControllers: readonly string[] = [...controllers, ...podClaimControllers, ...rolloutControllers]
+export const allControllers: readonly string[] = [
+  ...controllers,
+  ...podClaimControllers,
+  ...rolloutControllers,
+  'pod-garbage-collector-controller',
+]
 
 /** Returns the controllers that a cluster at rest needs. */
 export function controllersFor({ objects, pods }: Inventory): string[] {

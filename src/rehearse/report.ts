@@ -96,7 +96,9 @@ function findingOf(scenario: ScenarioResult, result: WorkloadResult): Finding | 
 /** The short report has each subject once: in the largest of the scenarios in which it fares worst. */
 function groupsOf(scenarios: readonly ScenarioResult[], isComplete: boolean): Finding[][] {
   const size = ({ scenario }: Finding): number => (scenario.type === 'lose' ? scenario.nodes.length : 0)
-  const all = scenarios.flatMap(findingsOf).toSorted((a, b) => labels.indexOf(a.label) - labels.indexOf(b.label) || size(b) - size(a))
+  const all = scenarios
+    .flatMap(findingsOf)
+    .toSorted((a, b) => labels.indexOf(a.label) - labels.indexOf(b.label) || Number(!a.fix) - Number(!b.fix) || size(b) - size(a))
   // The scheduler's messages for equal causes differ in their counts of nodes.
   const cause = ({ label, reason = '', fix }: Finding): string => `${label}\n${reason.replace(/(?<=[:,] )[\d/]+ /g, '')}\n${fix}`
   if (isComplete) return [...groupBy(all, (finding) => `${finding.scenario.name}\n${cause(finding)}`).values()]

@@ -57,7 +57,8 @@ async function playRun({ player, scenario, hasControlPlane, runsMax, onProgress 
   if (type === 'lose') await playLoss(simulation, nodes, hasControlPlane)
   const simulatedSeconds = observer.activeSeconds
   const isContended = [...observer.histories.values()].some(({ wasPreempted, unschedulable }) => wasPreempted || unschedulable)
-  const results = [...inventory.workloads.values()].map((each) => workloadResult({ simulation, scenario, hasControlPlane }, each))
+  const played = { simulation, scenario, hasControlPlane, isBlocked: blockers.length > 0 }
+  const results = [...inventory.workloads.values()].map((each) => workloadResult(played, each))
   return { simulatedSeconds, isContended, blockers, workloads: await withShortage(simulation, results, runsMax < runsForRaces) }
 }
 

@@ -6,6 +6,7 @@ import { builtinResources } from '../api/registry.js'
 import type { Container, ContainerStatus, Pod, PodSpec } from '../api/types/core-v1.js'
 import { serviceNameLabel } from '../api/well-known.js'
 import type { Client } from '../client/client.js'
+import { compactObjects } from '../client/informers/compact.js'
 import { listAll } from '../client/list-all.js'
 import { servedWebhooks } from './explain/shared-services.js'
 
@@ -17,7 +18,8 @@ export async function snapshotOf(client: Client): Promise<UnknownObject[]> {
     const apiVersion = apiVersionOf(info)
     if (!info.verbs.includes('watch') || apiVersionOf(storedVersionOf(info)) !== apiVersion) continue
     const { items } = await listAll(client.resource<UnknownObject>(info), {})
-    lists.push(items.map((item) => ({ ...item, apiVersion, kind: info.kind, metadata: { ...item.metadata, managedFields: undefined } })))
+    items.forEach(compactObjects())
+    lists.push(items.map((item) => ({ ...item, apiVersion, kind: info.kind })))
   }
   return essentialsOf(lists.flat())
 }

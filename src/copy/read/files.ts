@@ -1,6 +1,7 @@
 /** Reads a copy, or changes to one, from files. A path is a file, a directory, a kustomization, or `-` for standard input. */
 import type { UnknownObject } from '../../api/object.js'
 import { QuorateError } from '../../base/errors.js'
+import { compactObjects } from '../../client/informers/compact.js'
 import type { ClusterCopy } from '../copy.js'
 import { asManifest, asStored } from './decode.js'
 import { Gaps } from './gaps.js'
@@ -24,6 +25,7 @@ export function readFileCopy(paths: readonly string[]): ClusterCopy {
   const declared = saved.filter((object) => !isStored(object))
   const objects = load(saved.filter(isStored), asStored, gaps)
   const manifests = load(declared, asManifest, gaps)
+  objects.forEach(compactObjects())
   if (objects.length + manifests.length === 0) throw noObjects(source, gaps)
   return {
     source,

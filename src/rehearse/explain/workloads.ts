@@ -13,6 +13,7 @@ export interface Played {
   readonly simulation: Simulation
   readonly scenario: Scenario
   readonly hasControlPlane: boolean
+  readonly isBlocked: boolean
 }
 
 type Verdict = Omit<WorkloadResult, 'kind' | 'namespace' | 'name'>
@@ -75,7 +76,7 @@ function causeOf({ type }: Scenario, { ready }: Workload, { wasPreempted }: Hist
 }
 
 /** Returns the thing that delayed the workload's recovery, or that still prevents it. */
-function aftermathOf({ simulation, hasControlPlane }: Played, workload: Workload, history: History): Obstacle {
+function aftermathOf({ simulation, hasControlPlane, isBlocked }: Played, workload: Workload, history: History): Obstacle {
   if (!hasControlPlane) return { reason: 'The control plane is down, so no pod is replaced.' }
   if ((history.timeline.at(-1)?.ready ?? 0) < workload.ready) return obstacleOf(simulation, workload, history)
   const webhook = /failed calling webhook "([^"]+)"/.exec(history.rejection ?? '')?.[1]
@@ -84,6 +85,7 @@ function aftermathOf({ simulation, hasControlPlane }: Played, workload: Workload
       webhook && `Its new pod has to wait for the webhook ${webhook}.`,
       history.unschedulable && `For a while, its new pod fits no node: ${history.unschedulable}`,
     ),
+    condition: sentences(isBlocked && history.unschedulable && 'The wait can last until someone uncordons a node whose drain is blocked.'),
   }
 }
 

@@ -73,7 +73,12 @@ async function evictAll(simulation: Simulation, node: string): Promise<Blocker[]
   return blockers.filter((blocker) => blocker !== undefined)
 }
 
-async function removeNode({ client, observer }: Simulation, name: string): Promise<void> {
+/** Also removes the node's last pods, because the pod garbage collector does not run. */
+async function removeNode(simulation: Simulation, name: string): Promise<void> {
+  const { client, observer } = simulation
   observer.lose(name)
   await client.resource(resources.nodes).delete('', name)
+  await simulation.settle()
+  for (const { metadata } of observer.podsOn(name))
+    await ignoreNotFound(client.resource(resources.pods).delete(metadata.namespace ?? '', metadata.name ?? '', { gracePeriodSeconds: 0 }))
 }

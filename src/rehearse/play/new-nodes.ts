@@ -8,6 +8,7 @@ import { resources } from '../../client/resources.js'
 import { allocatableOf, nodesAllowedFor, shareOf } from '../fit.js'
 import { isDaemonPod } from '../inventory.js'
 import { zoneOf } from '../scenarios.js'
+import { unschedulableMessage } from './observer.js'
 import type { Simulation } from './simulation.js'
 
 export interface Shortage {
@@ -19,33 +20,37 @@ export interface Shortage {
 
 /** Longer than the scheduler's back-off. */
 const placementMs = 15_000
+/** The scheduler's reasons that an empty node of the same kind would not have. */
+const fullNode = /Insufficient|Too many pods|anti-affinity|free ports|max volume count/
 
 /** Creates nodes with the labels, taints and size of the given ones, and returns their names once they take pods. */
 export async function addNodesLike(simulation: Simulation, models: readonly Node[]): Promise<string[]> {
-  const { client } = simulation
-  const [nodes, csiNodes] = [client.resource(resources.nodes), client.resource(resources.csiNodes)]
-  const names: string[] = []
-  for (const { metadata, spec, status } of models) {
-    const taints = spec?.taints?.filter(({ key }) => !key.startsWith('node.kubernetes.io/'))
-    const conditions = status?.conditions?.filter(({ type }) => type === 'Ready')
-    const created = await nodes.create({
-      metadata: { generateName: 'new-node-', labels: metadata.labels, annotations: metadata.annotations },
-      spec: { taints, unschedulable: true },
-      status: { ...status, conditions, addresses: undefined, images: undefined, volumesAttached: undefined, volumesInUse: undefined },
-    })
-    const name = keyOf(created)
-    // Drivers of local volumes have labels of their own for the node's name.
-    const naming = Object.entries(metadata.labels ?? {}).filter(([key, value]) => key === hostnameLabel || value === metadata.name)
-    await nodes.patch('', name, { type: 'merge', body: { metadata: { labels: Object.fromEntries(naming.map(([key]) => [key, name])) } } })
-    const drivers = await ignoreNotFound(csiNodes.get('', metadata.name ?? ''))
-    if (drivers) await csiNodes.create({ metadata: { name, annotations: drivers.metadata.annotations }, spec: drivers.spec })
-    names.push(name)
-  }
+  // Every change of the nodes makes the scheduler retry all waiting pods, so the nodes change together.
+  const prefix = `new-node-${await simulation.runtime.store.revision()}`
+  const names = await Promise.all(models.map((model, at) => createCordoned(simulation, `${prefix}-${at}`, model)))
   // DaemonSets ignore the cordon, so they take their share first.
   await simulation.advance(placementMs)
-  for (const name of names) await setCordon(simulation, name, false)
+  await Promise.all(names.map((name) => setCordon(simulation, name, false)))
   await simulation.advance(placementMs)
   return names
+}
+
+async function createCordoned({ client }: Simulation, name: string, { metadata, spec, status }: Node): Promise<string> {
+  // Drivers of local volumes have labels of their own for the node's name.
+  const labels = Object.entries(metadata.labels ?? {}).map(([key, value]) => [
+    key,
+    key === hostnameLabel || value === metadata.name ? name : value,
+  ])
+  const conditions = status?.conditions?.filter(({ type }) => type === 'Ready')
+  await client.resource(resources.nodes).create({
+    metadata: { name, labels: Object.fromEntries(labels), annotations: metadata.annotations },
+    spec: { taints: spec?.taints?.filter(({ key }) => !key.startsWith('node.kubernetes.io/')), unschedulable: true },
+    status: { ...status, conditions, addresses: undefined, images: undefined, volumesAttached: undefined, volumesInUse: undefined },
+  })
+  const csiNodes = client.resource(resources.csiNodes)
+  const drivers = await ignoreNotFound(csiNodes.get('', metadata.name ?? ''))
+  if (drivers) await csiNodes.create({ metadata: { name, annotations: drivers.metadata.annotations }, spec: drivers.spec })
+  return name
 }
 
 export async function setCordon({ client }: Simulation, node: string, unschedulable: boolean): Promise<void> {
@@ -55,22 +60,23 @@ export async function setCordon({ client }: Simulation, node: string, unschedula
 /** Adds nodes for as long as that lets the scheduler place more pods, and returns those that it used. */
 export async function measureShortage(simulation: Simulation): Promise<Shortage> {
   const { observer, inventory } = simulation
-  const waiting = (): Pod[] => observer.unschedulablePods().filter((pod) => !isDaemonPod(pod))
+  const waiting = (): Pod[] =>
+    observer.unschedulablePods().filter((pod) => !isDaemonPod(pod) && fullNode.test(unschedulableMessage(pod) ?? ''))
   const before = groupBy(waiting(), (pod) => inventory.workloadIdOf(pod))
   const models = new Set([...before.values()].flatMap(([pod]) => (pod ? largestOfEachZone(pod, simulation.nodes.list()) : [])))
   const isUsed = (node: string): boolean => observer.podsOn(node).some((pod) => !isDaemonPod(pod))
   const added: { readonly name: string; readonly like: string }[] = []
-  while (models.size > 0 && waiting().length > 0) {
+  // The scheduler spreads pods over all empty nodes, so adding too many at once would overstate the need.
+  for (let batchMax = 1; models.size > 0 && waiting().length > 0; batchMax *= 2) {
     for (const model of models) {
       const pods = waiting().filter((pod) => nodesAllowedFor(pod, [model]).length > 0 && shareOf([pod], model) <= 1)
-      // The scheduler spreads pods over all empty nodes, so adding too many at once would overstate the need.
-      const count = Math.ceil(shareOf(pods, model) / (2 * models.size))
+      const count = Math.min(batchMax, Math.ceil(shareOf(pods, model) / (2 * models.size)))
       const names = await addNodesLike(simulation, Array<Node>(count).fill(model))
       added.push(...names.map((name) => ({ name, like: keyOf(model) })))
       if (names.length === 0 || !names.every(isUsed)) models.delete(model)
     }
   }
-  const after = groupBy(waiting(), (pod) => inventory.workloadIdOf(pod))
+  const after = groupBy(observer.unschedulablePods(), (pod) => inventory.workloadIdOf(pod))
   const used = added.filter(({ name }) => isUsed(name))
   return {
     nodes: new Map([...groupBy(used, ({ like }) => like)].map(([like, nodes]) => [like, nodes.length])),

@@ -47,6 +47,7 @@ const idleTurns = 12
 const creationJitterMs = 200
 /** A controller replaces a pod that a kubelet refuses without any back-off, so the cluster would never come to rest. */
 const refusalsMax = 20
+const revisionsMax = 2_000
 const readOnly = serviceUnavailable('the copy is being rewound')
 const userName = 'quorate-rehearse'
 
@@ -64,6 +65,7 @@ export class Simulation {
   #busyUntilMs = 0
   #restAfterMs = restAfterMs
   #rejectsWrites = false
+  #compactedRevision = 0
 
   /** The seed decides all ties. */
   static async start(start: Start, seed: number): Promise<Simulation> {
@@ -156,6 +158,7 @@ export class Simulation {
       await clock.advance(Math.min(endMs, clock.nextDue() ?? endMs) - clock.now())
       await this.settle()
     }
+    await this.#compact()
   }
 
   /** Advances in steps until `isDone` returns true. Returns false if the cluster comes to rest first. */
@@ -180,6 +183,15 @@ export class Simulation {
   /** Keeps the cluster from counting as at rest for this long. */
   expectChangeIn(ms: number): void {
     this.#busyUntilMs = Math.max(this.#busyUntilMs, this.clock.monotonic() + ms + 60_000)
+  }
+
+  /** The store would otherwise keep every version of every pod. */
+  async #compact(): Promise<void> {
+    const { store } = this.runtime
+    const revision = await store.revision()
+    if (revision < this.#compactedRevision + revisionsMax) return
+    this.#compactedRevision = revision
+    await store.compact(revision)
   }
 
   #admit(pod: Pod): void {

@@ -6,6 +6,7 @@ import type { ApiServer } from '../../apiserver/server.js'
 import { type Clock, sleepWith } from '../../base/clock.js'
 import type { ComponentDeps } from '../../base/component.js'
 import type { Client } from '../../client/client.js'
+import { compactObjects } from '../../client/informers/compact.js'
 import { informerFactory } from '../../client/informers/informers.js'
 import { electLeader } from '../../client/leader-election/leader-election.js'
 import { restClient } from '../../client/rest-client.js'
@@ -136,7 +137,7 @@ export class ControlPlane {
   #depsOf(component: string, signal: AbortSignal): InProcessDeps {
     const { clock, routineClock, random, logger, dropsEvents } = this.#options
     const deps = { clock: this.#pausable(clock), random, logger, dropsEvents, signal, client: this.#clientOf(component) }
-    return { ...deps, routineClock: this.#pausable(routineClock), informers: informerFactory(deps) }
+    return { ...deps, routineClock: this.#pausable(routineClock), informers: informerFactory({ ...deps, transform: compactObjects() }) }
   }
 
   #clientOf(component: string): Client {
