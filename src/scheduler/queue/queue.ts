@@ -128,12 +128,13 @@ export class SchedulingQueue {
   event(event: ClusterEvent, concerns: (pod: PodInfo) => boolean = () => true): void {
     const woken = new Set<QueuedPod>()
     for (const [plugin, pods] of this.#rejected) {
-      for (const pod of pods) {
-        if (!concerns(pod.info) || woken.has(pod)) continue
-        // Extenders have no queueing hints, so any event may change their decision.
-        if (plugin === '' || plugin === byExtender) woken.add(pod)
-        else if (this.#options.hintsOf(pod.info).get(plugin)?.get(event.kind)?.(pod.info, event)) woken.add(pod)
-      }
+      // Extenders have no queueing hints, so any event may change their decision.
+      const hintOf = ({ info }: QueuedPod): Hint | undefined =>
+        plugin === '' || plugin === byExtender ? () => true : this.#options.hintsOf(info).get(plugin)?.get(event.kind)
+      // A plugin registers the same kinds of events in every profile.
+      const [first] = pods
+      if (!first || !hintOf(first)) continue
+      for (const pod of pods) if (concerns(pod.info) && !woken.has(pod) && hintOf(pod)?.(pod.info, event)) woken.add(pod)
     }
     for (const pod of woken) this.#wakeUp(pod, event.kind)
   }
