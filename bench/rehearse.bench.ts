@@ -52,6 +52,8 @@ async function measure(source: Source, scenarios: number, ...flags: readonly str
   const run = await runRehearsal(source.file, ...flags)
   figure(`${source.nodes} nodes, ${flags.join(' ') || 'default run'}`, run.seconds, 's')
   assertPlausible(run.rehearsal, source, scenarios)
+  if (run.rehearsal.scenarios.some(({ runs }) => runs > 1))
+    throw new Error('a scenario ran several times, so the sizes are not comparable. Raise NODES.')
   return run
 }
 

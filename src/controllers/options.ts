@@ -17,6 +17,8 @@ export interface ControllerOptions {
   /** It is set only if the component serves metrics. */
   readonly volumeMetrics?: VolumeMetrics
 
+  /** Saves a third of the writes of a rehearsal in which no Deployment reads that status. */
+  readonly skipsReplicaSetStatus?: boolean
   /** Stands in for the heartbeats of simulated nodes that send none. */
   readonly isNodeRunning?: ((name: string) => boolean) | undefined
   readonly nodeMonitorPeriodMs: number

@@ -66,6 +66,6 @@ export function worstOutcome({ controlPlane, workloads, blockers }: ScenarioResu
 
 /** The number depends on the size and not on the time taken, so that the same input gives the same result on every machine. */
 function defaultRuns(pods: number, scenarios: number): number {
-  const podsInAllRuns = 10_000
+  const podsInAllRuns = 9_000
   return Math.max(1, Math.min(32, Math.floor(podsInAllRuns / (scenarios * Math.max(pods, 60)))))
 }

@@ -65,7 +65,7 @@ export const replicationControllerFlavor: Flavor = {
   },
 }
 
-export function replicaController(flavor: Flavor): Controller {
+export function replicaController(flavor: Flavor, skipsStatus = false): Controller {
   let expectations: Expectations | undefined
   let groups: PodGroups | undefined
   const selectors = new WeakMap<Owner, Selector>()
@@ -126,7 +126,7 @@ export function replicaController(flavor: Flavor): Controller {
       if (settled && !owner.metadata.deletionTimestamp) {
         error = await manageReplicas({ key, owner, active, wanted, flavor, view, expectations })
       }
-      await writeStatus({ owner, mine, active, wanted, error, flavor, view })
+      if (!skipsStatus) await writeStatus({ owner, mine, active, wanted, error, flavor, view })
       if (error !== undefined) throw error
       return requeueWhenAvailable(owner, active, view)
     },

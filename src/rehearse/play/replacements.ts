@@ -46,6 +46,8 @@ export class Replacements {
     const model = earlier.find((each) => this.#templateOf(each))
     const template = model && this.#templateOf(model)
     if (model?.spec && template) repeatAdmission(spec, template, model.spec)
+    // The API server does not track the later updates of an object without field managers.
+    delete metadata.managedFields
     pod.spec = JSON.parse(JSON.stringify(slimSpec(spec))) as PodSpec
     return seconds
   }

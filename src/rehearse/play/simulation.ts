@@ -83,7 +83,7 @@ export class Simulation {
       // A source that is itself a seeded test cluster has the UIDs that small seeds generate.
       seed: seed + 2 ** 30,
       controllers,
-      controllerOptions: timings,
+      controllerOptions: { ...timings, skipsReplicaSetStatus: !controllers.includes('deployment-controller') },
       isQuiet: true,
       admission: admissionWith((pod) => simulation && simulation.#admit(pod)),
       async intercept(rest, serve) {

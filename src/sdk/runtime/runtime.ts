@@ -283,6 +283,8 @@ export class Runtime {
       simulation: { permissive, route },
       faults,
       intercept,
+      // Streaming a large list to every informer at the same time causes many full garbage collections.
+      isEnabled: (gate) => gate !== 'WatchList' || !this.#options.isQuiet,
       reconcileEndpoints: !this.#options.isQuiet,
       admission: this.#options.admission,
       onResponse: (response) => this.activity.record(response),
