@@ -39,7 +39,8 @@ export class PodIndex {
   /** The number of pods with each priority. */
   readonly #priorities = new Map<number, number>()
   readonly #bySelector = new SelectorCounts()
-  readonly #held: Readonly<Record<HeldKind, Map<string, HeldTerm>>> = {
+  /** By kind, by the namespace in which they can match, and by their text. */
+  readonly #held: Readonly<Record<HeldKind, Map<string, Map<string, HeldTerm>>>> = {
     affinity: new Map(),
     antiAffinity: new Map(),
     preferredAffinity: new Map(),
@@ -71,9 +72,9 @@ export class PodIndex {
     return this.#bySelector.matching(namespace, selector, this.#all().length)
   }
 
-  /** Returns the distinct terms of one kind that assigned pods declare. */
-  held(kind: HeldKind): Iterable<HeldTerm> {
-    return this.#held[kind].values()
+  /** Returns the distinct terms of one kind that assigned pods declare, and that can match a pod in the namespace. */
+  held(kind: HeldKind, namespace: string): Iterable<HeldTerm> {
+    return [namespace, anyNamespace].flatMap((each) => [...(this.#held[kind].get(each)?.values() ?? [])])
   }
 
   hasHeld(kind: HeldKind): boolean {
@@ -109,18 +110,19 @@ export class PodIndex {
     this.#bySelector.change(slot, info, by)
     for (const namespace of [info.namespace, anyNamespace])
       for (const counter of this.#countersByNamespace.get(namespace) ?? []) if (counter.matches(info)) bump(counter, slot, by)
-    for (const kind of heldKinds) {
-      const terms = info.terms[kind]
-      if (terms.length === 0) continue
-      const held = this.#held[kind]
-      for (const term of terms) {
-        let entry = held.get(term.text)
-        if (!entry) held.set(term.text, (entry = { term, kind, counts: new Int32Array(slot + 1), total: 0 }))
-        bump(entry, slot, by)
-        entry.total += by
-        if (entry.total === 0) held.delete(term.text)
-      }
-    }
+    for (const kind of heldKinds) for (const term of info.terms[kind]) this.#changeHeld(kind, term, slot, by)
+  }
+
+  #changeHeld(kind: HeldKind, term: PodTerm, slot: number, by: 1 | -1): void {
+    const namespace = namespaceOf(term)
+    const held = this.#held[kind].get(namespace) ?? new Map<string, HeldTerm>()
+    const entry = held.get(term.text) ?? { term, kind, counts: new Int32Array(slot + 1), total: 0 }
+    bump(entry, slot, by)
+    entry.total += by
+    if (entry.total === 0) held.delete(term.text)
+    else held.set(term.text, entry)
+    if (held.size === 0) this.#held[kind].delete(namespace)
+    else this.#held[kind].set(namespace, held)
   }
 
   #counter(key: string, terms: readonly PodTerm[]): Counts {
@@ -129,7 +131,7 @@ export class PodIndex {
     const all = this.#all()
     const matches = (info: PodInfo): boolean => terms.every((term) => termMatches(term, info, this.#labelsOf))
     const byNamespaceLabels = terms.some(({ namespaceSelector }) => namespaceSelector !== nothing)
-    const [namespace = anyNamespace] = !byNamespaceLabels && terms[0]?.namespaces.size === 1 ? terms[0].namespaces : []
+    const namespace = terms[0] ? namespaceOf(terms[0]) : anyNamespace
     const counter: Counter = { counts: new Int32Array(all.length), matches, byNamespaceLabels, namespace }
     for (const [podNamespace, slots] of this.#slotsByNamespace) {
       if (namespace !== anyNamespace && namespace !== podNamespace) continue
@@ -145,4 +147,10 @@ export class PodIndex {
     counters?.delete(counter)
     if (counters?.size === 0) this.#countersByNamespace.delete(counter.namespace)
   }
+}
+
+/** Returns the only namespace in which the term can match, or `anyNamespace`. */
+function namespaceOf({ namespaces, namespaceSelector }: PodTerm): string {
+  const [only = anyNamespace] = namespaceSelector === nothing && namespaces.size === 1 ? namespaces : []
+  return only
 }

@@ -43,7 +43,7 @@ interface Domains {
 /** Counts the existing pods whose required anti-affinity matches this pod, by topology key and domain. */
 function repellingDomains(pod: PodInfo, { index, nodes, namespaceLabels }: Snapshot): Map<string, Domains> {
   const found = new Map<string, Domains>()
-  for (const held of index.held('antiAffinity')) {
+  for (const held of index.held('antiAffinity', pod.namespace)) {
     if (!termMatches(held.term, pod, namespaceLabels)) continue
     const { topologyKey } = held.term
     let domains = found.get(topologyKey)

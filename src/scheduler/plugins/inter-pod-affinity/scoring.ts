@@ -24,7 +24,7 @@ export function scoreByPeers({ pod, slots, snapshot, into, hardWeight, ignoreExi
   for (const term of preferredAntiAffinity) sums.add(term.topologyKey, index.matchingTerm(term), -term.weight)
   for (const [kind, sign] of existing) {
     if (kind === 'affinity' && hardWeight === 0) continue
-    for (const held of index.held(kind)) {
+    for (const held of index.held(kind, pod.namespace)) {
       if (!termMatches(held.term, pod, namespaceLabels)) continue
       sums.add(held.term.topologyKey, held, kind === 'affinity' ? hardWeight : sign * held.term.weight)
     }
