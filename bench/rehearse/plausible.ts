@@ -18,8 +18,8 @@ function assertOutcome({ name, workloads }: ScenarioResult, kind: string, outcom
 function assertLoss(scenario: ScenarioResult): void {
   const { name, nodes, simulatedSeconds, workloads } = scenario
   ok(
-    simulatedSeconds > 300 && simulatedSeconds < 3600,
-    `${name}: took ${simulatedSeconds} s, but evictions start after 300 s and take minutes`,
+    simulatedSeconds > 300 && simulatedSeconds < 600 + 10 * nodes.length,
+    `${name}: took ${simulatedSeconds} s, but evictions start after 300 s and reach one node every 10 s`,
   )
   ok(
     workloads.some(({ timeline = [] }) => timeline.length > 2 && timeline.at(-1)?.ready === timeline[0]?.ready),

@@ -2,6 +2,7 @@
 import { type Blocker, type ScenarioResult, type WorkloadResult, worseFirst } from '../availability/rehearsal.js'
 import { withShortage } from './explain/capacity.js'
 import { workloadResult } from './explain/workloads.js'
+import { duration } from './phrases.js'
 import { playDrain } from './play/drain.js'
 import { playLoss } from './play/loss.js'
 import type { Player } from './play/player.js'
@@ -53,8 +54,9 @@ async function playRun({ player, scenario, hasControlPlane, runsMax, onProgress 
   const { observer, inventory } = simulation
   const { type, nodes } = scenario
   const onNode = (done: number): void => onProgress(`run ${number}, node ${done + 1} of ${nodes.length}`)
+  const onStep = (): void => onProgress(`run ${number}, at ${duration(observer.activeSeconds)}`)
   const blockers = type === 'drain' ? await playDrain(simulation, scenario, onNode) : []
-  if (type === 'lose') await playLoss(simulation, nodes, hasControlPlane)
+  if (type === 'lose') await playLoss(simulation, nodes, hasControlPlane, onStep)
   const simulatedSeconds = observer.activeSeconds
   const isContended = [...observer.histories.values()].some(({ wasPreempted, unschedulable }) => wasPreempted || unschedulable)
   const played = { simulation, scenario, hasControlPlane, isBlocked: blockers.length > 0 }

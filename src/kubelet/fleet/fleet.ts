@@ -7,7 +7,7 @@ import type { Client } from '../../client/client.js'
 import type { EventRecorder } from '../../client/event-recorder.js'
 import { eventRecorder } from '../../client/event-recorder/recorder.js'
 import { compactObjects } from '../../client/informers/compact.js'
-import { informerFactory } from '../../client/informers/informers.js'
+import { type InformerFactory, informerFactory } from '../../client/informers/informers.js'
 import { resources } from '../../client/resources.js'
 import { TokenBucket } from '../../client/token-bucket.js'
 import { NodeStatusManager } from '../nodes/node-status-manager.js'
@@ -32,6 +32,8 @@ export interface FleetOptions extends ComponentDeps {
   readonly client: Client
   /** Renews the Leases, so that they do not wait behind the pod writes of `client`. Defaults to `client`. */
   readonly leaseClient?: Client
+  /** The informers of another component in this process. By default, the fleet has its own. */
+  readonly informers?: InformerFactory | undefined
   readonly identity: Omit<FleetIdentity, 'runtimeVersion'>
   readonly version: string
   readonly nodes: readonly FleetNode[]
@@ -114,7 +116,7 @@ class RunningFleet implements Fleet {
     this.#writes = new WriteQueue({ clock, logger, inFlightMax: podWritesMax })
     this.#leaseWrites = new WriteQueue({ clock, logger, inFlightMax: leaseWritesMax })
     const { signal } = this.#ending
-    const informers = informerFactory({ client, clock, logger, random, signal, transform: compactObjects() })
+    const informers = options.informers ?? informerFactory({ client, clock, logger, random, signal, transform: compactObjects() })
     const recorder = eventRecorder({ ...options, signal, component: 'kubelet' })
     this.#recorder = recorder
     this.#kwokWarnings = new TokenBucket(eventAllowance, clock.now())
@@ -151,7 +153,7 @@ class RunningFleet implements Fleet {
     })
     this.#nodes = informers.informer<Node>(resources.nodes)
     this.#nodes.addIndex('ip', internalIps)
-    this.#pods = informers.informer<Pod>(resources.pods, { fieldSelector: 'spec.nodeName!=' })
+    this.#pods = informers.informer<Pod>(resources.pods, options.informers ? {} : { fieldSelector: 'spec.nodeName!=' })
     this.#pods.addIndex('node', (pod) => (pod.spec?.nodeName ? [pod.spec.nodeName] : []))
     for (const power of options.kwokNodes ?? []) this.setKwokPower(power)
     const volumes: AttachedVolumes = new AttachedVolumes({

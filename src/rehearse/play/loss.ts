@@ -8,13 +8,22 @@ import type { Simulation } from './simulation.js'
 /** A pod that stays on a lost node for longer than this counts as never replaced. */
 export const tolerationMsMax = 2 * 3_600_000
 
-export async function playLoss(simulation: Simulation, nodes: readonly string[], hasControlPlane: boolean): Promise<void> {
+export async function playLoss(
+  simulation: Simulation,
+  nodes: readonly string[],
+  hasControlPlane: boolean,
+  onStep: () => void,
+): Promise<void> {
   const { observer, runtime } = simulation
   for (const name of nodes) observer.lose(name)
   if (!hasControlPlane) return
   // To the control plane, a paused node looks like a dead one. Its containers do not restart when the run is rewound.
   for (const name of nodes) if (runtime.isRunningNode(name)) await runtime.setPower(name, 'paused')
-  if (await simulation.advanceUntil(() => hasRecovered(simulation, nodes), 10_000)) return
+  const isDone = (): boolean => {
+    onStep()
+    return hasRecovered(simulation, nodes)
+  }
+  if (await simulation.advanceUntil(isDone, 10_000)) return
   const delays = nodes.flatMap((name) => evictionDelaysOn(simulation, name)).filter((ms) => ms <= tolerationMsMax)
   for (const ms of delays) simulation.expectChangeIn(ms)
   if (delays.length > 0) await simulation.advanceUntilRest()

@@ -44,7 +44,7 @@ export class Observer {
     this.#clock = clock
     this.#pods = pods
     this.#werePending = new Set(inventory.pods.filter(({ spec }) => !spec?.nodeName).map(({ metadata }) => metadata.uid))
-    pods.addIndex('node', ({ spec }) => [spec?.nodeName ?? ''])
+    pods.addIndex('placement', ({ spec }) => [spec?.nodeName ?? ''])
     pods.addIndex('workload', (pod) => [inventory.workloadIdOf(pod)])
     pods.addHandler({
       onAdd: (_pod, isInitial) => isInitial || this.noteChange(),
@@ -68,7 +68,7 @@ export class Observer {
   }
 
   podsOn(node: string): readonly Pod[] {
-    return this.#pods.lister.by('node', node)
+    return this.#pods.lister.by('placement', node)
   }
 
   podsOf(workloadId: string): readonly Pod[] {

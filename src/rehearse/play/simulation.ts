@@ -6,15 +6,13 @@ import type { Node, Pod } from '../../api/types/core-v1.js'
 import type { AdmissionPlugin } from '../../apiserver/admission/admission.js'
 import type { AdmissionChoice } from '../../apiserver/admission/plugins.js'
 import type { RestRequest } from '../../apiserver/rest/context.js'
-import { messageOf, QuorateError } from '../../base/errors.js'
-import { silentLogger } from '../../base/logger.js'
+import { assert, messageOf, QuorateError } from '../../base/errors.js'
 import { nextTurn } from '../../base/next-turn.js'
 import { seededRandom } from '../../base/random.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import type { Client } from '../../client/client.js'
 import type { Lister } from '../../client/informer.js'
-import { compactObjects } from '../../client/informers/compact.js'
-import { type InformerFactory, informerFactory } from '../../client/informers/informers.js'
+import type { InformerFactory } from '../../client/informers/informers.js'
 import { resources } from '../../client/resources.js'
 import type { Seed } from '../../copy/seed/seed.js'
 import { bodyOf } from '../../sdk/runtime/activity.js'
@@ -47,6 +45,8 @@ const idleTurns = 12
 const creationJitterMs = 200
 /** A controller replaces a pod that a kubelet refuses without any back-off, so the cluster would never come to rest. */
 const refusalsMax = 20
+/** The binder's periodic pass reads every volume, and only repeats what its watches have triggered. */
+const persistentVolumeSyncPeriodMs = 300_000
 const revisionsMax = 2_000
 const readOnly = serviceUnavailable('the copy is being rewound')
 const userName = 'quorate-rehearse'
@@ -83,8 +83,13 @@ export class Simulation {
       // A source that is itself a seeded test cluster has the UIDs that small seeds generate.
       seed: seed + 2 ** 30,
       controllers,
-      controllerOptions: { ...timings, skipsReplicaSetStatus: !controllers.includes('deployment-controller') },
+      controllerOptions: {
+        ...timings,
+        persistentVolumeSyncPeriodMs,
+        skipsReplicaSetStatus: !controllers.includes('deployment-controller'),
+      },
       isQuiet: true,
+      sharesInformers: true,
       admission: admissionWith((pod) => simulation && simulation.#admit(pod)),
       async intercept(rest, serve) {
         if (simulation && simulation.#rejectsWrites && rest.request.method !== 'GET') throw readOnly
@@ -94,9 +99,9 @@ export class Simulation {
       },
     })
     const client = runtime.clientAs(masterUser(userName), userName)
-    const informers = informerFactory({ client, clock, random, signal, logger: silentLogger, transform: compactObjects() })
+    const informers = runtime.running()[0]?.informers
+    assert(informers, 'a single control plane has informers')
     simulation = new Simulation(start, { runtime, clock, client }, informers, ending)
-    informers.start()
     await informers.synced()
     await simulation.settle()
     return simulation

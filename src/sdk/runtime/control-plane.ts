@@ -7,7 +7,7 @@ import { type Clock, sleepWith } from '../../base/clock.js'
 import type { ComponentDeps } from '../../base/component.js'
 import type { Client } from '../../client/client.js'
 import { compactObjects } from '../../client/informers/compact.js'
-import { informerFactory } from '../../client/informers/informers.js'
+import { type InformerFactory, informerFactory } from '../../client/informers/informers.js'
 import { electLeader } from '../../client/leader-election/leader-election.js'
 import { restClient } from '../../client/rest-client.js'
 import { type ControllerSettings, type InProcessDeps, startControllers, startScheduler } from '../../components/in-process/controllers.js'
@@ -33,6 +33,8 @@ export class ControlPlane {
   readonly name: string
   readonly server: ApiServer
   state: 'starting' | 'running' | 'paused' | 'killed' = 'starting'
+  /** The informers of the controllers and the scheduler, unless they elect leaders. */
+  informers: InformerFactory | undefined
   readonly #options: ControlPlaneOptions
   readonly #ending = new AbortController()
   readonly #open: Exchange[] = []
@@ -65,6 +67,7 @@ export class ControlPlane {
         if (hasScheduler) void this.#campaign('kube-scheduler', startScheduler)
       } else {
         const deps = this.#depsOf('kube-controller-manager', this.#ending.signal)
+        this.informers = deps.informers
         runControllers(deps)
         if (hasScheduler) startScheduler({ ...deps, client: this.#clientOf('kube-scheduler') })
       }

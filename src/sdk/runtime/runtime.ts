@@ -51,6 +51,8 @@ export interface RuntimeOptions extends ClusterOptions, Pick<ApiServerOptions, '
   readonly controllerOptions?: Partial<ControllerOptions>
   /** If true, nothing writes Events or heartbeats, which are most of the work of a large cluster on a virtual clock. */
   readonly isQuiet?: boolean
+  /** If true, the nodes use the caches of the control plane, which saves memory. That control plane must then never fail. */
+  readonly sharesInformers?: boolean
   /** Saves generating them, for a caller that starts many clusters. */
   readonly keys?: Keys
 }
@@ -136,6 +138,7 @@ export class Runtime {
     this.#simulation = new InProcessNodes({
       ...this.#deps,
       heartbeatClock: this.#options.isQuiet ? stoppedClock(this.clock) : this.#routineClock,
+      informers: this.#options.sharesInformers ? first.informers : undefined,
       client,
       nodes: this.#nodes,
       // A copy lacks the Secrets and ConfigMaps of its pods.
@@ -283,8 +286,6 @@ export class Runtime {
       simulation: { permissive, route },
       faults,
       intercept,
-      // Streaming a large list to every informer at the same time causes many full garbage collections.
-      isEnabled: (gate) => gate !== 'WatchList' || !this.#options.isQuiet,
       reconcileEndpoints: !this.#options.isQuiet,
       admission: this.#options.admission,
       onResponse: (response) => this.activity.record(response),
