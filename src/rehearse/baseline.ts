@@ -4,16 +4,17 @@ import { QuorateError } from '../base/errors.js'
 import type { ClusterCopy, Gap } from '../copy/copy.js'
 import { applyManifests } from '../copy/seed/apply.js'
 import { seedOf } from '../copy/seed/seed.js'
+import { readObjects } from '../copy/seed/write.js'
 import { createKeys } from '../sdk/runtime/runtime.js'
 import { applyAutoscalerLimits } from './autoscalers.js'
 import { nodeTimingsOf } from './control-plane.js'
 import { allControllers, controllersFor } from './controllers.js'
+import { essentialsOf, usedObjects } from './essentials.js'
 import { isWebhookConfiguration } from './explain/shared-services.js'
 import { Inventory } from './inventory.js'
 import { unschedulableMessage } from './play/observer.js'
 import { Replacements } from './play/replacements.js'
 import { Simulation, type Start } from './play/simulation.js'
-import { essentialsOf, snapshotOf } from './snapshot.js'
 
 export interface Baseline {
   readonly start: Start
@@ -40,7 +41,7 @@ export async function baselineOf(copy: ClusterCopy, changes: readonly UnknownObj
   try {
     const rejected = await install(simulation, seed.manifests)
     if (changes.length > 0) await applyChanges(simulation, seedOf({ ...copy, objects: [], manifests: changes }).manifests)
-    const objects = await snapshotOf(simulation.client)
+    const objects = usedObjects(await readObjects(simulation.runtime.store, inventory.objects))
     const atRest = new Inventory(objects)
     const start: Start = {
       ...first,

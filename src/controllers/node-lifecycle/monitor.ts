@@ -80,6 +80,7 @@ export class Monitor {
     const now = { wallMs: view.clock.now(), monotonicMs: view.clock.monotonic() }
     const busy: EvaluatedNode[] = []
     for (const node of nodes) {
+      if (this.#isStillHealthy(node, now)) continue
       const seen = { node, evaluation: this.#evaluate(node, view, now) }
       if (this.#needsWork(seen)) busy.push(seen)
       else this.#remember(seen)
@@ -125,12 +126,20 @@ export class Monitor {
     this.#unmarked.delete(name)
   }
 
+  /** Records the heartbeat of a simulated node that sends none. Returns true if the node has not changed since it was last found healthy. */
+  #isStillHealthy(node: Node, now: Now): boolean {
+    const { name = '' } = node.metadata
+    const health = this.#options.isNodeRunning?.(name) && this.#health.get(name)
+    if (!health) return false
+    health.probedMs = now.monotonicMs
+    const ready = this.#ready.get(name)
+    return ready?.status === 'True' && ready === readyOf(node) && !node.spec?.taints && !this.#unmarked.has(name)
+  }
+
   #evaluate(node: Node, view: View, now: Now, liveLease?: Lease): HealthEvaluation {
     const { name = '' } = node.metadata
     const lease = liveLease ?? view.lister<Lease>(resources.leases).get(`${nodeLeaseNamespace}/${name}`)
-    const known = this.#health.get(name)
-    if (known && this.#options.isNodeRunning?.(name)) known.probedMs = now.monotonicMs
-    return evaluateNodeHealth(node, lease, known, this.#options.grace, now)
+    return evaluateNodeHealth(node, lease, this.#health.get(name), this.#options.grace, now)
   }
 
   #remember({ node, evaluation }: EvaluatedNode): void {

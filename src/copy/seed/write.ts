@@ -2,7 +2,7 @@
 import { keyOf, type UnknownObject } from '../../api/object.js'
 import { builtinResources } from '../../api/registry.js'
 import type { CustomResourceDefinition } from '../../api/types/apiextensions-v1.js'
-import { encodeForStore } from '../../apiserver/cacher/cell.js'
+import { decodeStored, encodeForStore } from '../../apiserver/cacher/cell.js'
 import { customStorePrefix, storePrefix } from '../../apiserver/registry/resource.js'
 import { strategies } from '../../apiserver/registry/strategies.js'
 import { kindKey } from '../../client/served-resources.js'
@@ -10,20 +10,43 @@ import type { Store } from '../../storage/store.js'
 import { objectsOfKind } from '../copy.js'
 import { typeOf } from './draft.js'
 
-/** A rehearsal starts many clusters from the same objects. */
+interface SeedEntry {
+  readonly key: string
+  readonly value: Uint8Array
+  readonly object: UnknownObject
+}
+
+/** A rehearsal starts several clusters from the same objects. */
 const encodings = new WeakMap<UnknownObject, Uint8Array>()
 const concurrentWrites = 1_000
 
 export async function writeObjects(store: Store, objects: readonly UnknownObject[]): Promise<void> {
+  const entries = entriesOf(objects)
+  for (let at = 0; at < entries.length; at += concurrentWrites)
+    await Promise.all(entries.slice(at, at + concurrentWrites).map(({ key, value }) => store.commit({ key, expect: 'any', value })))
+}
+
+/** Returns all objects of a store. Those of `written` that have not changed are returned as they are, which saves parsing them. */
+export async function readObjects(store: Store, written: readonly UnknownObject[]): Promise<UnknownObject[]> {
+  const known = new Map(entriesOf(written).map((entry) => [entry.key, entry]))
+  const ranges = await Promise.all([...new Set(storePrefixes(written).values())].map((prefix) => store.range(prefix)))
+  return ranges
+    .flatMap(({ entries }) => entries)
+    .map(({ key, value, revision }) => {
+      const before = known.get(key)
+      return before && Buffer.compare(before.value, value) === 0 ? before.object : decodeStored(value, revision)
+    })
+}
+
+function entriesOf(objects: readonly UnknownObject[]): SeedEntry[] {
   const prefixes = storePrefixes(objects)
-  const write = async (object: UnknownObject): Promise<void> => {
+  return objects.map((object) => {
     const prefix = prefixes.get(typeOf(object))
     if (!prefix) throw new Error(`cannot store ${typeOf(object)} ${keyOf(object)}: its kind is not built in and has no CRD`)
     const value = encodings.get(object) ?? encodeForStore(object)
     encodings.set(object, value)
-    await store.commit({ key: prefix + keyOf(object), expect: 'any', value })
-  }
-  for (let at = 0; at < objects.length; at += concurrentWrites) await Promise.all(objects.slice(at, at + concurrentWrites).map(write))
+    return { key: prefix + keyOf(object), value, object }
+  })
 }
 
 /** Returns the key prefix of each built-in type, and of each type that a CRD among the objects defines. */

@@ -6,7 +6,7 @@ import { sameJson } from '../../api/same-json.js'
 import type { Container, Pod, PodSpec } from '../../api/types/core-v1.js'
 import { simulationPrefix } from '../../api/well-known.js'
 import { type Inventory, isServing } from '../inventory.js'
-import { slimSpec } from '../snapshot.js'
+import { slimSpec } from '../essentials.js'
 
 /** The time to pull an image and start a container, for a workload without a history. */
 export const assumedStartSeconds = 10

@@ -1,31 +1,20 @@
-/** Saves the objects of a simulation. Every run parses them again, so this leaves out the parts that cannot affect an outcome. */
-import { storedVersionOf } from '../api/conversion/conversion.js'
-import { apiVersionOf, keyOf, type KubeObject, type UnknownObject } from '../api/object.js'
+/** Leaves out the objects and fields that cannot affect an outcome, because a simulation parses and compares them many times. */
+import { keyOf, type KubeObject, type UnknownObject } from '../api/object.js'
 import { isMirrorPod } from '../api/pods/pod-state.js'
-import { builtinResources } from '../api/registry.js'
 import type { Container, ContainerStatus, Pod, PodSpec } from '../api/types/core-v1.js'
 import { serviceNameLabel } from '../api/well-known.js'
-import type { Client } from '../client/client.js'
-import { compactObjects } from '../client/informers/compact.js'
-import { listAll } from '../client/list-all.js'
 import { servedWebhooks } from './explain/shared-services.js'
 
 const unusedKinds = ['ConfigMap', 'Endpoints', 'Event', 'Ingress', 'IPAddress', 'Lease', 'NetworkPolicy', 'Secret']
 
-export async function snapshotOf(client: Client): Promise<UnknownObject[]> {
-  const lists: UnknownObject[][] = []
-  for (const info of builtinResources()) {
-    const apiVersion = apiVersionOf(info)
-    if (!info.verbs.includes('watch') || apiVersionOf(storedVersionOf(info)) !== apiVersion) continue
-    const { items } = await listAll(client.resource<UnknownObject>(info), {})
-    items.forEach(compactObjects())
-    lists.push(items.map((item) => ({ ...item, apiVersion, kind: info.kind })))
-  }
-  return essentialsOf(lists.flat())
+/** Returns the objects that matter, with slim pods. The objects that `manifests` may change or need stay whole. */
+export function essentialsOf(objects: readonly UnknownObject[], manifests: readonly UnknownObject[]): UnknownObject[] {
+  const used = usedObjects(objects, manifests)
+  if (manifests.some(({ kind }) => kind === 'Pod')) return used
+  return used.map((object) => (object.kind === 'Pod' ? (slimPod(object as Pod) as UnknownObject) : object))
 }
 
-/** `manifests` can add webhooks, whose Services are then needed too. */
-export function essentialsOf(objects: readonly UnknownObject[], manifests: readonly UnknownObject[] = []): UnknownObject[] {
+export function usedObjects(objects: readonly UnknownObject[], manifests: readonly UnknownObject[] = []): UnknownObject[] {
   const services = new Set(servedWebhooks([...objects, ...manifests]).map(({ service }) => service))
   const changed = new Set(manifests.map(({ kind }) => kind))
   const isUsed = ({ kind = '', metadata }: KubeObject): boolean => {
@@ -34,9 +23,7 @@ export function essentialsOf(objects: readonly UnknownObject[], manifests: reado
     if (kind === 'EndpointSlice') return services.has(`${metadata.namespace}/${metadata.labels?.[serviceNameLabel]}`)
     return !unusedKinds.includes(kind)
   }
-  return objects
-    .filter(isUsed)
-    .map((object) => (object.kind === 'Pod' && !changed.has('Pod') ? (slimPod(object as Pod) as UnknownObject) : object))
+  return objects.filter(isUsed)
 }
 
 function slimPod(pod: Pod): Pod {
