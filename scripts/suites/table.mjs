@@ -56,7 +56,7 @@ const longSuites = [
   {
     name: 'docker',
     summary: 'Labs in a private Docker engine, as an ordinary user',
-    minutes: 30,
+    minutes: 35,
     machine: ['root', 'Debian'],
     programs: [...enginePrograms, 'docker', 'dockerd', 'docker-registry', 'busybox'],
     guards: [...containerDriver, 'src/cli/kind/', 'test/lab/docker/'],
@@ -66,7 +66,7 @@ const longSuites = [
   {
     name: 'podman',
     summary: 'Labs in a private Podman engine, as an ordinary user',
-    minutes: 15,
+    minutes: 7,
     machine: ['root', 'Debian'],
     programs: [...enginePrograms, 'podman', '/usr/lib/podman/netavark', '/usr/lib/podman/aardvark-dns'],
     guards: [...containerDriver, 'test/lab/podman/'],
@@ -213,7 +213,7 @@ const longSuites = [
   {
     name: 'rehearse',
     summary: "Rehearsals against real failures on upstream's control plane",
-    minutes: 20,
+    minutes: 25,
     programs: ['go', 'kubectl'],
     guards: ['src/rehearse/', 'src/copy/', 'src/scheduler/', 'src/controllers/', 'test/upstream/rehearse/'],
     options: { SEED: '1', COUNT: '20', JOBS: '4', QUIET: '25', QUORATE_KUBERNETES_DIR: 'DIRECTORY' },
