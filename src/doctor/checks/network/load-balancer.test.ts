@@ -5,7 +5,7 @@ import { serviceOf } from './testdata/objects.js'
 
 let patient: Patient
 beforeAll(async () => {
-  patient = await startPatient()
+  patient = await startPatient({ controllers: ['*', '-load-balancer-address-controller'] })
 })
 afterAll(() => patient.stop())
 

@@ -5,6 +5,12 @@ import { autoscaler } from './autoscaler.js'
 let patient: Patient
 beforeAll(async () => {
   patient = await startPatient()
+  // An APIService without a server hides the built-in metrics API.
+  const service = { namespace: 'kube-system', name: 'metrics-server' }
+  await patient.client.resource(resources.apiServices).create({
+    metadata: { name: 'v1beta1.metrics.k8s.io' },
+    spec: { group: 'metrics.k8s.io', version: 'v1beta1', groupPriorityMinimum: 100, versionPriority: 100, service },
+  })
   for (const name of ['web', 'api']) await patient.client.resource(resources.deployments).create(deploymentOf(name, 1))
 })
 afterAll(() => patient.stop())

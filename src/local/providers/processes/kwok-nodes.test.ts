@@ -9,19 +9,17 @@ import { parseFleetNodes } from '../../../kubelet/fleet/nodes-file.js'
 import type { LocalCluster } from '../../cluster.js'
 import type { LocalContext } from '../../context.js'
 import { thisPlatform } from '../../home/platform.js'
-import { queryApi } from '../../status/status.js'
+import * as status from '../../status/status.js'
 import { createCluster } from './create.js'
 import { deleteCluster } from './delete.js'
 import { fleetFiles } from './fleet-nodes.js'
 import { processesProvider } from './provider.js'
 
-vi.mock(import('../../status/status.js'), async (original) => ({ ...(await original()), queryApi: vi.fn() }))
-
 let context: LocalContext
 let cluster: LocalCluster
 
 const kwokNode = (name: string, uid = name): Node => ({ metadata: { name, uid, annotations: { 'kwok.x-k8s.io/node': 'fake' } } })
-const serve = (nodes: Node[] | undefined) => vi.mocked(queryApi).mockResolvedValue(nodes && { nodes, leases: [] })
+const serve = (nodes: Node[] | undefined) => vi.spyOn(status, 'queryApi').mockResolvedValue(nodes && { nodes, leases: [] })
 const halted = (): string[] =>
   parseFleetNodes(readFileSync(fleetFiles(cluster.paths).nodes, 'utf8'), 'nodes', silentLogger).kwokNodes.map(
     ({ name, state }) => `${name} ${state}`,
@@ -44,6 +42,7 @@ beforeEach(async () => {
 })
 
 afterEach(async () => {
+  vi.restoreAllMocks()
   await deleteCluster(context, 'dev')
   rmSync(context.home, { recursive: true })
 })
