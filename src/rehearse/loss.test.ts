@@ -173,3 +173,8 @@ test('the nodes of a lost zone are tainted ten seconds apart', async () => {
   const { of } = await play([...zone('a'), ...zone('b'), app('web', { zone: 'a', replicas: 5, cpu: '3' })], zoneA)
   expect(of.web.timeline.slice(2).map(({ seconds }) => Math.round(seconds))).toEqual([365, 375, 385, 395, 405])
 })
+
+test("losing a node named cp-1 does not stop the simulation's own control plane", async () => {
+  const { of } = await play([node('cp-1'), node('b1'), app('web', { zone: 'c' })], { lose: ['node=cp-1'] })
+  expect(of.web.outcome).toBe('interrupted')
+})

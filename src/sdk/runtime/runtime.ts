@@ -182,7 +182,9 @@ export class Runtime {
   async setPower(name: string, state: 'running' | 'paused' | 'killed'): Promise<void> {
     this.#routineClock?.noteActivity()
     const controlPlane = this.controlPlanes.get(name)
-    if (!controlPlane) return this.#setNodePower(name, state)
+    // A copy can have a node with the name of one of this cluster's own control planes.
+    const isCopiedNode = this.#options.contents && this.#simulation?.fleet.node(name)
+    if (!controlPlane || isCopiedNode) return this.#setNodePower(name, state)
     if (controlPlane.state === state || controlPlane.state === 'starting') return
     if (state === 'killed') return controlPlane.kill()
     if (controlPlane.state === 'paused') return controlPlane.resume()

@@ -17,7 +17,7 @@ const batchSize = 6
 
 /** Returns what the doctor finds for each case. All cases share one cluster and one passage of time. */
 async function diagnoseTogether(cases: readonly Case[], nodes?: Case['nodes']): Promise<Map<Case, Diagnoses>> {
-  const { client, clock, stop } = await startPatient({ nodes: nodes ?? 2 })
+  const { client, clock, stop } = await startPatient({ nodes: nodes ?? 2, controllers: ['*', '-load-balancer-address-controller'] })
   try {
     await buildCases(client, cases, (ms) => clock.advance(ms))
     await clock.advance(settleMs)
