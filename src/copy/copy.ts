@@ -2,7 +2,7 @@
  * A copy holds the objects that decide where a cluster's pods run and what happens when they fail. `read/` takes one from a live cluster
  * or from files, and `seed/` turns it into the contents of a simulated cluster.
  */
-import type { UnknownObject } from '../api/object.js'
+import { keyOf, type KubeObject, type UnknownObject } from '../api/object.js'
 
 export interface ClusterCopy {
   /** The name of the kubeconfig context, or the paths of the files. */
@@ -32,4 +32,9 @@ export interface Gap {
 /** Returns the objects of a built-in kind. A custom resource can have the same kind, but not the same `apiVersion`. */
 export function objectsOfKind<T>(objects: readonly UnknownObject[], apiVersion: string, kind: string): T[] {
   return objects.filter((object) => object.kind === kind && object.apiVersion === apiVersion) as T[]
+}
+
+/** Returns the same objects as `objectsOfKind`, by NAMESPACE/NAME or NAME. */
+export function objectsByKey<T extends KubeObject>(objects: readonly UnknownObject[], apiVersion: string, kind: string): Map<string, T> {
+  return new Map(objectsOfKind<T>(objects, apiVersion, kind).map((object) => [keyOf(object), object]))
 }

@@ -1,13 +1,13 @@
 /** Indexes the objects of a cluster at rest. Every scenario starts from these objects, and is compared with them. */
 import { isReady } from '../api/conditions.js'
 import { groupBy } from '../api/lists.js'
-import { type KubeObject, keyOf, parseApiVersion, type UnknownObject } from '../api/object.js'
+import { type KubeObject, parseApiVersion, type UnknownObject } from '../api/object.js'
 import { controllerOf } from '../api/owner.js'
 import { isMirrorPod, isPodActive, isPodFinished } from '../api/pods/pod-state.js'
 import { labelSelectorOf } from '../api/selectors/label.js'
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, PodTemplateSpec } from '../api/types/core-v1.js'
 import type { PodDisruptionBudget } from '../api/types/policy-v1.js'
-import { objectsOfKind } from '../copy/copy.js'
+import { objectsByKey, objectsOfKind } from '../copy/copy.js'
 
 export interface WorkloadName {
   readonly kind: string
@@ -54,6 +54,11 @@ export function isDaemonPod(pod: Pod): boolean {
   return controllerOf(pod)?.kind === 'DaemonSet'
 }
 
+/** Returns whether the pod runs and does not belong to its node. */
+export function isEvictable(pod: Pod): boolean {
+  return isPodActive(pod) && !isDaemonPod(pod) && !isMirrorPod(pod)
+}
+
 export class Inventory {
   readonly objects: readonly UnknownObject[]
   readonly nodes: ReadonlyMap<string, Node>
@@ -66,11 +71,11 @@ export class Inventory {
 
   constructor(objects: readonly UnknownObject[]) {
     this.objects = objects
-    this.nodes = byKey(objectsOfKind<Node>(objects, 'v1', 'Node'))
+    this.nodes = objectsByKey(objects, 'v1', 'Node')
     this.pods = objectsOfKind<Pod>(objects, 'v1', 'Pod').filter((pod) => !isPodFinished(pod))
     this.#controllers = new Map(objects.filter(isBuiltInController).map((object) => [object.metadata.uid, object]))
-    this.#claims = byKey(objectsOfKind(objects, 'v1', 'PersistentVolumeClaim'))
-    this.#volumes = byKey(objectsOfKind(objects, 'v1', 'PersistentVolume'))
+    this.#claims = objectsByKey(objects, 'v1', 'PersistentVolumeClaim')
+    this.#volumes = objectsByKey(objects, 'v1', 'PersistentVolume')
     const budgets = objectsOfKind<PodDisruptionBudget>(objects, 'policy/v1', 'PodDisruptionBudget')
     this.#budgets = groupBy(budgets, ({ metadata }) => metadata.namespace)
     this.workloads = this.#listWorkloads()
@@ -132,8 +137,4 @@ export class Inventory {
 /** Returns true for one version of a Deployment, or of a similar object such as an Argo Rollout or an OpenShift DeploymentConfig. */
 function isRevision(controller: PodController): boolean {
   return (controller.kind === 'ReplicaSet' || controller.kind === 'ReplicationController') && controllerOf(controller) !== undefined
-}
-
-function byKey<T extends KubeObject>(objects: readonly T[]): Map<string, T> {
-  return new Map(objects.map((object) => [keyOf(object), object]))
 }

@@ -4,6 +4,7 @@ import { withExamples } from '../../component-base/help-examples.js'
 import { checkSummaries, explain } from '../../doctor/explain.js'
 import { localContext } from '../local/context.js'
 import { outputOption } from '../local/output.js'
+import { repeated } from '../repeated-flag.js'
 import { type ExamineFlags, examineBundle, examineTarget } from './examine.js'
 import { examineFiles } from './files/examine-files.js'
 import { reportText } from './report.js'
@@ -23,11 +24,7 @@ export function addDoctor(program: Command): void {
     .summary('Find the root causes of failures in any Kubernetes cluster')
     .description('Find the root causes of failures in any Kubernetes cluster (read-only unless you pass --probe)')
     .option('-n, --namespace <name>', 'Namespace to check (default: all namespaces)')
-    .option(
-      '--ssh <hosts>',
-      'Hosts to inspect over SSH, as [USER@]HOST (comma-separated or repeated)',
-      (value: string, earlier: string[] | undefined) => [...(earlier ?? []), value],
-    )
+    .option('--ssh <hosts>', 'Hosts to inspect over SSH, as [USER@]HOST (comma-separated or repeated)', repeated)
     .option('--complete', 'Read the logs of all pods and all custom resources in full, however large the cluster is')
     .option('--probe', 'Also test DNS, Services and the pod network with traffic from temporary pods')
     .addOption(imageOption())
@@ -61,7 +58,7 @@ export function addDoctor(program: Command): void {
         '--from <path>',
         'File or directory of exported objects to diagnose instead of a cluster, or - for standard input (repeatable)',
       )
-        .argParser((path: string, earlier: string[] | undefined) => [...(earlier ?? []), path])
+        .argParser(repeated)
         .conflicts(['kubeconfig', 'context', 'cluster', 'ssh', 'bundle', 'fromBundle', 'probe', 'image']),
     )
     .option('--list', 'List the available checks and exit')

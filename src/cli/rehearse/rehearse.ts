@@ -12,6 +12,7 @@ import { accessOf, clientOf, type TargetFlags, withTargetOptions } from '../doct
 import { localContext } from '../local/context.js'
 import { outputOption } from '../local/output.js'
 import { withStatusLine } from '../local/status-line.js'
+import { repeated } from '../repeated-flag.js'
 
 interface Flags extends TargetFlags {
   readonly from?: string[]
@@ -61,10 +62,6 @@ export function addRehearse(program: Command): void {
     ['quorate rehearse --drain pool=general --surge 1', 'Upgrade a node pool'],
     ['quorate rehearse --from export.yaml --apply fix.yaml', 'Test a fix on exported objects'],
   ])
-}
-
-function repeated(value: string, earlier: string[] | undefined): string[] {
-  return [...(earlier ?? []), value]
 }
 
 function countFrom(min: number): (text: string) => number {

@@ -1,17 +1,19 @@
 /** Builds the objects that a copy lacks, but whose existence follows from its other objects. */
-import { createHash } from 'node:crypto'
 import { keyOf, type KubeObject, type UnknownObject } from '../../api/object.js'
+import { sha256 } from '../../pki/digest.js'
 
 /** Is "true" on an object that the source does not have. */
 export const inferredAnnotation = 'quorate.dev/inferred'
 
 /** Returns the object with the mark of an inferred one. Unless it has a UID, it gets one that is the same in every run. */
 export function inferred<T extends KubeObject>(object: T): T & UnknownObject {
-  const hash = createHash('sha256')
-    .update(`${object.kind}/${keyOf(object)}`)
-    .digest('hex')
-  const uid = object.metadata.uid ?? hash.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5')
+  const uid = object.metadata.uid ?? stableUid(object)
   return annotated({ ...object, metadata: { ...object.metadata, uid } }, { [inferredAnnotation]: 'true' }) as T & UnknownObject
+}
+
+/** Returns a UID that depends only on the object's kind, namespace and name. */
+export function stableUid(object: KubeObject): string {
+  return sha256(`${object.kind}/${keyOf(object)}`).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5')
 }
 
 export function isInferred({ metadata }: KubeObject): boolean {

@@ -1,12 +1,12 @@
 /** Builds the objects that the stand-ins need and the source lacks. */
 import type { KubeObject, UnknownObject } from '../../api/object.js'
 import { simulatedCsiName } from '../../controllers/simulated-csi/simulated-csi.js'
-import { sha256 } from '../../pki/digest.js'
+import { stableUid } from '../seed/inferred.js'
 
 /** Returns `object` with a UID and a creation time if `cause` is a stored object, and unchanged if that is a manifest. */
 export function addedFor(cause: KubeObject, object: UnknownObject): UnknownObject {
   if (!cause.metadata.uid) return object
-  const uid = sha256(`${object.kind}/${object.metadata.name}`).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5')
+  const uid = stableUid(object)
   return { ...object, metadata: { ...object.metadata, uid, creationTimestamp: cause.metadata.creationTimestamp } }
 }
 

@@ -11,7 +11,7 @@ import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../a
 import type { CSIDriver, VolumeAttachment } from '../../api/types/storage-v1.js'
 import { attachmentName } from '../../controllers/attach-detach/names.js'
 import { claimNamesOf } from '../../controllers/common/claims-of-pods.js'
-import { objectsOfKind } from '../copy.js'
+import { objectsByKey, objectsOfKind } from '../copy.js'
 import { addedFor } from './added-objects.js'
 
 const storageV1 = 'storage.k8s.io/v1'
@@ -48,7 +48,7 @@ function missingDrivers(objects: readonly UnknownObject[]): UnknownObject[] {
     ...attached.map(({ name }) => driverOfVolumeName(name)),
     ...objectsOfKind<VolumeAttachment>(objects, storageV1, 'VolumeAttachment').map(({ spec }) => spec?.attacher),
   ])
-  const known = new Set(byKey(objects, storageV1, 'CSIDriver').keys())
+  const known = new Set(objectsByKey(objects, storageV1, 'CSIDriver').keys())
   return objectsOfKind<PersistentVolume>(objects, 'v1', 'PersistentVolume').flatMap((volume) => {
     const name = volume.spec?.csi?.driver
     if (!name || known.has(name)) return []
@@ -59,9 +59,9 @@ function missingDrivers(objects: readonly UnknownObject[]): UnknownObject[] {
 }
 
 function usesIn(objects: readonly UnknownObject[]): Uses {
-  const drivers = byKey<CSIDriver>(objects, storageV1, 'CSIDriver')
-  const volumes = byKey<PersistentVolume>(objects, 'v1', 'PersistentVolume')
-  const claims = byKey<PersistentVolumeClaim>(objects, 'v1', 'PersistentVolumeClaim')
+  const drivers = objectsByKey<CSIDriver>(objects, storageV1, 'CSIDriver')
+  const volumes = objectsByKey<PersistentVolume>(objects, 'v1', 'PersistentVolume')
+  const claims = objectsByKey<PersistentVolumeClaim>(objects, 'v1', 'PersistentVolumeClaim')
   const uses: Uses = new Map()
   const useOf = (nodeName: string, volumeName = ''): Use | undefined => {
     const volume = volumes.get(volumeName)
@@ -123,8 +123,4 @@ function withVolumes(node: Node, uses: readonly (readonly [name: string, use: Us
     },
   }
   return sameJson(changed, node) ? node : changed
-}
-
-function byKey<T extends KubeObject>(objects: readonly UnknownObject[], apiVersion: string, kind: string): Map<string, T> {
-  return new Map(objectsOfKind<T>(objects, apiVersion, kind).map((object) => [keyOf(object), object]))
 }

@@ -4,7 +4,7 @@ import { hasStandIn, standInAnnotation } from '../../api/stand-ins.js'
 import type { ValidatingWebhookConfiguration } from '../../api/types/admissionregistration-v1.js'
 import type { PersistentVolume, PersistentVolumeClaim, PersistentVolumeSpec } from '../../api/types/core-v1.js'
 import type { CSIDriver } from '../../api/types/storage-v1.js'
-import { storageProvisionerAnnotation } from '../../api/well-known.js'
+import { noProvisioner, storageProvisionerAnnotation } from '../../api/well-known.js'
 import { migratedProvisioners } from '../../controllers/persistent-volume-binder/claim-step.js'
 import { addedFor, controllerPermissions } from './added-objects.js'
 import { withAttachments } from './attachments.js'
@@ -39,7 +39,7 @@ function withStandIn(object: UnknownObject, hasCapacities: boolean): KubeObject 
     case 'admissionregistration.k8s.io/v1/ValidatingWebhookConfiguration':
       return marked(withoutUrls(object as ValidatingWebhookConfiguration))
     case 'storage.k8s.io/v1/StorageClass':
-      return object.provisioner === 'kubernetes.io/no-provisioner' ? object : marked(object)
+      return object.provisioner === noProvisioner ? object : marked(object)
     case 'storage.k8s.io/v1/CSIDriver':
       return marked(hasCapacities ? object : withoutCapacityTracking(object as unknown as CSIDriver))
     case 'v1/PersistentVolume':

@@ -1,14 +1,14 @@
 /** Drains nodes one at a time through the Eviction API, as an upgrade does. */
 import { isReady } from '../../api/conditions.js'
 import { keyOf } from '../../api/object.js'
-import { isMirrorPod, isPodActive } from '../../api/pods/pod-state.js'
+import { isPodActive } from '../../api/pods/pod-state.js'
 import { ignoreNotFound, StatusError } from '../../api/status.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import type { Blocker } from '../../availability/rehearsal.js'
 import { resources } from '../../client/resources.js'
 import { isControlPlaneNode } from '../control-plane.js'
 import { explainBlocker } from '../explain/blockers.js'
-import { isDaemonPod } from '../inventory.js'
+import { isEvictable } from '../inventory.js'
 import type { Scenario } from '../scenarios.js'
 import { addNodesLike, setCordon } from './new-nodes.js'
 import type { Simulation } from './simulation.js'
@@ -47,7 +47,7 @@ export async function playDrain(simulation: Simulation, scenario: Scenario, onNo
 async function evictAll(simulation: Simulation, node: string): Promise<Blocker[]> {
   const { observer, client } = simulation
   await simulation.settle()
-  const evictable = observer.podsOn(node).filter((pod) => isPodActive(pod) && !isDaemonPod(pod) && !isMirrorPod(pod))
+  const evictable = observer.podsOn(node).filter(isEvictable)
   const uids = new Set(evictable.map(({ metadata }) => metadata.uid))
   // A stopped pod can remain for a finalizer whose controller does not run in the copy.
   const remaining = (): Pod[] =>

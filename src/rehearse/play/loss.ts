@@ -1,8 +1,7 @@
 /** Cuts the power of some nodes, and lets the control plane react. */
-import { isMirrorPod, isPodActive } from '../../api/pods/pod-state.js'
-import type { Pod } from '../../api/types/core-v1.js'
+import { isPodActive } from '../../api/pods/pod-state.js'
 import { evictionDelayMs, noExecuteTaints } from '../../controllers/taint-eviction/delay.js'
-import { isDaemonPod } from '../inventory.js'
+import { isEvictable } from '../inventory.js'
 import type { Simulation } from './simulation.js'
 
 /** A pod that stays on a lost node for longer than this counts as never replaced. */
@@ -31,8 +30,7 @@ export async function playLoss(
 
 /** Returns true once all pods that can move have done so. That saves the long wait for the cluster to come to rest. */
 function hasRecovered({ observer, inventory }: Simulation, nodes: readonly string[]): boolean {
-  const canMove = (pod: Pod): boolean => isPodActive(pod) && !isDaemonPod(pod) && !isMirrorPod(pod)
-  if (nodes.some((name) => observer.podsOn(name).some(canMove)) || observer.unschedulablePods().length > 0) return false
+  if (nodes.some((name) => observer.podsOn(name).some(isEvictable)) || observer.unschedulablePods().length > 0) return false
   return [...observer.histories].every(([id, { timeline }]) => {
     const { kind, ready = 0 } = inventory.workloads.get(id) ?? {}
     return kind === 'DaemonSet' || (timeline.at(-1)?.ready ?? 0) >= ready

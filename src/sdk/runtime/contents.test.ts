@@ -122,7 +122,7 @@ test('manifests replace or patch copied objects, and the rejected ones are named
 })
 
 // macOS has only one loopback address.
-test.skipIf(process.platform === 'darwin')('a copy reaches every host at 127.0.0.1', async () => {
+test.skipIf(process.platform === 'darwin')('a copy reaches every host at 127.0.0.1 (needs a second loopback address)', async () => {
   const reached = new Set<string>()
   let port = 0
   for (const host of ['127.0.0.1', '127.0.0.2']) {
