@@ -56,6 +56,8 @@ describeLab('the commands of courses', ['--control-planes=1', '--workers=1'], (l
       expect(answer).toContain(full)
       expect(answer).not.toContain('NXDOMAIN')
     }
+    const applet = `busybox nslookup ${full}`
+    for (const line of [applet, `sh -c '${applet}'`]) expect(await inPod(line)).toContain('10.96.0.1')
     await expect(inPod('nslookup absent.default')).rejects.toThrow('exit code 1')
   })
 

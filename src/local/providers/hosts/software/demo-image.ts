@@ -5,7 +5,7 @@ import type { ImageFile } from '../../../images/tar.js'
 import { pauseImage, pauseName } from '../../../linux/container-host/pause-image.js'
 import { pauseArchitectures } from '../../../linux/container-host/pause-program.js'
 import { scriptFile } from './files.js'
-import { nslookupScript, withRenamedNslookup } from './nslookup.js'
+import { nslookupScript, withoutNslookup } from './nslookup.js'
 
 export { demoImage }
 
@@ -28,7 +28,8 @@ export function demoArchive(busybox: Busybox, architecture: string): Uint8Array 
     architecture,
     command: ['sh', '-c', `${exitOnSignal}; httpd -f -vv -p "\${PORT:-80}" -h /www & wait $!`],
     files: [
-      ...busyboxFiles({ ...busybox, binary: withRenamedNslookup(busybox.binary) }).filter(({ path }) => path !== 'bin/nslookup'),
+      ...busyboxFiles(busybox, 'applets').filter(({ path }) => path !== 'bin/nslookup'),
+      { path: 'bin/applets', content: withoutNslookup(busybox.binary), mode: 0o755 },
       scriptFile('bin/nslookup', nslookupScript),
       { path: 'etc/passwd', content: 'root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/:/bin/false\n' },
       { path: 'etc/group', content: 'root:x:0:\nnogroup:x:65534:\n' },
@@ -50,10 +51,11 @@ export function pauseArchive(busybox: Busybox, architecture: string): Uint8Array
   })
 }
 
-function busyboxFiles({ binary, applets, libraries }: Busybox): ImageFile[] {
+/** Returns BusyBox, its libraries, and a link from each applet's name to `target`. */
+function busyboxFiles({ binary, applets, libraries }: Busybox, target = 'busybox'): ImageFile[] {
   return [
     { path: 'bin/busybox', content: binary, mode: 0o755 },
-    ...applets.filter((applet) => applet !== 'busybox').map((applet) => ({ path: `bin/${applet}`, target: 'busybox' })),
+    ...applets.filter((applet) => applet !== 'busybox').map((applet) => ({ path: `bin/${applet}`, target })),
     ...[...libraries].map(([path, content]) => ({ path: path.slice(1), content, mode: 0o755 })),
   ]
 }

@@ -3,17 +3,18 @@
  * kubernetes.default, and fails for a name without one unless every domain has it.
  */
 
-/** It has the same length as "nslookup", and the same place in BusyBox's sorted table of applets. */
-const renamedApplet = 'nslookbb'
-
-/** Returns a copy of BusyBox with the applet renamed. The shell of a static build would run it instead of searching the PATH. */
-export function withRenamedNslookup(binary: Uint8Array): Uint8Array {
-  return Buffer.from(Buffer.from(binary).toString('latin1').replaceAll('\0nslookup\0', `\0${renamedApplet}\0`), 'latin1')
+/**
+ * Returns a copy of BusyBox that finds `nslookup` and `busybox` on the PATH. A static build would run its own applets instead. Their new
+ * names have the same lengths, and the same places in the sorted table of applets.
+ */
+export function withoutNslookup(binary: Uint8Array): Uint8Array {
+  const text = Buffer.from(binary).toString('latin1')
+  return Buffer.from(text.replaceAll('\0nslookup\0', '\0nslookbb\0').replaceAll('\0busybox\0', '\0busybbb\0'), 'latin1')
 }
 
 /** The body of /bin/nslookup. It prints the answer for the first name that exists. */
 export const nslookupScript = `set -f
-lookup='/bin/busybox ${renamedApplet}'
+lookup='/bin/busybox nslookup'
 name= server= domains= ndots=1
 for word; do
   case $word in
