@@ -4,6 +4,7 @@ import type { PersistentVolume } from '../../../api/types/core-v1.js'
 import { QuorateError } from '../../../base/errors.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
+import { outputIn } from '../../containers/exec.js'
 import type { DrillContext, Drill } from '../../drill.js'
 import { livePods, lookUpGlobal, removeGlobal, stillRuns } from '../../lookup.js'
 import { removeNamespace } from '../../namespace.js'
@@ -94,9 +95,8 @@ export const uploads: Drill = task({
 /** Returns whether a file that the application's container writes appears in the volume's directory on the node. */
 async function receivesFiles(context: DrillContext, { spec }: PersistentVolume): Promise<boolean> {
   const pod = (await livePods(context, name)).find(isReady)
-  const container = pod?.status?.containerStatuses?.find((each) => each.name === name)?.containerID?.split('//')[1]
-  if (!container || !spec?.hostPath) return false
+  if (!pod || !spec?.hostPath) return false
   const file = `check-${context.clock.now()}`
-  const script = sh`crictl exec ${container} touch ${mountPath}/${file} && find ${spec.hostPath.path} -xdev -name ${file} | grep .`
-  return succeeds(context, pod?.spec?.nodeName ?? '', script)
+  await outputIn(context, pod, name, ['touch', `${mountPath}/${file}`])
+  return succeeds(context, pod.spec?.nodeName ?? '', sh`find ${spec.hostPath.path} -xdev -name ${file} | grep .`)
 }
