@@ -1,6 +1,7 @@
 /** The ServiceAccount, RBAC rules, kubeconfig and DaemonSet of the built-in pod network. */
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { osLabel } from '../api/well-known.js'
+import { cniConfDirectory } from '../manifests/host-paths.js'
 import { serviceAccountKubeconfig } from '../pki/kubeconfig.js'
 import type { ConfigMap, ServiceAccount } from '../api/types/core-v1.js'
 import type { DaemonSet } from '../api/types/apps-v1.js'
@@ -71,7 +72,7 @@ export function backendArgument({ spec }: DaemonSet): string {
   return at < 0 ? agentBackend : (words[at + 1] ?? '')
 }
 
-function daemonSet({ image, backend = agentBackend, mtu = 0, cniConfDir = '/etc/cni/net.d', hostPid }: NetworkManifestOptions): DaemonSet {
+function daemonSet({ image, backend = agentBackend, mtu = 0, cniConfDir = cniConfDirectory, hostPid }: NetworkManifestOptions): DaemonSet {
   return {
     apiVersion: 'apps/v1',
     kind: 'DaemonSet',

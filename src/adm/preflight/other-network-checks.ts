@@ -1,12 +1,12 @@
 /** Checks for pod networks other than the built-in one: that the runtime will find their plugins, and that two networks do not meet. */
 import { sh } from '../../base/shell-word.js'
 import { containerd } from '../../kubelet/runtimes/cri/known-runtimes.js'
+import { cniConfDirectory } from '../../manifests/host-paths.js'
 import { conflistName, isOtherConfig } from '../../network/cni/conflist.js'
 import { type Check, warn } from './check.js'
 import type { PreflightContext } from './context.js'
 import { pluginDirectoryAdvice, runtimeOf } from './runtime-checks.js'
 
-const configDirectory = '/etc/cni/net.d'
 /** The manifests of Flannel, Calico and Cilium install their plugins here. */
 const pluginDirectory = '/opt/cni/bin'
 
@@ -46,12 +46,12 @@ export function switchDirectoryCommands(from: string): readonly string[] {
 export const cniConfigurationCheck: Check<PreflightContext> = {
   id: 'CNIConfiguration',
   run({ machine, builtInNetwork }) {
-    const names = machine.files.list(configDirectory).sort()
-    const pathsOf = (some: readonly string[]): string[] => some.map((name) => `${configDirectory}/${name}`)
+    const names = machine.files.list(cniConfDirectory).sort()
+    const pathsOf = (some: readonly string[]): string[] => some.map((name) => `${cniConfDirectory}/${name}`)
     if (builtInNetwork === false)
       return names.includes(conflistName)
         ? warn(
-            `${configDirectory}/${conflistName} is left from the built-in pod network, which this cluster does not use`,
+            `${cniConfDirectory}/${conflistName} is left from the built-in pod network, which this cluster does not use`,
             'Remove that network from this host: quorate network --cleanup',
           )
         : undefined

@@ -6,6 +6,7 @@ import type { LoadedRelease } from '../../local/cluster.js'
 import { openCluster } from '../../local/clusters.js'
 import { isArchive, type LoadOptions, loadSources } from '../../local/images/load-sources.js'
 import type { ReleaseRequest } from '../../local/upstream/obtain.js'
+import { aptSourceFile } from '../../manifests/host-paths.js'
 import { clusterOf, clusterOption } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
@@ -74,7 +75,7 @@ To start the upgrade, run this on a control plane node:
 function kubeadmInstallation({ version, directory, packageVersion }: LoadedRelease): string[] {
   if (packageVersion === undefined) return [`install ${directory}/kubeadm /usr/bin/`]
   return [
-    `sed -i 's|/v[0-9.]*/deb|/${version.split('.', 2).join('.')}/deb|' /etc/apt/sources.list.d/kubernetes.list`,
+    `sed -i 's|/v[0-9.]*/deb|/${version.split('.', 2).join('.')}/deb|' ${aptSourceFile}`,
     'apt-mark unhold kubeadm',
     'apt-get update',
     `apt-get install -y kubeadm=${packageVersion}`,

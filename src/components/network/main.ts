@@ -5,6 +5,7 @@ import { isIP } from 'node:net'
 import { join } from 'node:path'
 import { Health } from '../../apiserver/health.js'
 import { type HostPort, splitHostPort } from '../../base/host-port.js'
+import { cniConfDirectory } from '../../manifests/host-paths.js'
 import { localHost } from '../../network/host/local-host.js'
 import { type NetworkOptions, removeNetwork, runNetwork } from '../../network/agent.js'
 import { pluginsNeeded } from '../../network/cni/conflist.js'
@@ -60,7 +61,7 @@ const definitions: readonly FlagDefinition[] = [
   {
     name: 'cni-conf-dir',
     type: 'string',
-    default: '/etc/cni/net.d',
+    default: cniConfDirectory,
     section: 'network',
     help: 'Directory to write the CNI configuration to. The container runtime must read it from there.',
   },

@@ -1,3 +1,5 @@
+import { cniConfDirectory } from '../../manifests/host-paths.js'
+
 interface ContainerdConfig {
   readonly cni?: { readonly binDir?: string; readonly binDirs?: readonly string[] | null }
 }
@@ -18,5 +20,5 @@ export function criDockerdDirectories(commandLine: readonly string[]): { confDir
     const at = commandLine.findLastIndex((word) => word === name || word.startsWith(`${name}=`))
     return commandLine[at] === name ? commandLine[at + 1] : commandLine[at]?.slice(name.length + 1)
   }
-  return { confDir: flag('--cni-conf-dir') ?? '/etc/cni/net.d', binDirs: (flag('--cni-bin-dir') ?? '/opt/cni/bin').split(',') }
+  return { confDir: flag('--cni-conf-dir') ?? cniConfDirectory, binDirs: (flag('--cni-bin-dir') ?? '/opt/cni/bin').split(',') }
 }

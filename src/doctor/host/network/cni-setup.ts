@@ -2,13 +2,12 @@
 import { messageOf } from '../../../base/errors.js'
 import { isRecord } from '../../../base/record.js'
 import { containerd, dockerEngine } from '../../../kubelet/runtimes/cri/known-runtimes.js'
+import { cniConfDirectory } from '../../../manifests/host-paths.js'
 import { criDockerdDirectories } from '../../../network/cni/plugin-directories.js'
 import { commandLineOf, unitOn } from '../systemd.js'
 import { tomlSettings } from '../toml-settings.js'
 import { unreadable } from '../view.js'
 import type { NodeContext } from './node-context.js'
-
-export const defaultConfDir = '/etc/cni/net.d'
 
 interface Range {
   readonly subnet?: string

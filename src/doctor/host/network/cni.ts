@@ -1,5 +1,6 @@
 import { posix } from 'node:path'
 import { sh } from '../../../base/shell-word.js'
+import { cniConfDirectory } from '../../../manifests/host-paths.js'
 import { ageMs } from '../../age.js'
 import type { Check } from '../../check.js'
 import { podOn, productOf } from '../../checks/network/addons/addons.js'
@@ -8,7 +9,7 @@ import { networkSubject, subjectOf } from '../../subject.js'
 import type { Hosts } from '../host.js'
 import { binaryProblem, type CniProblem, setDirectoryCommands } from './cni-binaries.js'
 import { leaseProblem } from './cni-leases.js'
-import { type CniFile, type CniSetup, cniSetup, configurationsIn, defaultConfDir } from './cni-setup.js'
+import { type CniFile, type CniSetup, cniSetup, configurationsIn } from './cni-setup.js'
 import { type NodeContext, perNode } from './node-context.js'
 
 /** A new node has no configuration until the add-on's pod has started there. */
@@ -46,13 +47,13 @@ function restartAddon({ networks, name }: NodeContext): readonly string[] {
 async function withoutConfiguration(context: NodeContext, setup: CniSetup): Promise<CniProblem | undefined> {
   const { confDir, runtime } = setup
   const { name, view, node, nowMs, networks } = context
-  const [elsewhere] = await configurationsIn(context, defaultConfDir)
+  const [elsewhere] = await configurationsIn(context, cniConfDirectory)
   if (elsewhere)
     return {
-      cause: `${runtime.confKey} of ${runtime.service} on ${name} is ${confDir}, but the CNI configuration is in ${defaultConfDir}`,
-      evidence: [`${confDir} has no configuration, and ${defaultConfDir} has ${elsewhere}`],
-      remedy: `Set ${runtime.confKey} to ${defaultConfDir}, and restart ${runtime.service}.`,
-      commands: await setDirectoryCommands(context, setup, confDir, defaultConfDir),
+      cause: `${runtime.confKey} of ${runtime.service} on ${name} is ${confDir}, but the CNI configuration is in ${cniConfDirectory}`,
+      evidence: [`${confDir} has no configuration, and ${cniConfDirectory} has ${elsewhere}`],
+      remedy: `Set ${runtime.confKey} to ${cniConfDirectory}, and restart ${runtime.service}.`,
+      commands: await setDirectoryCommands(context, setup, confDir, cniConfDirectory),
     }
   if (node && ageMs(nowMs, node) < joinMs) return undefined
   const others = (await view.list(confDir)).map((entry) => entry.name)

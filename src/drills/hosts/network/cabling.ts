@@ -5,6 +5,7 @@ import type { DaemonSet } from '../../../api/types/apps-v1.js'
 import { QuorateError } from '../../../base/errors.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
+import { cniConfDirectory } from '../../../manifests/host-paths.js'
 import { conflistName } from '../../../network/cni/conflist.js'
 import { networkName } from '../../../network/manifests.js'
 import type { DrillContext, Drill } from '../../drill.js'
@@ -21,7 +22,6 @@ import { deleteObject, replacePods, restoreObjects, reviveAddon } from './system
 import { startServers, trafficSymptoms } from './traffic.js'
 
 const manifest = '/root/pod-network.yaml'
-const confDirectory = '/etc/cni/net.d'
 const otherDirectory = '/var/lib/cni-net.d'
 const hadNetwork = 'hadNetwork'
 
@@ -38,10 +38,10 @@ export const cabling: Drill = {
     'Compare conf_dir in /etc/containerd/config.toml with the directories in the manifest.',
   ],
   solution: {
-    fault: `A node is Ready only if its container runtime finds a CNI configuration. The manifest writes it to ${otherDirectory}, but containerd reads ${confDirectory}.`,
+    fault: `A node is Ready only if its container runtime finds a CNI configuration. The manifest writes it to ${otherDirectory}, but containerd reads ${cniConfDirectory}.`,
     find: ['kubectl get nodes', onNode('cp-1', sh`grep -F net.d /etc/containerd/config.toml ${manifest}`)],
     mend: [
-      onNode('cp-1', `sed -i "s|${otherDirectory}|${confDirectory}|" ${manifest}`),
+      onNode('cp-1', `sed -i "s|${otherDirectory}|${cniConfDirectory}|" ${manifest}`),
       sh`quorate ssh cp-1 -- kubectl apply -f ${manifest}`,
     ],
   },
@@ -61,7 +61,7 @@ export const cabling: Drill = {
     for (const node of await nodesThatAre(context, 'Ready')) {
       // Pointing containerd to the other directory also works, so `undo` must revert that.
       for (const path of [otherDirectory, containerdConfig]) await saveFile(context, node, path)
-      await cluster.node(node).shell(sh`rm -f ${confDirectory}/${conflistName}`)
+      await cluster.node(node).shell(sh`rm -f ${cniConfDirectory}/${conflistName}`)
     }
     await until(context, 'report that it has no pod network', async () => (await nodesThatAre(context, 'Ready')).length === 0)
     await client.resource(resources.pods).deleteCollection({ namespace: 'kube-system', labelSelector: 'k8s-app=kube-dns' })
@@ -82,7 +82,7 @@ export const cabling: Drill = {
 
 /** Returns the manifest of the DaemonSet for a distribution that has its CNI configuration elsewhere. */
 function foreignManifest({ apiVersion, kind, metadata: { name, namespace, labels }, spec }: DaemonSet): string {
-  return writeYaml({ apiVersion, kind, metadata: { name, namespace, labels }, spec }).replaceAll(confDirectory, otherDirectory)
+  return writeYaml({ apiVersion, kind, metadata: { name, namespace, labels }, spec }).replaceAll(cniConfDirectory, otherDirectory)
 }
 
 async function nodesThatAre({ client }: DrillContext, state: 'Ready' | 'NotReady'): Promise<readonly string[]> {

@@ -1,6 +1,7 @@
 import { QuorateError } from '../../../base/errors.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
+import { addOnDirectory } from '../../../manifests/host-paths.js'
 import type { DrillContext, Drill } from '../../drill.js'
 import { lookUpGlobal } from '../../lookup.js'
 import { firstControlPlane, firstWorker } from '../../node-names.js'
@@ -11,7 +12,6 @@ import { hostTask, joinSymptoms, joinWorker } from './nodes.js'
 
 const podPrefix = '10.244.'
 const podNetwork = `${podPrefix}0.0/16`
-const addOns = '/opt/kubernetes/addons'
 const wereEmpty = 'wereEmpty'
 const listClusterFiles = 'find /etc/kubernetes /var/lib/etcd -type f 2>/dev/null || true'
 
@@ -22,7 +22,7 @@ export const opening: Drill = {
   id: 'opening',
   level: 2,
   title: 'Build a cluster on empty hosts',
-  complaint: `The shop opens in a second country, and its hosts have arrived. Create a cluster with its control plane on cp-1, and join worker-1 to it. Both nodes must be Ready, and pods must get addresses from ${podNetwork}. The hosts have only the images of kubeadm's own version, and the manifest of a pod network is in ${addOns}. Keep the API server's port at 6443. Other hosts can stay empty.`,
+  complaint: `The shop opens in a second country, and its hosts have arrived. Create a cluster with its control plane on cp-1, and join worker-1 to it. Both nodes must be Ready, and pods must get addresses from ${podNetwork}. The hosts have only the images of kubeadm's own version, and the manifest of a pod network is in ${addOnDirectory}. Keep the API server's port at 6443. Other hosts can stay empty.`,
   hints: [
     'Open a shell with `quorate ssh cp-1`, and read the help: kubeadm init --help',
     'The output of `kubeadm init` ends with a join command. Run it on worker-1.',
@@ -38,7 +38,7 @@ export const opening: Drill = {
         'cp-1',
         sh`kubeadm init --kubernetes-version $(kubeadm version -o short) --pod-network-cidr ${podNetwork} --ignore-preflight-errors ${ignoredChecks}`,
       ),
-      sh`quorate ssh cp-1 -- kubectl apply -f ${addOns}/pod-network.yaml`,
+      sh`quorate ssh cp-1 -- kubectl apply -f ${addOnDirectory}/pod-network.yaml`,
       joinWorker,
     ],
   },

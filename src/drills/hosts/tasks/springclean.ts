@@ -2,6 +2,7 @@
 import { QuorateError } from '../../../base/errors.js'
 import { sh } from '../../../base/shell-word.js'
 import { minorOf } from '../../../local/upstream/version.js'
+import { aptSourceFile } from '../../../manifests/host-paths.js'
 import type { DrillContext, Drill } from '../../drill.js'
 import { until } from '../../checks.js'
 import { firstControlPlane } from '../../node-names.js'
@@ -23,7 +24,6 @@ import {
 } from './upgrades.js'
 
 const versionFile = '/root/next-version'
-const aptSource = '/etc/apt/sources.list.d/kubernetes.list'
 const target = 'target'
 const loadCommand = '`quorate load --kubernetes-version VERSION`'
 
@@ -42,16 +42,16 @@ export const springclean: Drill = {
   title: 'Upgrade the cluster with kubeadm and apt',
   complaint: `Support for our Kubernetes release ends soon. Upgrade the cluster to the version in ${versionFile}, which is on every node. That includes the control plane, kube-proxy, and each node's kubeadm, kubelet and kubectl. ${rulesText}`,
   hints: [
-    `Each minor version has its own package repository. Change ${aptSource}, then run \`apt-get update\` and \`apt-cache madison kubeadm\`.`,
+    `Each minor version has its own package repository. Change ${aptSourceFile}, then run \`apt-get update\` and \`apt-cache madison kubeadm\`.`,
     'Install the new kubeadm first. Run `kubeadm upgrade apply` with the version on cp-1, and `kubeadm upgrade node` on the other nodes.',
     'kubeadm does not upgrade the kubelet. Drain the node, install the package, restart the kubelet, and uncordon the node.',
   ],
   solution: {
     fault:
       'kubeadm upgrades the static pods, the add-ons and the configuration of the kubelets, and apt upgrades the binaries. A kubelet must not be newer than the API servers, so the kubelets go last.',
-    find: ['kubectl get nodes', sh`quorate ssh cp-1 -- cat ${versionFile} ${aptSource}`],
+    find: ['kubectl get nodes', sh`quorate ssh cp-1 -- cat ${versionFile} ${aptSourceFile}`],
     mend: [
-      forEachNode(onEachNode(sh`sed -i "s|/v[0-9.]*/deb|/v$(cut -d . -f 1,2 ${versionFile})/deb|" ${aptSource} && apt-get update`)),
+      forEachNode(onEachNode(sh`sed -i "s|/v[0-9.]*/deb|/v$(cut -d . -f 1,2 ${versionFile})/deb|" ${aptSourceFile} && apt-get update`)),
       forEachNode(onEachNode(install('kubeadm'))),
       onNode('cp-1', sh`kubeadm upgrade apply --yes v$(cat ${versionFile})`),
       ...upgradeOtherNodes,
@@ -67,8 +67,8 @@ export const springclean: Drill = {
   upFlags: '--kubernetes-version 1.33',
   unfit: ({ loadedVersions }) => (loadedVersions ? undefined : `it needs an upstream lab with a newer release from ${loadCommand}`),
   async inject(context) {
-    if (!(await succeeds(context, firstControlPlane(context), sh`test -f ${aptSource}`)))
-      throw new QuorateError('DrillUnfit', `the drill needs a package repository, but the hosts have no ${aptSource}`, {
+    if (!(await succeeds(context, firstControlPlane(context), sh`test -f ${aptSourceFile}`)))
+      throw new QuorateError('DrillUnfit', `the drill needs a package repository, but the hosts have no ${aptSourceFile}`, {
         remedy: 'Create a new lab. If your machine does not use apt, pass --driver docker or --driver podman.',
       })
     const running = await Promise.all(nodesOf(context).map((node) => kubeletVersionOf(context, node)))

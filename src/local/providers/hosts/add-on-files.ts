@@ -6,6 +6,7 @@ import { volumesDirectory } from '../../../api/provisioned-volumes.js'
 import { withBrackets } from '../../../base/host-port.js'
 import { hostPathManifests } from '../../../controllers/host-path-provisioner/manifests.js'
 import { compatibleProvisioners } from '../../../controllers/host-path-provisioner/objects.js'
+import { addOnDirectory } from '../../../manifests/host-paths.js'
 import { demoImage } from '../../../manifests/images.js'
 import { metricsServerManifests } from '../../../metrics-server/manifests.js'
 import { networkManifests } from '../../../network/manifests.js'
@@ -13,8 +14,6 @@ import { apiServiceIp } from '../../config/layout/subnets.js'
 import type { ImageFile } from '../../images/tar.js'
 import { labSubnets, virtualIpOf } from './addresses.js'
 import type { LabState } from './lab-state.js'
-
-export const addOnDirectory = '/opt/kubernetes/addons'
 
 /** The objects of each add-on, by its name. */
 export type AddOns = Record<string, readonly KubeObject[]>

@@ -1,6 +1,6 @@
 /** The distribution of an upstream release. The lab adds the parts that kubeadm leaves to the administrator. */
+import { addOnDirectory } from '../../../../manifests/host-paths.js'
 import type { UpstreamRelease } from '../../../upstream/release.js'
-import { addOnDirectory } from '../add-on-files.js'
 import { virtualIpOf } from '../addresses.js'
 import { binaryDirectory } from '../control-plane-services/unit.js'
 import type { Distribution, DistributionLab } from '../distribution.js'

@@ -2,6 +2,7 @@
  * The apt repository on each node of an upstream lab. Like pkgs.k8s.io, it has a directory for each minor version. It is not signed,
  * because only the host's root can write to it.
  */
+import { aptSourceFile } from '../../../../../manifests/host-paths.js'
 import type { ImageFile } from '../../../../images/tar.js'
 import { scriptFile } from '../../software/files.js'
 
@@ -59,7 +60,7 @@ Acquire::EnableSrvRecords "false";
 export function aptFiles(version: string, isOffline: boolean): ImageFile[] {
   return [
     scriptFile(indexCommand, indexScript),
-    { path: '/etc/apt/sources.list.d/kubernetes.list', content: `deb [trusted=yes] file:${repositoryOf(version)}/ /\n` },
+    { path: aptSourceFile, content: `deb [trusted=yes] file:${repositoryOf(version)}/ /\n` },
     { path: '/etc/apt/sources.list.d/quorate-lab.list', content: fallbackSource },
     { path: '/etc/apt/preferences.d/quorate-lab', content: preferences },
     { path: '/etc/apt/apt.conf.d/50quorate-lab', content: `APT::Update::Pre-Invoke { "${indexCommand}"; };\n${isOffline ? failFast : ''}` },
