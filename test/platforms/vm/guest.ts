@@ -1,6 +1,6 @@
 /** A virtual machine with no outside network. The test reaches it over SSH, and a cable can connect it to one other guest. */
 import { createHash } from 'node:crypto'
-import { appendFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { sh } from '../../../src/base/shell-word.js'
 import { freePort } from '../../../src/base/testdata/free-ports.js'
@@ -79,7 +79,10 @@ export class Guest {
       snapshot ? ['-loadvm', snapshot] : [],
     ]
     this.#qemu = await Qemu.start(args.flat(), this.directory)
-    await eventually(() => this.shell('true'))
+    // An emulated kernel can panic while it patches its own code on a busy machine.
+    const hasPanicked = () => readFileSync(this.file('console'), 'utf8').includes('Kernel panic')
+    await eventually(async () => hasPanicked() || (await this.shell('true')))
+    if (hasPanicked()) throw new Error(`the kernel of ${name} panicked. Read ${this.file('console')}, and run the suite again.`)
   }
 
   /** Loses everything that the guest has not written to its disk. */
