@@ -2,6 +2,7 @@
 import type { PodSpec } from '../api/types/core-v1.js'
 import type { OwnerReference } from '../api/types/meta-v1.js'
 import { lazily } from '../base/lazily.js'
+import { scaled } from '../base/timeout-scale.js'
 import { resources } from '../client/resources.js'
 import type { Scratch } from '../test-pods/scratch.js'
 import { policyObstacle, type Station, startStations } from '../test-pods/stations.js'
@@ -41,7 +42,7 @@ async function createExpiry(scratch: Scratch): Promise<OwnerReference[]> {
     metadata: { name, namespace: scratch.namespace },
     spec: {
       parallelism: 0,
-      activeDeadlineSeconds: podLifetimeSeconds,
+      activeDeadlineSeconds: scaled(podLifetimeSeconds),
       ttlSecondsAfterFinished: 0,
       template: { spec: { ...testPodSpec(scratch), restartPolicy: 'Never' } },
     },

@@ -1,6 +1,7 @@
 /** Sends traffic between stations. Each attempt is retried for a while, because kube-proxy and DNS need time to learn of new objects. */
 import { messageOf } from '../base/errors.js'
 import { joinHostPort } from '../base/host-port.js'
+import { delayScale } from '../base/timeout-scale.js'
 import type { Address } from '../client/https/address.js'
 import type { CommandResult } from './exec.js'
 import type { Scratch } from './scratch.js'
@@ -25,7 +26,7 @@ export interface Lookup extends Attempt {
 }
 
 const retryMs = 15_000
-const trySeconds = 3
+const trySeconds = (): number => 3 * delayScale()
 /** On a busy node, one try can use up the time for retries. */
 const triesMin = 3
 
@@ -91,7 +92,7 @@ export function tryLookups(scratch: Scratch, stations: readonly Station[]): Prom
 
 /** Tries once, and returns whether a station's client fails to reach its own server. */
 export async function isBlocked(scratch: Scratch, station: Station): Promise<boolean> {
-  const { exitCode } = await runInPod(scratch, station.client, 'timeout', String(trySeconds), ...wget(podAddress(station)))
+  const { exitCode } = await runInPod(scratch, station.client, 'timeout', String(trySeconds()), ...wget(podAddress(station)))
   return exitCode !== 0
 }
 
@@ -147,7 +148,7 @@ async function retried(
 ): Promise<string | undefined> {
   // The -T flag of wget crashes some builds of BusyBox.
   const run = () =>
-    runInPod(scratch, client, 'timeout', String(trySeconds), ...command).catch(
+    runInPod(scratch, client, 'timeout', String(trySeconds()), ...command).catch(
       (cause: unknown) => new Error(`cannot run ${command[0]} in a test pod on node ${node}: ${messageOf(cause)}`, { cause }),
     )
   const isFinal = (each: CommandResult | Error) => !(each instanceof Error) && (isAnswer(each) || each.exitCode === notFoundCode)
@@ -158,6 +159,6 @@ async function retried(
   if (result.exitCode === notFoundCode)
     throw new PodStartError('image', `image ${scratch.image} lacks ${command[0]}. Pass --image with a BusyBox image`)
   // BusyBox's timeout kills the command with SIGTERM, and GNU's exits with 124.
-  if (result.exitCode === 143 || result.exitCode === 124) return `no response within ${trySeconds} s`
+  if (result.exitCode === 143 || result.exitCode === 124) return `no response within ${trySeconds()} s`
   return result.output.trim().split('\n').at(-1) || `exit code ${result.exitCode}`
 }

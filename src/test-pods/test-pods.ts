@@ -2,6 +2,7 @@
 import { findCondition, isReady } from '../api/conditions.js'
 import type { Container, Pod, PodSpec, Volume } from '../api/types/core-v1.js'
 import { controlPlaneLabel } from '../api/well-known.js'
+import { scaled } from '../base/timeout-scale.js'
 import { resources } from '../client/resources.js'
 import { isPodFinished } from '../api/pods/pod-state.js'
 import type { CommandResult } from './exec.js'
@@ -36,7 +37,7 @@ export function testPodSpec({ image, runtime }: Scratch, options: TestPodOptions
     image,
     imagePullPolicy: 'IfNotPresent',
     // A container's first process ignores SIGTERM unless it sets a handler.
-    command: ['sh', '-ec', `trap 'exit 0' TERM; ${script}; sleep ${podLifetimeSeconds} & wait`],
+    command: ['sh', '-ec', `trap 'exit 0' TERM; ${script}; sleep ${scaled(podLifetimeSeconds)} & wait`],
     resources: { requests: { cpu: '20m', memory: '16Mi' }, limits: { cpu: '500m', memory: '64Mi' } },
     securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: ['ALL'] } },
     terminationMessagePolicy: 'FallbackToLogsOnError',
@@ -74,7 +75,7 @@ export async function startTestPod(
 ): Promise<Pod> {
   const { client, namespace } = scratch
   const pods = client.resource(resources.pods)
-  const spec: PodSpec = { ...testPodSpec(scratch, options), restartPolicy: 'Never', activeDeadlineSeconds: podLifetimeSeconds }
+  const spec: PodSpec = { ...testPodSpec(scratch, options), restartPolicy: 'Never', activeDeadlineSeconds: scaled(podLifetimeSeconds) }
   await pods.create({ metadata: { name, namespace, labels: { app: name }, ownerReferences }, spec })
   const isSettled = (pod: Pod) => isReady(pod) || isPodFinished(pod) || imageProblem(pod) !== undefined
   const pod = await poll(scratch, podStartMs, () => pods.get(namespace, name), isSettled)

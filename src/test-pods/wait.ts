@@ -1,6 +1,7 @@
 /** Waiting with a time limit. */
 import type { Clock } from '../base/clock.js'
 import { poll as pollWith } from '../base/poll.js'
+import { scaled } from '../base/timeout-scale.js'
 import { untilAborted } from '../base/until-aborted.js'
 
 export interface Waiter {
@@ -27,7 +28,7 @@ export function poll<T>(
 /** Runs `work` with a signal that is also aborted when the time is up, and stops waiting for it then. */
 export async function withTimeLimit<T>({ clock, signal }: Waiter, ms: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const late = new AbortController()
-  const cancel = clock.timer(ms, () => late.abort(new Error(`timed out after ${ms / 1000} s`)))
+  const cancel = clock.timer(scaled(ms), () => late.abort(new Error(`timed out after ${scaled(ms) / 1000} s`)))
   const either = signal ? AbortSignal.any([signal, late.signal]) : late.signal
   try {
     return await untilAborted(work(either), either)

@@ -1,3 +1,4 @@
+import { scaled } from '../../base/timeout-scale.js'
 import { resources } from '../../client/resources.js'
 import { attemptText, hasFailed, isBlocked, tryPodsOnOneNode } from '../../test-pods/attempts.js'
 import { type Station, startServer } from '../../test-pods/stations.js'
@@ -23,7 +24,7 @@ export const networkPolicy: E2eCheck = {
       .create({ metadata: { name, namespace }, spec: { podSelector: { matchLabels: { app: name } }, policyTypes: ['Ingress'] } })
     if (!(await poll(context, enforcementMs, () => isBlocked(context, guarded), Boolean)))
       throw new Skipped(
-        `the pod network does not enforce NetworkPolicies: a pod was still reachable ${enforcementMs / 1000} s after a policy denied all ingress`,
+        `the pod network does not enforce NetworkPolicies: a pod was still reachable ${scaled(enforcementMs) / 1000} s after a policy denied all ingress`,
       )
     // A network that has failed blocks connections too.
     await expectReachable(context, open)

@@ -1,5 +1,6 @@
 import { isReady } from '../../api/conditions.js'
 import type { Deployment } from '../../api/types/apps-v1.js'
+import { scaled } from '../../base/timeout-scale.js'
 import { resources } from '../../client/resources.js'
 import { podStartMs, startError, testPodSpec } from '../../test-pods/test-pods.js'
 import { poll } from '../../test-pods/wait.js'
@@ -41,7 +42,7 @@ async function untilRolledOut(context: CheckContext, step: string): Promise<void
   const unready = items.find((pod) => !isReady(pod) && !pod.metadata.deletionTimestamp)
   const condition = deployment.status?.conditions?.findLast(({ type }) => type !== 'Available')
   const why = unready ? (await startError(context, unready)).message : (condition?.message ?? 'no controller has observed the Deployment')
-  throw new Error(`${step} did not finish within ${podStartMs / 1000} s: ${why}`)
+  throw new Error(`${step} did not finish within ${scaled(podStartMs) / 1000} s: ${why}`)
 }
 
 function isRolledOut({ metadata, status = {} }: Deployment): boolean {
