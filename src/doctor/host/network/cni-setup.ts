@@ -2,7 +2,6 @@
 import { messageOf } from '../../../base/errors.js'
 import { isRecord } from '../../../base/record.js'
 import { containerd, dockerEngine } from '../../../kubelet/runtimes/cri/known-runtimes.js'
-import { cniConfDirectory } from '../../../manifests/host-paths.js'
 import { criDockerdDirectories } from '../../../network/cni/plugin-directories.js'
 import { commandLineOf, unitOn } from '../systemd.js'
 import { tomlSettings } from '../toml-settings.js'
