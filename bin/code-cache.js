@@ -23,17 +23,53 @@ const checksumBytes = 4
  * @returns {void}
  */
 function runCached(file, command, withDefaultFlags) {
-  // The tag covers all other V8 flags, however they were set.
-  const prefix = `${file.replace(/\.cjs$/, '')}.${process.version}.${withDefaultFlags(cachedDataVersionTag)}`
+  const prefix = cachePrefix(file, withDefaultFlags)
   const [own, common] = [`${prefix}.${command}.cache`, `${prefix}.cache`]
   const { script, used, bundleSum } = withDefaultFlags(() => compile(file, [own, common]))
-  const module = { exports: {} }
-  script.runInThisContext()(module.exports, cachedRequire(file, withDefaultFlags), module, file, dirname(file))
+  run(script, file, withDefaultFlags)
   if (bundleSum === undefined) return
   const write = (path) => writeCache(path, bundleSum, () => withDefaultFlags(() => script.createCachedData()))
   if (used === undefined) afterOrAtExit(shortRunMs, () => write(common))
   // A command that failed ran other code than it usually does, or does not exist.
   if (used !== own) afterOrAtExit(longRunMs, (code) => code === 0 && write(own))
+}
+
+/**
+ * Runs the bundle to create its common cache, unless that is intact.
+ * @param {string} file
+ * @param {WithDefaultFlags} withDefaultFlags
+ * @returns {Promise<void>}
+ */
+async function prepareCache(file, withDefaultFlags) {
+  const path = `${cachePrefix(file, withDefaultFlags)}.cache`
+  const bundleSum = checksum(readFileSync(file), 0)
+  if (bundleSum === undefined || readFirst([path], bundleSum)) return
+  const compiled = withDefaultFlags(() => compile(file, []))
+  run(compiled.script, file, withDefaultFlags)
+  // A bundle loads some of its modules through promises.
+  await new Promise((resolve) => setImmediate(resolve))
+  writeCache(path, compiled.bundleSum, () => withDefaultFlags(() => compiled.script.createCachedData()))
+}
+
+/**
+ * Returns the start of the paths of a bundle's caches. The tag covers all other V8 flags, however they were set.
+ * @param {string} file
+ * @param {WithDefaultFlags} withDefaultFlags
+ * @returns {string}
+ */
+function cachePrefix(file, withDefaultFlags) {
+  return `${file.replace(/\.cjs$/, '')}.${process.version}.${withDefaultFlags(cachedDataVersionTag)}`
+}
+
+/**
+ * @param {vm.Script} script
+ * @param {string} file
+ * @param {WithDefaultFlags} withDefaultFlags
+ * @returns {void}
+ */
+function run(script, file, withDefaultFlags) {
+  const module = { exports: {} }
+  script.runInThisContext()(module.exports, cachedRequire(file, withDefaultFlags), module, file, dirname(file))
 }
 
 /**
@@ -131,7 +167,8 @@ function writeCache(path, bundleSum, create) {
     const trailer = Buffer.alloc(checksumBytes)
     trailer.writeUInt32LE(checksum(data, bundleSum))
     const temporary = `${path}.${process.pid}`
-    writeFileSync(temporary, data)
+    // A cache is code, so other users must not be able to change it, whatever the umask is.
+    writeFileSync(temporary, data, { mode: 0o644 })
     appendFileSync(temporary, trailer)
     renameSync(temporary, path)
   } catch {
@@ -139,4 +176,4 @@ function writeCache(path, bundleSum, create) {
   }
 }
 
-module.exports = { runCached }
+module.exports = { prepareCache, runCached }

@@ -13,12 +13,12 @@ const onlyPrints = flags.some((flag) => /^(-h|--help|--version(=.*)?)$/.test(fla
 const command = /^[a-z][a-z0-9-]*$/.test(word) && !onlyPrints ? word : 'help'
 
 /**
- * Small components have a bundle of their own, which loads faster and takes less memory. It has no subcommands and no help about them.
+ * Most components have a bundle of their own, which loads faster and takes less memory. It has no subcommands and no help about them.
  * @returns {string}
  */
 function bundleFile() {
   const own = join(dist, `quorate-${command}.cjs`)
-  return flags[0]?.startsWith('--') && existsSync(own) ? own : join(dist, 'quorate.cjs')
+  return flags[0]?.startsWith('-') && existsSync(own) ? own : join(dist, 'quorate.cjs')
 }
 
 const tuning = process.env[tuningVariable]

@@ -22,7 +22,7 @@ COPY package.json /opt/quorate-lab/quorate/
 COPY bin/ /opt/quorate-lab/quorate/bin/
 COPY dist/quorate*.cjs dist/THIRD-PARTY-NOTICES.txt /opt/quorate-lab/quorate/dist/
 COPY dist/dashboard/ /opt/quorate-lab/quorate/dist/dashboard/
-# The files' modes depend on the system that sent them. Printing the help creates V8's code cache, which pods cannot write.
+# The files' modes depend on the system that sent them. The last two commands create V8's code caches, which pods cannot write.
 RUN cd /opt/quorate-lab/quorate \
  && chmod -R a=rX,u+w . \
  && chmod 755 bin/quorate.js bin/quorate-kind.js \
@@ -30,5 +30,6 @@ RUN cd /opt/quorate-lab/quorate \
       tee /usr/local/share/ca-certificates/extra-ca.crt < /tmp/node-image/extra-ca.crt >> /etc/ssl/certs/ca-certificates.crt; \
     fi \
  && rm -r /tmp/node-image \
- && ../bin/node bin/quorate.js help > /dev/null
+ && ../bin/node bin/quorate.js help > /dev/null \
+ && ../bin/node bin/prepare-caches.js > /dev/null
 LABEL dev.quorate.node-image=1

@@ -2,7 +2,8 @@
 // It also builds the dashboard's page into dist/dashboard.
 // With --types also dist/types, the library's declarations: only a package that is published or installed needs them.
 import { spawnSync } from 'node:child_process'
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { basename } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import { buildIdOf } from './build-id.mjs'
@@ -12,8 +13,8 @@ import { noticesOf } from './notices.mjs'
 const root = fileURLToPath(new URL('..', import.meta.url))
 const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'))
 
-/** The components that also get a small bundle of their own, because every local cluster runs them. */
-const standalone = ['etcd', 'fleet', 'lb']
+/** The commands that also get a small bundle of their own, because every local cluster or every host keeps them running. */
+const standalone = readdirSync(`${root}src/cli/standalone`).map((file) => basename(file, '.ts'))
 
 /** Big JSON parses several times faster as JSON than as a JavaScript literal, and only when it is first used. */
 const jsonAsText = {

@@ -32,6 +32,29 @@ it("runs a component's own bundle, unless the command line has a subcommand or a
   for (const args of [['etcd', 'status'], ['etcd', '--help'], ['lb', '--listen=a'], []]) expect(run(args).stdout).toBe('quorate\n')
 })
 
+it("runs a component's own bundle if its flags have one dash", () => {
+  expect(install('quorate', 'quorate-coredns').run(['coredns', '-conf', 'Corefile']).stdout).toBe('quorate-coredns\n')
+})
+
+it("prepares a missing or damaged cache that a component's container accepts", () => {
+  const { run, caches, dist } = install('quorate', 'quorate-kube-proxy')
+  const prepare = () => spawnSync(process.execPath, [join(dist, '../bin/prepare-caches.js')], { encoding: 'utf8' }).stdout
+  expect([prepare(), prepare()]).toEqual(['quorate-kube-proxy\n', ''])
+  const [cache = ''] = caches()
+  writeFileSync(cache, 'damaged')
+  prepare()
+  const { ino } = statSync(cache)
+  // A process that rejects the cache replaces it.
+  run(['kube-proxy', '--v=1'], v8Flags('container'))
+  expect(statSync(cache).ino).toBe(ino)
+})
+
+it.skipIf(process.platform === 'win32')('lets no other user write to a cache', () => {
+  const { run, caches } = install('quorate')
+  run(['status'], ['--import=data:text/javascript,process.umask(0)'])
+  expect(caches().map((path) => statSync(path).mode & 0o777)).toEqual([0o644, 0o644])
+})
+
 it('says how to build a missing bundle', () => {
   expect(install().run(['up'])).toMatchObject({ status: 1, stderr: expect.stringContaining('make build') })
 })

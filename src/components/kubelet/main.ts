@@ -45,6 +45,7 @@ import { assertPortFree, type Serving } from '../../apiserver/component-server/s
 import { labelsOf } from './node-labels.js'
 import { sweepRegularly } from '../../kubelet/host/sweep.js'
 import { guardProcess } from '../../kubelet/runtimes/native/guard-process.js'
+import { prepareCodeCaches } from '../../component-base/code-caches.js'
 import { containerComponents, programOf } from '../../component-base/components/programs.js'
 import { permissivePodsFlag } from '../../component-base/flags/own-flags.js'
 import { table } from './flags.js'
@@ -287,7 +288,9 @@ async function start(
 async function otherRuntime(endpoint: string | undefined, options: ProcessNodeOptions): Promise<OtherRuntime | undefined> {
   if (endpoint === undefined) return undefined
   if (endpoint === 'process:') return (await import('../../kubelet/host/process-node.js')).openProcessNode(options)
-  return (await import('../../kubelet/host/cri-node.js')).openCriNode({ ...options, endpoint, components: containerComponents() })
+  const components = containerComponents()
+  prepareCodeCaches(components)
+  return (await import('../../kubelet/host/cri-node.js')).openCriNode({ ...options, endpoint, components })
 }
 
 /** A component in this process has the kubelet's files and credentials, so a pod from the API never runs there. */

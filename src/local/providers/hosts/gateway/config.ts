@@ -7,6 +7,7 @@
  */
 import { join } from 'node:path'
 import { writeFileAtomically } from '../../../../base/node/files.js'
+import { v8Flags } from '../../../../component-base/v8-tuning.js'
 import type { RegistryRelay } from '../../../config/layout/registries.js'
 import type { LocalContext } from '../../../context.js'
 import type { ProxySettings } from '../../../linux/container-host/https-proxy.js'
@@ -73,5 +74,5 @@ export const sockets = {
 export function gatewayCommand({ launcher }: LocalContext, config: OuterGatewayConfig | InnerGatewayConfig): string[] {
   const file = join(config.dir, `${config.kind}.json`)
   writeFileAtomically(file, `${JSON.stringify(config)}\n`)
-  return [launcher.node, launcher.entry, 'machine', '--config', file]
+  return [launcher.node, ...v8Flags('small'), launcher.entry, 'lab-gateway', '--config', file]
 }

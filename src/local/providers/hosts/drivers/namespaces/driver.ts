@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { QuorateError } from '../../../../../base/errors.js'
 import { remove } from '../../../../../base/node/files.js'
+import { prepareCodeCaches } from '../../../../../component-base/code-caches.js'
 import type { LocalContext } from '../../../../context.js'
 import { entriesOf } from '../../../../home/entries.js'
 import type { ClusterPaths } from '../../../../home/paths.js'
@@ -62,6 +63,7 @@ export class NamespaceDriver implements HostDriver {
   }
 
   async startNetwork(): Promise<void> {
+    if (!isStock(this.#lab.state)) prepareCodeCaches(this.#lab.context.launcher)
     // Hosts that outlived their fabric are connected to nothing.
     await Promise.all(this.#lab.state.hosts.map((entry) => this.host(entry).powerCut()))
     await this.#fabric.start()
