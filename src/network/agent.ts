@@ -27,6 +27,7 @@ import { isSameNode, type NetworkNode, networkNodeOf, slimNode } from './network
 import { PolicyFeed } from './policy/feed.js'
 import { removeRoutes, RouteKeeper, type RouteOptions } from './routes/keeper.js'
 import { removeIdleBridge } from './routes/kernel.js'
+import { monitorRoutes } from './routes/monitor.js'
 import { RulesetKeeper } from './ruleset/keeper.js'
 import { removeTable } from './ruleset/table.js'
 
@@ -121,12 +122,7 @@ class Agent implements NetworkAgent {
       this.#nodesSynced = true
       this.#routeLoop.trigger()
     })
-    // Removing a link also removes its routes. The agent's own changes trigger a sync too, which then finds nothing to do.
-    const ofPods = podDevices(network.bridge)
-    const onLine = (line: string) => {
-      if (!ofPods.test(line)) this.#routeLoop.trigger()
-    }
-    host.follow('ip', ['-o', 'monitor', 'link', 'address', 'route'], onLine, signal)
+    monitorRoutes(host, network.bridge, () => this.#routeLoop.trigger(), signal)
     signal.addEventListener('abort', () => this.#cancelPoll?.(), { once: true })
     try {
       this.#confDir.watchOthers(() => this.#routeLoop.trigger(), signal)
@@ -285,11 +281,6 @@ class Agent implements NetworkAgent {
     factory.start()
     return informer
   }
-}
-
-/** Matches the bridge and the veth devices of pods. They change often and carry none of the agent's routes. */
-function podDevices(bridge: string): RegExp {
-  return new RegExp(`(^|\\s)(veth[0-9a-f]{8}|${bridge.replaceAll('.', '\\.')})([@:\\s]|$)`)
 }
 
 /** Removes everything that `runNetwork` created on the host. The bridge stays if pods are still attached to it. */
