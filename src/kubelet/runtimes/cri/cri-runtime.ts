@@ -37,6 +37,7 @@ import { Images, type PullObserver } from './images.js'
 import { podLogDirectory } from './names.js'
 import { type ContainerEntry, PodCache } from './pod-cache.js'
 import { PodLogs } from './pod-logs.js'
+import { MainProcesses } from './main-processes.js'
 import { Poller, type PollerOptions } from './poller.js'
 import type { PullRecords } from './pull-records/pull-records.js'
 import { resizeContainers } from './resize.js'
@@ -98,6 +99,7 @@ export class CriRuntime implements Runtime {
       clock,
       logger,
       cache,
+      processes: new MainProcesses(client),
       runtimeName: options.name,
       logsDir: options.sandbox.logsDir,
       hostIps: () => options.hostIps(),

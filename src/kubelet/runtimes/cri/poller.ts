@@ -7,19 +7,22 @@ import { inNodeOrder } from '../../pods/pod-ips.js'
 import type { RuntimeContainer } from '../../runtime.js'
 import type { CriClient } from './api/client.js'
 import type { CriContainerStatus } from './api/types.js'
+import type { MainProcesses } from './main-processes.js'
 import { annotation, label, podLogDirectory } from './names.js'
 import { type ContainerEntry, type ListedPod, listedPods, type PodCache, type PodEntry, stateName } from './pod-cache.js'
 import { terminationMessage } from './termination-message.js'
 
 /**
  * Relists the runtime's pods into the cache every second, like upstream's generic PLEG. It fetches statuses only for sandboxes and
- * containers that changed.
+ * containers that changed. While nothing changes, it replaces most relists with a check that no process has exited.
  */
 export interface PollerOptions {
   readonly client: CriClient
   readonly clock: Clock
   readonly logger: Logger
   readonly cache: PodCache
+  /** Without it, no relist is skipped. */
+  readonly processes?: MainProcesses
   readonly runtimeName: string
   readonly logsDir: string
   /** Returns the addresses for hostNetwork pods. */
@@ -31,6 +34,10 @@ export interface PollerOptions {
 
 /** On a slow machine, a list every second would take the CPU from the pods. */
 const relistMs = (): number => 1000 * delayScale()
+/** A node is idle after this many relists without a change. */
+const idleAfterLists = 5
+/** An idle node still relists, to find the containers that another program has created or removed. */
+const skipsMax = 9
 
 export class Poller {
   readonly #options: PollerOptions
@@ -39,14 +46,19 @@ export class Poller {
   /** The time of the last successful list. */
   lastSeenMs = Number.NEGATIVE_INFINITY
   #failing = false
+  #unchangedLists = 0
+  #skips = 0
+  /** The cache's change counter at the last poll. */
+  #polledAt = 0
 
   constructor(options: PollerOptions) {
     this.#options = options
   }
 
   start(): void {
-    this.#cancel = this.#options.clock.timer(relistMs(), () => {
-      void this.relist()
+    const { clock } = this.#options
+    this.#cancel = clock.timer(clock.roughly(relistMs()), () => {
+      void this.#poll()
         .catch(() => undefined)
         .then(() => {
           if (!this.#stopped) this.start()
@@ -62,6 +74,20 @@ export class Poller {
   relist(): Promise<void> {
     const list = this.#relist()
     return this.#options.relisted?.(list) ?? list
+  }
+
+  async #poll(): Promise<void> {
+    const { cache, processes } = this.#options
+    if (this.#failing || cache.now !== this.#polledAt) this.#unchangedLists = 0
+    this.#polledAt = cache.now
+    if (processes && this.#unchangedLists >= idleAfterLists) {
+      if (this.#skips++ < skipsMax && processes.allExist(cache.values())) return
+      // One hung container must not delay the relists.
+      void processes.find(cache.values())
+    }
+    this.#skips = 0
+    this.#unchangedLists++
+    await this.relist()
   }
 
   async #relist(): Promise<void> {
@@ -91,6 +117,7 @@ export class Poller {
     if (!cache.isListCurrent(pod.uid, since)) return
     const known = cache.get(pod.uid)
     if (known && isSame(known, pod)) return
+    this.#unchangedLists = 0
     const news = await this.#fetchStatuses(pod, known)
     if (!cache.isListCurrent(pod.uid, since)) return
     const entry = known ?? cache.make(pod)

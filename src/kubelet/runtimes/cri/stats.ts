@@ -1,5 +1,6 @@
 import type { ContainerStats } from '../../runtime.js'
 import type { CriClient } from './api/client.js'
+import { pidIn } from './main-processes.js'
 import type { ProgramUsage } from '../native/program.js'
 import { sharesCgroups, usageMeter } from '../native/process-usage.js'
 
@@ -59,7 +60,7 @@ export class StatsCollector {
 
   async #meterOf(id: string): Promise<Sample['meter']> {
     try {
-      const { pid } = JSON.parse((await this.#client.inspectContainer(id)).info.info ?? '{}') as { pid?: number }
+      const pid = pidIn(await this.#client.inspectContainer(id))
       return pid && sharesCgroups(pid) ? usageMeter(pid) : undefined
     } catch {
       // The container has been removed, or the runtime reports no PID.
