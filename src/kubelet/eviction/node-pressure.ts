@@ -108,7 +108,7 @@ export class NodePressure {
       this.#waitingFor = undefined
       void this.synchronize()
         .catch((error: unknown) => this.#options.logger.warn('Failed to check the node for resource pressure', { error: messageOf(error) }))
-        .finally(() => this.#schedule(this.#waitingFor ? cleanupPollMs : intervalMs))
+        .finally(() => this.#schedule(this.#waitingFor ? cleanupPollMs : this.#options.clock.roughly(intervalMs)))
     })
   }
 

@@ -25,7 +25,7 @@ export function sweepRegularly(real: OtherRuntime, kubelet: Kubelet, { clock, lo
   let cancel: () => void = () => undefined
   let stopped = false
   const next = () => {
-    cancel = clock.timer(sweepMs, () => {
+    cancel = clock.timer(clock.roughly(sweepMs), () => {
       const sweep = kubelet.synced ? real.sweep(new KnownPods(kubelet)) : Promise.resolve()
       sweep
         .catch((error: unknown) => logger.warn('Failed to clean up after deleted pods', { error: messageOf(error) }))

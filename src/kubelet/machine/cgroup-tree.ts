@@ -2,6 +2,7 @@ import { mkdir, readFile, readdir, rmdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { cpuWeight, type Limits } from '../cgroups/limits.js'
 import { parseMountInfo } from '../volumes/mounter.js'
+import { readKernelFile } from './kernel-file.js'
 
 /**
  * Manages cgroups v1 and v2 (KEP-2254) through the file system. A cgroup is named by its path from the root. Creation and removal are
@@ -202,5 +203,5 @@ function ignoreMissing(error: NodeJS.ErrnoException): void {
 }
 
 async function read(file: string): Promise<string | undefined> {
-  return readFile(file, 'utf8').catch(() => undefined)
+  return readKernelFile(file)
 }

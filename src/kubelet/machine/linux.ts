@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs'
-import { readFile, readdir, stat, statfs } from 'node:fs/promises'
+import { readdir, stat, statfs } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import type { Observation, Signal } from '../eviction/signals.js'
 import { binaryQuantity, type MachineCapacity } from '../nodes/allocatable.js'
 import type { CgroupTree } from './cgroup-tree.js'
+import { readKernelFile } from './kernel-file.js'
 
 /**
  * Reads a Linux host's capacity and free resources from /proc, the root cgroup and the file systems. If the host is itself a container, the
@@ -159,7 +160,7 @@ export interface FileSystem {
 }
 
 async function text(file: string): Promise<string | undefined> {
-  return readFile(file, 'utf8').catch(() => undefined)
+  return readKernelFile(file)
 }
 
 async function number(file: string): Promise<number | undefined> {

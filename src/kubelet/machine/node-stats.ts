@@ -38,7 +38,7 @@ export class NodeSampler {
     void this.sample()
       .catch((error: unknown) => logger.warn('Failed to collect node statistics', { error: messageOf(error) }))
       .finally(() => {
-        if (!this.#stopped) this.#cancel = clock.timer(periodMs, () => this.start())
+        if (!this.#stopped) this.#cancel = clock.timer(clock.roughly(periodMs), () => this.start())
       })
   }
 

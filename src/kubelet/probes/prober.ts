@@ -128,10 +128,11 @@ export class Prober implements ProbeResults {
     const { container } = target
     const { id } = state
     const reportsStartup = state.started !== undefined
+    const isComponent = reportsStartup || componentOf(container.image ?? '') !== undefined
     const before = statusBefore(pod, id)
     const initialState = { successes: 0, failures: 0, busy: false, gaveUp: false, soonMs: firstSoonMs }
     const of = (kind: Kind, probe: Probe | undefined, good: boolean): ProbeWorker[] =>
-      probe ? [{ ...target, ...initialState, kind, id, probe: scaledProbe(kind, probe, container), isComponent: reportsStartup, good }] : []
+      probe ? [{ ...target, ...initialState, kind, id, probe: scaledProbe(kind, probe, container), isComponent, good }] : []
     const startup = reportsStartup ? [] : of('Startup', container.startupProbe, before?.started ?? false)
     const readiness = of('Readiness', container.readinessProbe, reportsStartup || (before?.ready ?? false))
     const all = [...startup, ...readiness, ...of('Liveness', container.livenessProbe, true)]

@@ -21,7 +21,7 @@ export const health: Plugin = {
     /** Probes the server's own endpoint. A slow probe shows that the process is overloaded. */
     const watch = async (bound: number) => {
       while (!ending.signal.aborted) {
-        await clock.sleep(checkEveryMs, ending.signal).catch(() => undefined)
+        await clock.sleep(clock.roughly(checkEveryMs), ending.signal).catch(() => undefined)
         if (ending.signal.aborted) return
         const startedAtMs = clock.monotonic()
         await network.httpStatus(host || '127.0.0.1', bound, '/health', 2_000).catch(() => metrics.healthFailures.inc())

@@ -64,7 +64,7 @@ export class HealthWatch {
     const { runtime, network } = this.now()
     const nowMs = this.#options.clock.monotonic()
     this.#unhealthySinceMs = runtime.length === 0 && network === undefined ? undefined : (this.#unhealthySinceMs ?? nowMs)
-    if (this.#unhealthySinceMs === undefined) return pollMs
+    if (this.#unhealthySinceMs === undefined) return this.#options.clock.roughly(pollMs)
     return Math.min(pollMs, Math.max(unhealthyPollMs, (nowMs - this.#unhealthySinceMs) * unhealthyPollFactor))
   }
 

@@ -43,7 +43,7 @@ export class Housekeeping {
     } catch (error) {
       logger.debug('Housekeeping failed, will retry', { error: messageOf(error) })
     }
-    if (!this.#stopped) this.#cancel = clock.timer(periodMs, () => void this.run())
+    if (!this.#stopped) this.#cancel = clock.timer(clock.roughly(periodMs), () => void this.run())
   }
 
   stop(): void {
