@@ -37,7 +37,13 @@ done
 files="$files /bin/sh $(ls -d /etc/protocols /etc/services /etc/iproute2 /usr/share/iproute2 2> /dev/null || true)"
 ${pack}`
 
+/** The add-ons take less memory with their own bundles, which the node image of an earlier release lacks. */
+const addOnBundles = ['network', 'coredns', 'virtual-ip', 'kube-controller-manager'].map(
+  (name) => `${borrowed.package}/dist/quorate-${name}.cjs`,
+)
+
 const quorate = `files='${borrowed.node} ${['package.json', 'bin/*', 'dist/quorate.cjs'].map((name) => `${borrowed.package}/${name}`).join(' ')}'
+files="$files $(ls ${addOnBundles.join(' ')} 2> /dev/null || true)"
 ${pack}`
 
 export async function baseLayers(host: Host): Promise<BaseLayers> {
