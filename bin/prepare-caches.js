@@ -6,7 +6,16 @@ const { prepareCache } = require('./code-cache.js')
 const { tuneV8 } = require('./v8-flags.js')
 
 /** In the order in which a new host needs them. */
-const components = ['kubelet', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'virtual-ip', 'kube-proxy', 'network', 'coredns']
+const components = [
+  'kubelet',
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'virtual-ip',
+  'kube-proxy',
+  'network',
+  'coredns',
+]
 
 /** @returns {Promise<void>} */
 async function prepareCaches() {
