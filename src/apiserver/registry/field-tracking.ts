@@ -46,11 +46,18 @@ export function trackFields(
   const ignored = ignoredPartOf(served, object, writer.subresource)
   if (!before || (ignored && schemaViolations(trackingOf(served).type, ignored, true).length > 0)) return withEntries(before)
   const update = { object: asStored(served, object), old, writer }
-  const after = acrossVersions(write, function* (tracking) {
-    const entries = yield* step(schemaEntries(served, before))
-    return yield* entriesAfter(tracking, apiVersionOf(served.info), entries, update)
-  })
+  const after = acrossVersions(write, (tracking) => servedEntriesAfter(tracking, served, before, update))
   return after instanceof Promise ? after.then(withEntries) : withEntries(after)
+}
+
+function* servedEntriesAfter(
+  tracking: Tracking,
+  served: ServedResource,
+  before: readonly ManagedFieldsEntry[],
+  update: Update,
+): Steps<readonly ManagedFieldsEntry[]> {
+  const entries = yield* step(schemaEntries(served, before))
+  return yield* entriesAfter(tracking, apiVersionOf(served.info), entries, update)
 }
 
 /**

@@ -39,12 +39,14 @@ export interface ApplyRequest extends PacedWrite {
  * or defaulted. Throws a StatusError for field conflicts, or if the configuration does not fit the schema.
  */
 export function applyConfiguration(request: ApplyRequest, old: UnknownObject | undefined): UnknownObject | Promise<UnknownObject> {
+  return acrossVersions(request, (tracking) => applyToServed(tracking, request, old))
+}
+
+function* applyToServed(tracking: Tracking, request: ApplyRequest, old: UnknownObject | undefined): Steps<UnknownObject> {
   const { served } = request
-  return acrossVersions(request, function* (tracking) {
-    if (old && served.info.typeId === 'custom') yield* step(assertTyped(served, old))
-    const entries = yield* step(schemaEntries(served, old?.metadata.managedFields ?? []))
-    return yield* applyTo(tracking, apiVersionOf(served.info), entries, request, old)
-  })
+  if (old && served.info.typeId === 'custom') yield* step(assertTyped(served, old))
+  const entries = yield* step(schemaEntries(served, old?.metadata.managedFields ?? []))
+  return yield* applyTo(tracking, apiVersionOf(served.info), entries, request, old)
 }
 
 /** An object written in another version can have the wrong types for this one, which makes a merge impossible. */
