@@ -313,8 +313,7 @@ class Scheduler {
     if (!preemption) return { notes }
     this.#metrics.preemptionAttempts.inc()
     const nominated = this.#nominator.nodeOf(info.key) ?? info.nominatedNodeName
-    const budgets = this.#cache.index.hasPriorityBelow(info.priority) ? this.#budgets.list() : []
-    const run = { cycle: this.#cycle, snapshot: this.#snapshot, pod: info, failure, budgets, nowMs: clock.now() }
+    const run = { cycle: this.#cycle, snapshot: this.#snapshot, pod: info, failure, budgets: this.#budgets.list(), nowMs: clock.now() }
     return { notes, preemption: findPreemption(run, preemption, random, nominated) }
   }
 
