@@ -1,4 +1,9 @@
-/** A computation that yields wherever its caller may pause it to let other work run. */
+/**
+ * A computation that yields wherever its caller may pause it to let other work run.
+ *
+ * Declare its generator function at the top level. V8 creates a hidden class for each generator closure, which keeps the closure's
+ * variables alive until a full garbage collection.
+ */
 export type Steps<T> = Generator<void, T, void>
 
 /** Runs all steps without a pause. */
