@@ -63,7 +63,7 @@ screenshot: build packages ## Take the README's screenshot of the dashboard
 package: setup ## Create the npm tarball quorate-VERSION.tgz
 	@node scripts/build.mjs --types && npm pack --loglevel=error
 
-bench: build ## Run the benchmarks (BENCH=names, default all; ROUNDS=3; RELEASE=commit to compare with)
+bench: build ## Run the benchmarks that guard a release (BENCH=names or all; ROUNDS=3; RELEASE=commit to compare with)
 	@node scripts/bench.mjs $(BENCH)
 
 test/%/node_modules/.installed: test/%/package-lock.json

@@ -17,8 +17,16 @@ export function commandsIn(directory: string): CommandOf {
   return (component) => [join(resolve(directory), component)]
 }
 
+/** Returns false if UPSTREAM=none leaves out upstream's side. */
+export function wantsUpstream(): boolean {
+  const value = process.env['UPSTREAM']
+  if (value && value !== 'none') throw new Error(`UPSTREAM=${value}: the value must be "none" or empty`)
+  return !value
+}
+
 /** Builds upstream binaries and returns their commands. Without Go, it prints why there is no peer and returns undefined. */
 export function upstreamCommands(binaries: readonly UpstreamBinary[]): CommandOf | undefined {
+  if (!wantsUpstream()) return undefined
   if (!isOnPath('go')) {
     console.log('Measuring Quorate alone, because go is not on the PATH. Install Go to build the upstream binaries and compare with them.')
     return undefined
@@ -30,5 +38,5 @@ export function upstreamCommands(binaries: readonly UpstreamBinary[]): CommandOf
 /** Returns the commands of the upstream etcd and kube-apiserver. Those in KUBEBUILDER_ASSETS take precedence and do not need Go. */
 export function upstreamApi(): CommandOf | undefined {
   const assets = process.env['KUBEBUILDER_ASSETS']
-  return assets ? commandsIn(assets) : upstreamCommands(['etcd', 'kube-apiserver'])
+  return assets && wantsUpstream() ? commandsIn(assets) : upstreamCommands(['etcd', 'kube-apiserver'])
 }

@@ -1,5 +1,5 @@
 /**
- * Checks Quorate's requirements at upstream's published limits, 150,000 pods on 5,000 nodes, and exits with status 1 if it misses one. It
+ * Checks Quorate's requirements at upstream's published limits, 150,000 pods on 5,000 nodes, and fails if it misses one. It
  * runs once and has no peer. NODES and PODS set the size, IDLE_SECONDS sets the waits, and WORKLOAD=one or WORKLOAD=many
  * selects one workload.
  */

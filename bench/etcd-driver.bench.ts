@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '../src/base/logger.js'
 import { realClock } from '../src/base/real-clock.js'
+import { freePort } from '../src/base/testdata/free-ports.js'
 import { openEtcdStore } from '../src/storage/etcd/etcd.js'
 import type { Store } from '../src/storage/store.js'
 
@@ -58,8 +59,8 @@ async function measure(name: string, store: Store): Promise<void> {
 async function realEtcd(): Promise<void> {
   if (spawnSync('etcd', ['--version']).status !== 0) return console.log('real etcd: not measured, etcd is not installed')
   const dir = mkdtempSync(join(tmpdir(), 'quorate-bench-etcd-'))
-  const client = 'http://127.0.0.1:32379'
-  const peer = 'http://127.0.0.1:32380'
+  const client = `http://127.0.0.1:${await freePort()}`
+  const peer = `http://127.0.0.1:${await freePort()}`
   const etcd = spawn(
     'etcd',
     [
@@ -87,7 +88,7 @@ async function realEtcd(): Promise<void> {
 /** `quorate etcd`, from the built package, as a process of its own. */
 async function ownEtcd(): Promise<void> {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-bench-etcd-'))
-  const url = 'http://127.0.0.1:32381'
+  const url = `http://127.0.0.1:${await freePort()}`
   const own = spawn(process.execPath, ['bin/quorate.js', 'etcd', `--data-dir=${dir}`, `--listen-client-urls=${url}`], { stdio: 'ignore' })
   const store = openEtcdStore({ endpoints: [url], clock, logger: silentLogger })
   try {

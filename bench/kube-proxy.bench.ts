@@ -16,6 +16,7 @@ import { Proxier } from '../src/proxy/proxier.js'
 import { proxyMetrics } from '../src/proxy/proxy-metrics.js'
 import { missingForPackets, TestNetwork } from '../src/proxy/testdata/network.js'
 import { clock, figure, median } from './processes.js'
+import { skip } from './requirements.js'
 
 const services = 10_000
 const endpointsEach = 5
@@ -221,7 +222,7 @@ async function measure(network: TestNetwork): Promise<void> {
 
 async function main(): Promise<void> {
   const why = missingForPackets()
-  if (why) return console.log(`skipped: ${why}`)
+  if (why) return skip(why)
   const network = await TestNetwork.create('bench', ['a', 'b', 'c'])
   try {
     await measure(network)

@@ -4,6 +4,7 @@ import { pauseName } from '../src/local/linux/container-host/pause-image.js'
 import { packageDir, startControlPlane, startKubelet } from '../test/support/hosts/control-plane.js'
 import { missingForHosts, openFabric } from '../test/support/hosts/hosts.js'
 import { clock, figure, until } from './processes.js'
+import { skip } from './requirements.js'
 
 const count = 30
 /** The time after which the garbage from startup has been collected. */
@@ -18,7 +19,7 @@ const podOf = (name: string) => ({
 
 async function main(): Promise<void> {
   const why = missingForHosts('kubectl')
-  if (why) return console.log(`skipped: ${why}`)
+  if (why) return skip(why)
   const fabric = await openFabric({ binds: [packageDir] })
   try {
     const host = await fabric.addHost('node', { bridgeCni: '10.244.0.0/24' })

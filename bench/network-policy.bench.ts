@@ -7,7 +7,9 @@ import { once } from 'node:events'
 import { localHost } from '../src/network/host/local-host.js'
 import { RulesetKeeper } from '../src/network/ruleset/keeper.js'
 import type { PolicyPod } from '../src/network/policy/pod.js'
+import { missingForPackets } from '../src/proxy/testdata/network.js'
 import { clock, figure, median } from './processes.js'
+import { skip } from './requirements.js'
 
 const localPods = 110
 const namespaces = 50
@@ -72,7 +74,8 @@ async function measure(namespace: ChildProcess, podCount: number): Promise<void>
 }
 
 async function main(): Promise<void> {
-  if (process.getuid?.() !== 0) return console.log('skipped: needs root')
+  const why = missingForPackets()
+  if (why) return skip(why)
   const namespace = spawn('unshare', ['-n', 'sh', '-c', 'echo up; exec sleep 600'], { stdio: ['ignore', 'pipe', 'inherit'] })
   await once(namespace.stdout, 'data')
   try {

@@ -22,7 +22,6 @@ async function measureAll(caller: Caller, pid: number): Promise<void> {
   await measure('creates, warm', calls, pid, (i) => caller.request('POST', `${namespace}/pods`, pod(10_000 + i)))
   await measure('merge patches', calls, pid, (i) => patch(i, 1))
   await measure('merge patches, warm', calls, pid, (i) => patch(i, 2))
-  if (process.env.BENCH_WITHOUT_APPLY) return
   await measure('creates by apply', calls, pid, (i) => apply(20_000 + i, pod(20_000 + i, 'a')))
   await measure('applies of a change', calls, pid, (i) => apply(20_000 + i, pod(20_000 + i, 'b')))
   await measure('applies without a change', calls, pid, (i) => apply(20_000 + i, pod(20_000 + i, 'b')))

@@ -5,7 +5,9 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import type { Pod } from '../src/api/types/core-v1.js'
 import { pauseName } from '../src/local/linux/container-host/pause-image.js'
+import { missingForHosts } from '../test/support/hosts/hosts.js'
 import { clock, figure, median, until } from './processes.js'
+import { skip } from './requirements.js'
 import { UpCluster } from './up-cluster.js'
 
 const perSecond = 5
@@ -72,6 +74,8 @@ async function startAll(cluster: UpCluster): Promise<number[]> {
 }
 
 async function main(): Promise<void> {
+  const why = missingForHosts()
+  if (why) return skip(why)
   const cluster = new UpCluster('pods')
   try {
     await cluster.up('--control-planes=1', '--runtime=cri')

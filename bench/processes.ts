@@ -19,8 +19,8 @@ export const rounded = (value: number): number => (value >= 100 ? Math.round(val
 
 export const secondsSince = (startedAtMs: number): number => (clock.monotonic() - startedAtMs) / 1000
 
-/** Returns the sum of a measurement over several processes. */
-export const total = (pids: readonly number[], measure: (pid: number) => number): number => pids.reduce((sum, pid) => sum + measure(pid), 0)
+/** Returns the sum of a measurement over several processes or cgroups. */
+export const total = <T>(items: readonly T[], measure: (item: T) => number): number => items.reduce((sum, item) => sum + measure(item), 0)
 
 export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b)

@@ -5,8 +5,17 @@ import { join } from 'node:path'
 import { buildRelease, missingRelease, previousRelease } from '../test/support/releases.js'
 import { command } from './processes.js'
 
-/** Builds the release and returns the path of its command. Without that commit, it prints why and returns undefined. */
-export async function releaseCommand(): Promise<string | undefined> {
+export interface Release {
+  readonly commit: string
+  /** The path of its bin/quorate.js. */
+  readonly entry: string
+}
+
+/** In a benchmark's process, the command of the release that the runner has built, if any. */
+export const releaseCommand: string | undefined = process.env['BENCH_RELEASE']
+
+/** Returns the release, which it builds for the lifetime of this process. Without that commit, it prints why and returns undefined. */
+export async function prepareRelease(): Promise<Release | undefined> {
   const chosen = process.env['RELEASE']
   if (chosen === 'none') return undefined
   if (chosen && (!/^[0-9a-f]{7,40}$/.test(chosen) || missingRelease(chosen)))
@@ -20,5 +29,5 @@ export async function releaseCommand(): Promise<string | undefined> {
   console.error(`Building the release ${commit}`)
   const directory = mkdtempSync(join(tmpdir(), 'quorate-bench-release-'))
   process.once('exit', () => rmSync(directory, { recursive: true, force: true }))
-  return join(await buildRelease(commit, directory), command)
+  return { commit, entry: join(await buildRelease(commit, directory), command) }
 }

@@ -13,7 +13,7 @@ import { type App, appsOf } from './remote-doctor/apps.js'
 import { type LogServer, serveLogs } from './remote-doctor/log-server.js'
 import { customFailure, populate, replicas } from './remote-doctor/objects.js'
 import { type DoctorRun, runDoctor } from './remote-doctor/run-doctor.js'
-import { check } from './requirements.js'
+import { check, skip } from './requirements.js'
 import { record } from './results/record.js'
 import { withServedApi } from './served-api.js'
 import { setting } from './settings.js'
@@ -122,7 +122,7 @@ async function main(): Promise<void> {
   const apps = appsOf(Math.ceil(setting('PODS', 1_000) / replicas))
   const upstream = upstreamApi()
   if (upstream) await withServedApi(({ url }) => run(url, apps), upstream)
-  else console.log("Skipped: this benchmark needs upstream's API server.")
+  else skip("this benchmark needs upstream's API server")
 }
 
 main().catch((error: unknown) => {

@@ -1,5 +1,11 @@
 import { figureLine } from './processes.js'
-import { missedStatus } from './results/format.js'
+import { missedStatus, skippedStatus } from './results/format.js'
+
+/** Prints why this machine cannot run the benchmark, and marks it as skipped. */
+export function skip(reason: string): void {
+  console.log(`Skipped: ${reason}.`)
+  process.exitCode = skippedStatus
+}
 
 /** Prints a figure with its requirement, and makes the benchmark fail if the figure misses it. */
 export function check(name: string, value: number, unit: string, bound: 'at most' | 'under', limit: number): void {

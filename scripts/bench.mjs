@@ -1,33 +1,28 @@
-// Runs bench/*.ts one after the other (each bundled, then run in a fresh process). `make bench` runs all;
-// `node scripts/bench.mjs NAME` one. docs/internals/benchmarks.md describes them.
-import { mkdirSync, readdirSync } from 'node:fs'
+// Runs benchmarks one after the other: `node scripts/bench.mjs [NAME...]`. docs/internals/benchmarks.md describes them.
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundle } from './bundle.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-const aliases = new Map([['full-scale', 'envelope']])
-const only = [...new Set(process.argv.slice(2).map((name) => aliases.get(name) ?? name))]
-const names = readdirSync(join(root, 'bench'))
-  .filter((file) => file.endsWith('.bench.ts'))
-  .map((file) => file.replace(/\.bench\.ts$/, ''))
-  .filter((name) => only.length === 0 || only.includes(name))
-if (names.length < only.length) {
-  console.error(`Unknown benchmark in "${only.join(' ')}". A benchmark's name is its file name in bench/ without .bench.ts.`)
-  process.exit(2)
+
+/**
+ * Returns the path of the bundle that it builds from a file in bench/.
+ * @param {string} file
+ * @param {string} name
+ * @returns {Promise<string>}
+ */
+async function build(file, name) {
+  const program = join(root, 'dist/bench', `${name}.cjs`)
+  await bundle(join(root, 'bench', file), program)
+  return program
 }
-const out = join(root, 'dist/bench')
-mkdirSync(out, { recursive: true })
+
 process.chdir(root)
-const runner = join(out, 'run.cjs')
-await bundle(join(root, 'bench/results/run.ts'), runner)
-const { cleanCommit, runBenchmark } = createRequire(import.meta.url)(runner)
-const commit = cleanCommit()
-let failed = 0
-for (const name of names) {
-  console.log(`# ${name}`)
-  await bundle(join(root, 'bench', `${name}.bench.ts`), join(out, `${name}.cjs`))
-  if (!runBenchmark(name, join(out, `${name}.cjs`), commit)) failed++
+const { runBenchmarks } = createRequire(import.meta.url)(await build('results/run.ts', 'run'))
+try {
+  process.exitCode = (await runBenchmarks(process.argv.slice(2), build)) ? 0 : 1
+} catch (error) {
+  console.error(error instanceof Error ? error.message : error)
+  process.exitCode = 2
 }
-process.exit(failed ? 1 : 0)

@@ -21,6 +21,8 @@ export interface Measurements {
 
 export interface Run extends Measurements {
   readonly commit: string
+  /** The commit that the column "Release" measures. */
+  readonly release?: string | undefined
   readonly machine: { readonly cores: number; readonly cpu: string; readonly memoryGiB: number; readonly system: string }
   readonly node: string
   /** True if the figures were copied from the manual. `commit` is then the commit that published them. */
@@ -35,6 +37,9 @@ export const resultsFile = 'bench/results.json'
 
 /** The exit status of a benchmark that finished but missed a requirement. Its figures are valid, unlike those of a crash. */
 export const missedStatus = 75
+
+/** The exit status of a benchmark that this machine cannot run. */
+export const skippedStatus = 77
 
 export function readRuns(root: string): Runs {
   return JSON.parse(readFileSync(join(root, resultsFile), 'utf8')) as Runs

@@ -20,21 +20,35 @@ const overrides = [
   'PODS',
   'IDLE_SECONDS',
   'WORKLOAD',
+  'UPSTREAM',
   'BENCH_NODE_FLAGS',
   'KUBEBUILDER_ASSETS',
   'ETCD_QUOTA_BACKEND_BYTES',
   'QUORATE_V8_TUNING',
 ]
 const roundsMin = 3
+const measuredNode = 24
+
+/** Returns the reason why figures from this version of Node.js are not published, or undefined if they are. */
+export function platformObstacle(node: string): string | undefined {
+  return node.startsWith(`${measuredNode}.`) ? undefined : `the measured platform is Node.js ${measuredNode}, not ${node}`
+}
+
+/** Returns the published columns that the run lacks. A run that shares no column has a new table, not a missing side. */
+function missingColumns(run: Run, published: Run | undefined): string[] {
+  const headings = published ? columnHeadings(published) : []
+  const missing = headings.filter((heading) => !columnHeadings(run).includes(heading))
+  return missing.length < headings.length ? missing : []
+}
 
 function findObstacles({ run, status, isCommitted, env }: Attempt, published: Run | undefined): string[] {
   if (status !== 0 && status !== missedStatus) return ['the benchmark did not finish']
   const obstacles = overrides.filter((variable) => env[variable]).map((variable) => `${variable} is set`)
   if (!isCommitted) obstacles.push('the code differs from the commit (see "git status")')
   if ((run.settings['ROUNDS'] ?? roundsMin) < roundsMin) obstacles.push(`ROUNDS is less than ${roundsMin}`)
-  for (const heading of published ? columnHeadings(published) : []) {
-    if (!columnHeadings(run).includes(heading)) obstacles.push(`the column "${heading}" was not measured`)
-  }
+  const platform = platformObstacle(run.node)
+  if (platform) obstacles.push(platform)
+  for (const heading of missingColumns(run, published)) obstacles.push(`the column "${heading}" was not measured`)
   const values = Object.values(run.figures).flatMap(({ columns }) => Object.values(columns).flat())
   if (!values.every(Number.isFinite)) obstacles.push('a figure is not a number')
   return obstacles

@@ -1,6 +1,7 @@
 /** Formats recorded figures as Markdown. */
 import { median } from '../processes.js'
-import type { Figure, Run, Runs, Value } from './format.js'
+import { advantage } from '../report.js'
+import type { Figure, Measurements, Run, Runs, Value } from './format.js'
 
 const unitSuffixes: Readonly<Record<string, string>> = { '/s': ' per second', '% of a core': '% of one core', times: '', nodes: '' }
 
@@ -35,13 +36,13 @@ function formatCell(value: Value | undefined, unit: string): string {
   return formatMedian(value, unit) + (range ? ` (${range})` : '')
 }
 
-function formatRatio({ unit, columns: { Quorate, Upstream } }: Figure): string {
-  if (!Quorate || !Upstream) return ''
-  const ratio = medianValue(Quorate) / medianValue(Upstream)
-  return (unit === '/s' ? ratio : 1 / ratio).toFixed(1)
+/** Returns a column's ratio to upstream, or an empty string if either was not measured. */
+function formatRatio({ unit, columns }: Figure, heading: string): string {
+  const [value, upstream] = [columns[heading], columns['Upstream']]
+  return value && upstream ? advantage(medianValue(value), medianValue(upstream), unit).toFixed(1) : ''
 }
 
-export function columnHeadings({ figures }: Run): string[] {
+export function columnHeadings({ figures }: Measurements): string[] {
   return [...new Set(Object.values(figures).flatMap(({ columns }) => Object.keys(columns)))]
 }
 
@@ -56,7 +57,8 @@ export function figureTable(run: Run): string {
   const figures = Object.entries(run.figures)
   const all: Column[] = [
     ...columnHeadings(run).map((heading): Column => [heading, ({ columns, unit }) => formatCell(columns[heading], unit)]),
-    ['Ratio', formatRatio],
+    ['Ratio', (figure) => formatRatio(figure, 'Quorate')],
+    ["Release's ratio", (figure) => formatRatio(figure, 'Release')],
     ['Requirement', ({ limit, unit }) => (limit ? withUnit(label(limit), unit) : '')],
   ]
   const shown = all.filter(([, cell]) => figures.some(([, figure]) => cell(figure)))
@@ -67,9 +69,10 @@ export function figureTable(run: Run): string {
 /** Returns a list of the machines, with the commits and the benchmarks that ran on each. */
 export function sourceList(runs: Runs): string {
   const machines: Record<string, Record<string, string[]>> = {}
-  for (const [name, { machine, node, commit, imported, settings }] of Object.entries(runs)) {
+  for (const [name, { machine, node, commit, release, imported, settings }] of Object.entries(runs)) {
     const host = `${machine.cores} cores of ${machine.cpu}, ${machine.memoryGiB} GiB, ${machine.system}, Node.js ${node}`
-    const source = `${imported ? 'Imported from' : 'Measured at'} \`${commit}\`${settings['ROUNDS'] ? `, ${settings['ROUNDS']} rounds` : ''}`
+    const commits = `${imported ? 'Imported from' : 'Measured at'} \`${commit}\`${release ? ` against the release \`${release}\`` : ''}`
+    const source = `${commits}${settings['ROUNDS'] ? `, ${settings['ROUNDS']} rounds` : ''}`
     machines[host] ??= {}
     machines[host][source] = [...(machines[host][source] ?? []), `\`${name}\``]
   }

@@ -12,12 +12,13 @@ const contents = (directory: string): string[] => files.map((file) => readFileSy
 
 const runWith = (columns: Figure['columns']): Run => ({
   commit: '0123abcd',
+  release: '4567cdef',
   machine: { cores: 4, cpu: 'a CPU', memoryGiB: 8, system: 'Linux x64' },
-  node: '22.1.0',
+  node: '24.1.0',
   settings: { ROUNDS: 3 },
   figures: { 'creates by 64 clients': { unit: '/s', columns } },
 })
-const run = runWith({ Quorate: [3000, 1000, 1200], Upstream: [400, 500, 300] })
+const run = runWith({ Quorate: [3000, 1000, 1200], Release: [800], Upstream: [400, 500, 300] })
 const valid: Attempt = { run, status: 0, isCommitted: true, env: {} }
 
 let copy: string
@@ -32,8 +33,8 @@ it.each([0, missedStatus])('replaces only the benchmark that finished with statu
   expect(readRuns(copy)).toEqual({ ...readRuns(root), 'api-server': run })
   const [, readme, page] = contents(copy)
   expect(readme).toContain('| 1,200 per second | 400 per second |')
-  expect(page).toContain('| 1,200 per second (1,000 to 3,000) | 400 per second (300 to 500) | 3.0 |')
-  expect(page).toContain('Node.js 22.1.0\n  - Measured at `0123abcd`, 3 rounds: `api-server`')
+  expect(page).toContain('| 1,200 per second (1,000 to 3,000) | 800 per second | 400 per second (300 to 500) | 3.0 | 2.0 |')
+  expect(page).toContain('Node.js 24.1.0\n  - Measured at `0123abcd` against the release `4567cdef`, 3 rounds: `api-server`')
 })
 
 it.each<[string, Partial<Attempt>]>([
@@ -41,12 +42,19 @@ it.each<[string, Partial<Attempt>]>([
   ['did not finish', { status: null }],
   ['differs from the commit', { isCommitted: false }],
   ['PODS is set', { env: { PODS: '10' } }],
+  ['UPSTREAM is set', { env: { UPSTREAM: 'none' } }],
+  ['Node.js 24, not 20.20.2', { run: { ...run, node: '20.20.2' } }],
   ['ROUNDS is less than 3', { run: { ...run, settings: { ROUNDS: 1 } } }],
-  ['"Upstream" was not measured', { run: runWith({ Quorate: [1] }) }],
-  ['not a number', { run: runWith({ Quorate: [Number.NaN], Upstream: [1] }) }],
+  ['"Upstream" was not measured', { run: runWith({ Quorate: [1], Release: [1] }) }],
+  ['not a number', { run: runWith({ Quorate: [Number.NaN], Release: [1], Upstream: [1] }) }],
 ])('changes nothing, and gives the reason: %s', (reason, change) => {
   expect(publish(copy, 'api-server', { ...valid, ...change })).toEqual([expect.stringContaining(reason)])
   expect(contents(copy)).toEqual(contents(root))
+})
+
+it('replaces a table that has no column in common with the run', () => {
+  expect(publish(copy, 'lab', { ...valid, run: runWith({ other: [1] }) })).toEqual([])
+  expect(publish(copy, 'lab', valid)).toEqual([])
 })
 
 it('changes nothing if the run lacks a figure of the README', () => {

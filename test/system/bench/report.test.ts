@@ -9,7 +9,29 @@ it.each([
   [{ rate: 89, time: 5 }, ['creates']],
   [{ rate: 200, time: 11.1 }, ['start']],
 ])('counts %o as these losses of more than a tenth: %o', (figures, losses) => {
-  expect(report(rows, { Quorate: [figures], release, upstream: [] }).losses).toEqual(losses)
+  expect(report(rows, { Quorate: [figures, figures], release: [...release, ...release], upstream: [] }).losses).toEqual(losses)
+})
+
+it('finds no loss in a single round, which has no spread', () => {
+  expect(report(rows, { Quorate: [{ rate: 1, time: 100 }], release, upstream: [] }).losses).toEqual([])
+})
+
+it.each([
+  ['creates', 'rate', [50, 60, 73], false],
+  ['creates', 'rate', [50, 60, 71], true],
+  ['start', 'time', [200, 131, 150], false],
+  ['start', 'time', [200, 133, 150], true],
+] as const)('counts only a loss beyond the spread of both sides: %s with the %s %j', (name, key, values, isLoss) => {
+  const rounds = (each: readonly number[]) => each.map((value) => ({ rate: 100, time: 100, [key]: value }))
+  expect(report(rows, { Quorate: rounds(values), release: rounds([100, 120, 80]), upstream: [] }).losses).toEqual(isLoss ? [name] : [])
+})
+
+it("prints the release's ratio to upstream", () => {
+  const { lines } = report(rows, { Quorate: [{ rate: 200, time: 5 }], release, upstream: [{ rate: 25, time: 30 }] })
+  expect(lines.map((line) => line.replace(/ +/g, ' '))).toEqual([
+    'creates 200 /s release 100 ratio 2.00 upstream 25 ratio 8.00 release against upstream 4.00',
+    'start 5 s release 10 ratio 2.00 upstream 30 ratio 6.00 release against upstream 3.00',
+  ])
 })
 
 it('compares medians, and fails only against the release', () => {

@@ -1,0 +1,20 @@
+/** Chooses the benchmarks of a run from the words in BENCH. */
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
+
+/** The benchmarks that guard a release. `lab` is first, because its hosts would use the code caches that the others leave. */
+const defaults = ['lab', 'up', 'up-stacked', 'envtest', 'one-process', 'api-server', 'operator', 'scale', 'large-writes']
+
+/** Returns the names of the benchmarks in the order in which they run. Throws if a word is unknown. */
+export function selectBenchmarks(root: string, words: readonly string[]): string[] {
+  const known = readdirSync(join(root, 'bench')).flatMap((file) => /^(.+)\.bench\.ts$/.exec(file)?.[1] ?? [])
+  const aliases = new Map([
+    ['default', defaults],
+    ['all', known],
+    ['full-scale', ['envelope']],
+  ])
+  const names = words.length === 0 ? defaults : words.flatMap((word) => aliases.get(word) ?? word)
+  const unknown = names.find((name) => !known.includes(name))
+  if (unknown !== undefined) throw new Error(`Unknown benchmark "${unknown}". Choose from: default, all, ${known.join(', ')}.`)
+  return [...new Set([...defaults, ...known])].filter((name) => names.includes(name))
+}

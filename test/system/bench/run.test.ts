@@ -1,0 +1,40 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { missedStatus, skippedStatus } from '../../../bench/results/format.js'
+import { summarize } from '../../../bench/results/summary.js'
+import { selectBenchmarks } from '../../../bench/selection.js'
+import { root } from '../../docs/pages.js'
+
+it('runs the benchmarks that the manual lists, and the long ones only on request', () => {
+  const page = readFileSync(join(root, 'docs/internals/benchmarks.md'), 'utf8')
+  const listed = (row: RegExp): string[] => (page.match(row) ?? []).flatMap((line) => line.match(/(?<=`)[a-z-]+(?=`)/g) ?? []).sort()
+  expect(selectBenchmarks(root, []).sort()).toEqual(listed(/^\| `.*\| Yes \|/gm))
+  expect(selectBenchmarks(root, ['all']).sort()).toEqual(listed(/^\| `.*\| (Yes|No) \|/gm))
+})
+
+it('runs each named benchmark once, and the lab first', () => {
+  expect(selectBenchmarks(root, ['full-scale', 'envelope', 'lab'])).toEqual(['lab', 'envelope'])
+  expect(selectBenchmarks(root, ['dns', 'default'])).toEqual([...selectBenchmarks(root, []), 'dns'])
+})
+
+it('rejects an unknown name', () => {
+  expect(() => selectBenchmarks(root, ['up', 'lap'])).toThrow(/Unknown benchmark "lap".* lab,/)
+})
+
+it.each([
+  [0, 'passed', false],
+  [skippedStatus, 'skipped', false],
+  [missedStatus, 'FAILED: missed a requirement', true],
+  [1, 'FAILED: did not finish', true],
+  [null, 'FAILED: did not finish', true],
+])('summarizes the status %s as "%s"', (status, verdict, hasFailed) => {
+  const summary = summarize([
+    { name: 'lab', status, seconds: 90, isPublished: false },
+    { name: 'up', status: 0, seconds: 6, isPublished: true },
+  ])
+  expect(summary).toEqual({
+    lines: [`lab               1.5 min  ${verdict}, not published`, 'up                0.1 min  passed, published'],
+    hasFailed,
+  })
+})
