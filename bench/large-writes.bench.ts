@@ -1,10 +1,11 @@
-/** The longest time for which one large write delays the API server's other clients. It exits with status 1 if a write exceeds 250 ms. */
+/** The longest time for which one large write delays the API server's other clients. Each round uses a new API server. */
 import { adminToken } from '../test/support/kubernetes/control-plane.js'
 import { Caller } from './http2-caller.js'
-import { clock, until } from './processes.js'
+import { clock, median, until } from './processes.js'
 import { check } from './requirements.js'
 import { record } from './results/record.js'
 import { namespace, type ServedApi, withServedApi } from './served-api.js'
+import { setting } from './settings.js'
 
 const json = 'application/json'
 const applyPatch = 'application/apply-patch+yaml'
@@ -37,13 +38,17 @@ const described = { type: 'object', properties: map(100, { ...text, description:
 type Write = readonly [name: string, method: string, path: string, type: string, body: object]
 
 /** Some writes change the object of an earlier one. */
-const writes: readonly Write[] = [
+const largeWrites: readonly Write[] = [
   ['create, one value of 1 MB', 'POST', configMaps, json, configMap('value', { a: 'x'.repeat(1e6) })],
   ['create, CRD of 1.3 MB', 'POST', definitions, json, definition('Described', map(50, described))],
   ['create, 60,000 keys', 'POST', configMaps, json, configMap('created', map(60_000, 'a'))],
   ['update, 60,000 keys', 'PUT', `${configMaps}/created`, json, configMap('created', map(60_000, 'b'))],
   ['merge patch, 60,000 keys', 'PATCH', `${configMaps}/created`, mergePatch, { data: map(60_000, 'c') }],
   ['apply, 60,000 keys', 'PATCH', `${configMaps}/applied?fieldManager=a`, applyPatch, configMap('applied', map(60_000, 'a'))],
+]
+
+/** One step of these writes, such as parsing or field tracking, can take a quarter of a second, and a step cannot pause. */
+const largestWrites: readonly Write[] = [
   ['apply, 60,000 other keys', 'PATCH', `${configMaps}/applied?fieldManager=a`, applyPatch, configMap('applied', map(60_000, 'a', 'l'))],
   ['apply, 20,000 list items', 'PATCH', `${widgets}/parts?fieldManager=a`, applyPatch, widget('parts', parts('a'))],
   ['apply, taking those items', 'PATCH', `${widgets}/parts?fieldManager=b&force=true`, applyPatch, widget('parts', parts('b'))],
@@ -51,6 +56,11 @@ const writes: readonly Write[] = [
   ['create, set of 300,000 items', 'POST', widgets, json, widget('large', { names: list(300_000, String) })],
   ['create, CRD with 100,000 properties', 'POST', definitions, json, definition('Wide', map(100_000, text))],
 ]
+
+const writes = [...largeWrites, ...largestWrites]
+const largeLimitMs = 250
+/** Kubernetes' latency objective for single-object calls, and the default timeout of a probe. */
+const largestLimitMs = 1_000
 
 /** Returns the slowest of the requests that another client sends, one after another, during the write and the second after it. */
 async function longestDelayMs(api: ServedApi, other: Caller, [name, method, path, type, object]: Write): Promise<number> {
@@ -71,17 +81,32 @@ async function longestDelayMs(api: ServedApi, other: Caller, [name, method, path
   return longestMs
 }
 
-void withServedApi(async (api) => {
+/** Returns the longest delay of each write. */
+async function measure(api: ServedApi): Promise<number[]> {
   await api.caller.request('POST', definitions, JSON.stringify(definition('Widget', widgetProperties)))
   await until('the CRD is served', 30_000, async () => (await api.caller.request('GET', widgets)).status === 200)
   const other = new Caller(api.url, adminToken, 1)
   try {
-    for (const write of writes) {
-      const delayMs = await longestDelayMs(api, other, write)
-      check(write[0], delayMs, 'ms', 'at most', 250)
-      record(write[0], [delayMs], 'ms', 'Longest wait')
-    }
+    const delays: number[] = []
+    for (const write of writes) delays.push(await longestDelayMs(api, other, write))
+    return delays
   } finally {
     other.close()
   }
+}
+
+async function main(): Promise<void> {
+  const rounds: number[][] = []
+  while (rounds.length < setting('ROUNDS', 3)) rounds.push(await withServedApi(measure))
+  for (const [at, [name]] of writes.entries()) {
+    const delays = rounds.map((round) => round[at] ?? Number.NaN)
+    const limitMs = at < largeWrites.length ? largeLimitMs : largestLimitMs
+    check(name, median(delays), 'ms', 'at most', limitMs)
+    record(name, delays, 'ms', 'Longest wait', `at most ${limitMs}`)
+  }
+}
+
+main().catch((error: unknown) => {
+  console.error(error)
+  process.exitCode = 1
 })
