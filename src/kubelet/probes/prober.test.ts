@@ -169,3 +169,37 @@ test.each([
   await clock.advance(30_000)
   expect(accept).toHaveBeenCalledTimes(probes)
 })
+
+/** Starts a container that refuses connections, and whose startup probe is due after 10 and 20 seconds. */
+function startWithDelayedProbe(image: string) {
+  const { clock, world, prober } = setUp()
+  const { started: _, ready: __, ...state } = { ...running('1'), startedAtMs: clock.now() }
+  const startupProbe = { ...probe, initialDelaySeconds: 10, periodSeconds: 10, failureThreshold: 2 }
+  world.down = true
+  prober.observe({ ...pod, spec: { containers: [{ name: 'main', image, readinessProbe: probe, startupProbe }] } }, runtimePod(state))
+  return { clock, world, prober, state }
+}
+
+test.each([
+  { image: 'quorate/kube-apiserver:v1', isReady: true },
+  { image: 'nginx', isReady: false },
+])('only a component can be ready before the initial delay of its startup probe: $image', async ({ image, isReady }) => {
+  const { clock, world, prober, state } = startWithDelayedProbe(image)
+  await clock.advance(2_000)
+  expect(prober.started(state)).toBe(false)
+  world.down = false
+  await clock.advance(500)
+  expect(prober.ready(state)).toBe(isReady)
+})
+
+test('early startup probes record no events, and do not change when a component has failed to start', async () => {
+  const { clock, world, prober, state } = startWithDelayedProbe('quorate/kube-apiserver:v1')
+  await clock.advance(19_000)
+  expect(prober.alive(state)).toBe(true)
+  expect(world.failures).toHaveLength(1)
+  await clock.advance(2_000)
+  expect(prober.alive(state)).toBe(false)
+  world.down = false
+  await clock.advance(10_000)
+  expect(prober.started(state)).toBe(false)
+})

@@ -9,8 +9,8 @@ import { componentOf } from '../runtimes/native/native-runtime.js'
 
 /**
  * Runs container probes and applies their thresholds. A container must pass its startup probe before the others run, and must pass its
- * readiness probe to be ready. A Quorate component reports its own startup through the runtime, which is faster, so its startup probe is
- * skipped.
+ * readiness probe to be ready. A Quorate component in the kubelet's process reports its own startup through the runtime, which is faster,
+ * so its startup probe is skipped. One in a container gets additional, early startup probes.
  *
  * Results reset when a container restarts. After a kubelet restart, they are restored from the pod's status.
  */
@@ -50,6 +50,7 @@ interface ProbeWorker {
   readonly probe: Probe
   /** True for a Quorate component, whose probes may share timer wake-ups. Other containers can number hundreds and stay spread out. */
   readonly isComponent: boolean
+  readonly startedAtMs: number
   good: boolean
   successes: number
   failures: number
@@ -63,6 +64,9 @@ interface ProbeWorker {
 /** Most containers are ready long before the default period of 10 s, so early retries are fast. The delay grows with each failure. */
 const firstSoonMs = 250
 const soonGrowth = 1.5
+/** Early startup probes are this far apart, or this share of the container's age if that is longer. */
+const earlyGapMsMin = 200
+const earlyGapShare = 0.05
 
 /** The kubelet could not run the probe, so the previous result still applies. */
 export class ProbeUnavailableError extends Error {
@@ -72,6 +76,7 @@ export class ProbeUnavailableError extends Error {
 export class Prober implements ProbeResults {
   readonly #options: ProberOptions
   readonly #timers: TimerQueue<ProbeWorker>
+  readonly #earlyTimers: TimerQueue<ProbeWorker>
   /** The probe workers by container ID. */
   readonly #workers = new Map<string, ProbeWorker[]>()
   /** The IDs of the probed containers, by pod UID. */
@@ -80,6 +85,7 @@ export class Prober implements ProbeResults {
   constructor(options: ProberOptions) {
     this.#options = options
     this.#timers = new TimerQueue(options.clock, (worker) => void this.#doProbe(worker))
+    this.#earlyTimers = new TimerQueue(options.clock, (worker) => void this.#probeEarly(worker))
   }
 
   started(container: RuntimeContainer): boolean {
@@ -122,6 +128,7 @@ export class Prober implements ProbeResults {
 
   stop(): void {
     this.#timers.stop()
+    this.#earlyTimers.stop()
   }
 
   #begin(pod: Pod, target: Pick<ProbeWorker, 'uid' | 'container' | 'podIp'>, state: RuntimeContainer): void {
@@ -130,7 +137,8 @@ export class Prober implements ProbeResults {
     const reportsStartup = state.started !== undefined
     const isComponent = reportsStartup || componentOf(container.image ?? '') !== undefined
     const before = statusBefore(pod, id)
-    const initialState = { successes: 0, failures: 0, busy: false, gaveUp: false, soonMs: firstSoonMs }
+    const startedAtMs = state.startedAtMs ?? this.#options.clock.now()
+    const initialState = { startedAtMs, successes: 0, failures: 0, busy: false, gaveUp: false, soonMs: firstSoonMs }
     const of = (kind: Kind, probe: Probe | undefined, good: boolean): ProbeWorker[] =>
       probe ? [{ ...target, ...initialState, kind, id, probe: scaledProbe(kind, probe, container), isComponent, good }] : []
     const startup = reportsStartup ? [] : of('Startup', container.startupProbe, before?.started ?? false)
@@ -140,7 +148,8 @@ export class Prober implements ProbeResults {
     const waits = startup.some(({ good }) => !good)
     for (const worker of all) {
       if (worker.kind === 'Startup' ? worker.good : waits) continue
-      this.#schedule(worker, state.startedAtMs, reportsStartup)
+      this.#schedule(worker, startedAtMs, reportsStartup)
+      if (worker.kind === 'Startup' && componentOf(container.image ?? '') !== undefined) this.#scheduleEarly(worker)
     }
   }
 
@@ -151,6 +160,34 @@ export class Prober implements ProbeResults {
     // Spread over a period, so that the probes of a node that has just come up do not all fall together.
     const late = spread || nowMs - firstMs > periodMs(worker)
     this.#timers.set(worker, Math.max(firstMs, nowMs) + (late ? random.next() * periodMs(worker) : 0))
+  }
+
+  #scheduleEarly(worker: ProbeWorker): void {
+    const nowMs = this.#options.clock.now()
+    const gapMs = Math.max(earlyGapMsMin * delayScale(), (nowMs - worker.startedAtMs) * earlyGapShare)
+    if (gapMs < periodMs(worker)) this.#earlyTimers.set(worker, nowMs + gapMs)
+  }
+
+  /**
+   * kubeadm's manifests delay the first startup probe by ten seconds, and a component needs about one. Only a success counts here, so the
+   * component keeps all the time that its manifest allows.
+   */
+  async #probeEarly(worker: ProbeWorker): Promise<void> {
+    if (!this.#isActive(worker)) return
+    const { clock, probe, onResult } = this.#options
+    const target = targetOf(worker)
+    const sinceMs = clock.monotonic()
+    const [{ status }] = await Promise.allSettled([probe(target)])
+    if (!this.#isActive(worker)) return
+    if (status === 'rejected') return this.#scheduleEarly(worker)
+    onResult?.(target, 'successful', (clock.monotonic() - sinceMs) / 1000)
+    this.#applyResult(worker, undefined)
+  }
+
+  /** Returns false after the container has stopped, and for a startup probe that has its final result. */
+  #isActive(worker: ProbeWorker): boolean {
+    if (worker.kind === 'Startup' && (worker.good || worker.gaveUp)) return false
+    return this.#workers.get(worker.id)?.includes(worker) ?? false
   }
 
   #end(id: string): void {
@@ -164,15 +201,15 @@ export class Prober implements ProbeResults {
     // Skip this period if the previous probe is still running.
     if (worker.busy) return
     worker.busy = true
-    const { kind, container, podIp, uid } = worker
-    const target = { kind, uid, container, podIp, probe: worker.probe, timeoutMs: (worker.probe.timeoutSeconds ?? 1) * 1000 }
+    const { kind, container, uid } = worker
+    const target = targetOf(worker)
     const sinceMs = clock.monotonic()
     const outcome = await probe(target).then(
       (warning) => ({ warning, failure: undefined }),
       (error: unknown) => ({ warning: undefined, failure: error instanceof Error ? error : new Error(String(error)) }),
     )
     worker.busy = false
-    if (!this.#workers.get(worker.id)?.includes(worker)) return
+    if (!this.#isActive(worker)) return
     const { failure, warning } = outcome
     const result = failure ? (failure instanceof ProbeUnavailableError ? 'unknown' : 'failed') : 'successful'
     this.#options.onResult?.(target, result, (clock.monotonic() - sinceMs) / 1000)
@@ -223,6 +260,10 @@ export class Prober implements ProbeResults {
 /** Returns the reported status of this container ID, which has the probe results from before a kubelet restart. */
 function statusBefore({ status }: Pod, id: string): ContainerStatus | undefined {
   return [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])].find(({ containerID }) => containerID === id)
+}
+
+function targetOf({ kind, uid, container, podIp, probe }: ProbeWorker): ProbeTarget {
+  return { kind, uid, container, podIp, probe, timeoutMs: (probe.timeoutSeconds ?? 1) * 1000 }
 }
 
 function periodMs({ probe }: ProbeWorker): number {
