@@ -146,6 +146,20 @@ test('static pods run while the API server is down, and get mirror pods after th
   expect(await logOf()).toBe('started with --name=a\n')
 })
 
+test('the watches end their backoff when the node has registered', async () => {
+  await turns()
+  await kubelet.stop()
+  wire.down = true
+  const node = kubelet.node.description
+  kubelet = startKubelet({ clock, random: seededRandom(3), logger: silentLogger, runtime, client: restClient(wire), node })
+  await turns(60_000)
+  expect(kubelet.synced).toBe(false)
+  wire.down = false
+  while (!kubelet.node.registered) await turns(500)
+  await turns()
+  expect(kubelet.synced).toBe(true)
+})
+
 test('an unknown flag exits with code 1 and a message, and a fixed manifest starts immediately', async () => {
   kubelet.setStaticPods([staticPod('--nonsense')])
   await turns(5_000)

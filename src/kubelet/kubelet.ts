@@ -92,6 +92,11 @@ export function startKubelet(options: KubeletOptions): Kubelet {
       onResult(target, result, seconds) {
         const record = workers.get(target.uid)
         if (record) metrics?.probes.recordResult(record, target, result, seconds)
+        // The static pod that has started may be this node's API server or load balancer.
+        if (record?.isStatic && target.kind === 'Startup' && result === 'successful') {
+          writes.retryNow()
+          informers.retryNow()
+        }
       },
     })
   const recorder = eventRecorder({ client, clock, logger, random, signal, component: 'kubelet', host: name })
@@ -126,7 +131,10 @@ export function startKubelet(options: KubeletOptions): Kubelet {
     recorder,
     writes,
     leaseWrites,
-    onRegistered: () => statics.syncMirrors(),
+    onRegistered() {
+      informers.retryNow()
+      statics.syncMirrors()
+    },
   })
 
   const { csiNode = new CsiNode(client, name) } = options

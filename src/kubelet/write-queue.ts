@@ -1,4 +1,4 @@
-import type { Clock } from '../base/clock.js'
+import type { Cancel, Clock } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
 import type { Logger } from '../base/logger.js'
 import { StatusError } from '../api/status.js'
@@ -20,7 +20,7 @@ export class WriteQueue {
   readonly #waiting = new Map<string, WriteTask>()
   readonly #busy = new Set<string>()
   readonly #failures = new Map<string, number>()
-  readonly #retries = new Map<string, () => void>()
+  readonly #retries = new Map<string, { readonly task: WriteTask; readonly cancel: Cancel }>()
   #idle: (() => void)[] = []
   #stopped = false
 
@@ -32,7 +32,7 @@ export class WriteQueue {
 
   put(key: string, failure: string, run: WriteTask['run']): void {
     if (this.#stopped) return
-    this.#retries.get(key)?.()
+    this.#retries.get(key)?.cancel()
     this.#retries.delete(key)
     this.#waiting.set(key, { failure, run })
     this.#pump()
@@ -40,10 +40,15 @@ export class WriteQueue {
 
   /** Drops the waiting task for a key. A running task continues. */
   drop(key: string): void {
-    this.#retries.get(key)?.()
+    this.#retries.get(key)?.cancel()
     this.#retries.delete(key)
     this.#failures.delete(key)
     this.#waiting.delete(key)
+  }
+
+  /** Ends the backoff of the tasks that have failed. */
+  retryNow(): void {
+    for (const [key, { task }] of [...this.#retries]) this.put(key, task.failure, task.run)
   }
 
   /** Resolves when no task is running or queued. Retries in backoff do not count. */
@@ -54,7 +59,7 @@ export class WriteQueue {
 
   stop(): void {
     this.#stopped = true
-    for (const cancel of this.#retries.values()) cancel()
+    for (const { cancel } of this.#retries.values()) cancel()
     this.#retries.clear()
     this.#waiting.clear()
   }
@@ -96,14 +101,7 @@ export class WriteQueue {
     const delayMs = Math.max(retryAfterMs, Math.min(200 * 2 ** Math.min(failures - 1, 10), 5_000))
     if (failures === 1 || failures % 10 === 0) this.#logger.info(`${task.failure}, will retry`, { key, failures, error: messageOf(error) })
     if (this.#waiting.has(key)) return
-    this.#retries.set(
-      key,
-      this.#clock.timer(delayMs, () => {
-        this.#retries.delete(key)
-        if (!this.#waiting.has(key)) this.#waiting.set(key, task)
-        this.#pump()
-      }),
-    )
+    this.#retries.set(key, { task, cancel: this.#clock.timer(delayMs, () => this.put(key, task.failure, task.run)) })
   }
 }
 

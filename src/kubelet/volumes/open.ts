@@ -2,6 +2,7 @@ import type { Pod, Service } from '../../api/types/core-v1.js'
 import type { Clock } from '../../base/clock.js'
 import type { Logger } from '../../base/logger.js'
 import type { Random } from '../../base/random.js'
+import { pollUntil } from '../../base/poll.js'
 import type { Client } from '../../client/client.js'
 import { informerFactory } from '../../client/informers/informers.js'
 import { resources } from '../../client/resources.js'
@@ -36,6 +37,9 @@ export interface PodResourcesOptions extends Partial<HostPaths> {
   readonly changed?: VolumeManagerOptions['changed']
 }
 
+/** A container that cannot start without the Services is retried only after ten seconds. */
+const servicesWait = { timeoutMs: 2_000, intervalMs: 50 }
+
 /** Creates a Linux node's volume manager and starts its watches. */
 export function openPodResources(options: PodResourcesOptions): VolumeManager {
   const { client, clock, random, logger, node, rootDir, resolve = (path) => path, resolveOnProcessNode } = options
@@ -67,6 +71,10 @@ export function openPodResources(options: PodResourcesOptions): VolumeManager {
     services: {
       get synced() {
         return services.synced
+      },
+      trySync() {
+        informers.retryNow()
+        return pollUntil({ clock, ...servicesWait }, () => services.synced)
       },
       get: (key) => services.lister.get(key),
       list: (namespace) => services.lister.list(namespace),

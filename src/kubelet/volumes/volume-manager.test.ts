@@ -238,6 +238,14 @@ describe('the volumes of a node', () => {
     await expect(volumes.setUp(podWith({ iscsi: { targetPortal: 'x', iqn: 'y', lun: 0 } }))).rejects.toThrow('no volume plugin matched')
   })
 
+  it('waits for the first list of Services instead of failing a container', async () => {
+    await volumes.stop()
+    volumes = open()
+    const pod = podWith({ emptyDir: {} })
+    const env = [{ name: 'COLOR', value: 'red' }]
+    expect(await volumes.environment(pod, { ...container(pod), env }, [], [])).toContainEqual(env[0])
+  })
+
   it('gives a container its environment, with the Services of its namespace', async () => {
     await maps().create({ metadata: { name: 'env', namespace: 'default' }, data: { COLOR: 'red' } })
     await api.client

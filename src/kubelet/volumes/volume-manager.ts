@@ -73,6 +73,8 @@ export interface PodVolume {
 
 export interface ServiceSource {
   readonly synced: boolean
+  /** Returns whether the Services are known after a short wait. It ends the backoff of their watch. */
+  trySync(): Promise<boolean>
   get(key: string): Service | undefined
   list(namespace: string): readonly Service[]
 }
@@ -203,7 +205,8 @@ export class VolumeManager implements PodResources {
     const { objects, node, services } = this.#options
     const { namespace = '' } = pod.metadata
     // Static pods cannot wait for Services, because one of them may be the API server.
-    if (!services.synced && !isStaticPod(pod)) throw configError('services have not yet been read at least once, cannot construct envvars')
+    if (!services.synced && !isStaticPod(pod) && !(await services.trySync()))
+      throw configError('services have not yet been read at least once, cannot construct envvars')
     this.#options.objects.use(pod)
     const links = pod.spec?.enableServiceLinks ?? true
     try {

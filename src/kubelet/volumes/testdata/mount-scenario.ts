@@ -26,7 +26,7 @@ function open(): VolumeManager {
   const objects = new ObjectWatch({ client, clock, random, logger: silentLogger, onChange: () => undefined })
   const tokens = new TokenManager({ client, clock, random })
   const types = builtInTypes({ client, clock, rootDir, mounter, objects, tokens, node, resolve: (path) => path })
-  const services = { synced: true, get: () => undefined, list: () => [] }
+  const services = { synced: true, trySync: async () => true, get: () => undefined, list: () => [] }
   return new VolumeManager({
     client, clock, logger: silentLogger, rootDir, clusterDomain: 'cluster.local', types, objects, tokens, node,
     services, mounter,
