@@ -47,11 +47,22 @@ export async function addMember(
   peerUrl: string,
   { timeout, clock }: { timeout: string; clock: Clock },
 ): Promise<{ own: EtcdMember; others: EtcdMember[] }> {
-  const before = await members.list()
-  const isOwn = ({ peerUrls }: EtcdMember) => peerUrls.includes(peerUrl)
-  const add = async () => (await members.list()).find(isOwn) ?? (await members.addLearner(peerUrl))
-  const own = before.find(isOwn) ?? (await retryUntilTimeout(add, clock, parseDurationMs(timeout) ?? 0))
-  return { own, others: before.filter(({ id }) => id !== own.id) }
+  // Without a reachable member, fail now instead of at the timeout.
+  await members.list()
+  const add = async (): Promise<{ own: EtcdMember; others: EtcdMember[] }> => {
+    // Another node can join between two attempts, and the new member starts only if --initial-cluster lists all members.
+    const all = await members.list()
+    const existing = all.find(({ peerUrls }) => peerUrls.includes(peerUrl))
+    const others = all.filter((member) => member !== existing)
+    if (existing) return { own: existing, others }
+    const unnamed = others.find(({ name }) => name === '')
+    if (unnamed)
+      throw new QuorateError('Failed', `cannot add an etcd member, because the member at ${unnamed.peerUrls[0]} has not started`, {
+        remedy: 'Finish the join on that host, or remove its member with "quorate etcd member remove".',
+      })
+    return { own: await members.addLearner(peerUrl), others }
+  }
+  return retryUntilTimeout(add, clock, parseDurationMs(timeout) ?? 0)
 }
 
 /** Promotes a learner once it has caught up. Throws QuorateError MemberNotPromoted after the timeout, such as "2m0s". */
