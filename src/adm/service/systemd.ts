@@ -36,8 +36,8 @@ export function systemdService(spec: ServiceSpec, files: NodeFiles, launcher: La
         chmodSync(files.locate(dropInDirectory), 0o755)
       }
       files.write(unitPath, unitText(dropIn ? spec : { ...spec, dropIn: undefined }, launcher), 0o644)
+      await systemctl('enable', '--no-reload', name)
       await systemctl('daemon-reload')
-      await systemctl('enable', name)
       // The link that starts the service at boot must survive a power failure.
       if (files.exists(wantsDirectory)) syncDirectory(files.locate(wantsDirectory))
       await systemctl('restart', name)
