@@ -71,6 +71,8 @@ export class Host extends CommandHost {
   readonly port: string
   /** The persistent journal as the machine sees it, also while the host is off. */
   readonly journalDirectory: string
+  /** The directory of this machine that is /var/lib/containerd on the host. */
+  readonly containerdDirectory: string
   readonly cgroups: Cgroups
   readonly #fabric: Fabric
   readonly #spec: HostSpec
@@ -94,6 +96,7 @@ export class Host extends CommandHost {
     this.ipv6 = this.#addresses.ipv6
     this.port = `s${segment}h${number}`
     this.journalDirectory = this.#file('journal')
+    this.containerdDirectory = this.#file('data/containerd')
     this.cgroups = new Cgroups(this.#dir)
   }
 

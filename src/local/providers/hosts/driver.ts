@@ -48,6 +48,8 @@ export interface Host extends CommandHost {
   readonly ipv6: string
   /** Set while the host is isolated. Hosts with the same number reach each other. */
   readonly partition: number | undefined
+  /** The directory of this machine that is /var/lib/containerd on the host, if there is one. */
+  readonly containerdDirectory?: string
   power(): Promise<Power>
   /** Creates the host if it is new, and resolves when systemd accepts requests. It resumes a paused host. */
   boot(timeoutMs: number): Promise<void>

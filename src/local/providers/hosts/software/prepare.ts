@@ -33,6 +33,9 @@ export interface PrepareOptions {
 
 const sysctlFile = '/etc/sysctl.d/99-kubernetes.conf'
 
+/** A script that imports the images that every host has. */
+export const importBuiltInImages = `for image in pause demo; do ctr --namespace k8s.io images import ${stateDirectory}/$image.tar; done`
+
 /**
  * Reads the files as a tar archive from its standard input, and takes the directory of the machine's CNI plugins as its argument. The
  * plugins are copied, because a pod network's installer cannot overwrite a link whose target its container lacks. One script does all the
@@ -69,7 +72,7 @@ if ! systemctl restart containerd; then
   journalctl --unit containerd --lines 10 --output cat >&2
   exit 1
 fi
-for image in pause demo; do ctr --namespace k8s.io images import ${stateDirectory}/$image.tar; done
+${importBuiltInImages}
 : > ${preparedMarker}
 `
 

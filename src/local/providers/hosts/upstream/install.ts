@@ -24,6 +24,7 @@ import { imageNames, isControlPlaneImage, quorateImages, releaseImages } from '.
 import { enableKubelet, kubeletKernelFiles, packagedFiles } from './kubelet-service.js'
 import { archiveOf, type LayeredImage } from './layers.js'
 import { installPackages, publishPackages } from './packages/packages.js'
+import { canShareImages, shareImages } from './shared-images.js'
 
 const installedMarker = `${stateDirectory}/upstream-installed`
 /** The control plane may be starting together with the new host. */
@@ -36,8 +37,8 @@ export async function installUpstream(
   hosts: readonly Host[],
   connect: () => Client,
 ): Promise<void> {
-  const checks = await Promise.all(hosts.map((host) => host.exec(['test', '-e', installedMarker])))
-  const pending = hosts.filter((_, at) => checks[at]?.code !== 0)
+  const isInstalled = await Promise.all(hosts.map((host) => host.has(installedMarker)))
+  const pending = hosts.filter((_, at) => !isInstalled[at])
   if (pending.length === 0) return
   const release = await currentRelease(lab, first, connect)
   const members = pending.filter((host) => !isOnlyWorker(lab, host))
@@ -66,12 +67,9 @@ async function installNodes(lab: DistributionLab, hosts: readonly Host[], releas
   const names = await imageNames(builder, '/usr/bin/kubeadm', release)
   const images = [...(await releaseImages(lab, release, names, base)), ...(await quorateImages(base))]
   const files = tar([...kubeletKernelFiles, ...(lab.state.init ? [] : addOnFiles(upstreamAddOns(lab.state)))])
-  await allSettled(
-    hosts.map(async (host) => {
-      await importFor(lab, host, images)
-      await host.must(['sh', '-ec', `${unpackFiles}; ${enableKubelet}`], { stdin: files })
-    }),
-  )
+  if (hosts.every(canShareImages)) await shareImages(lab, hosts, images)
+  else await allSettled(hosts.map((host) => importFor(lab, host, images)))
+  await allSettled(hosts.map((host) => host.must(['sh', '-ec', `${unpackFiles}; ${enableKubelet}`], { stdin: files })))
 }
 
 /** Installs kubeadm, the kubelet and kubectl. They are packages unless the host comes from a machine that dpkg does not manage. */
