@@ -4,8 +4,6 @@ const { defaults, isTuningOff, profiles, toFlags } = require('./v8-profiles.js')
 
 const largeHeapBytes = 64 * 2 ** 20
 const heapCheckMs = 5_000
-/** The time for which a process that started with --no-turbofan runs without the optimizing compiler. */
-const startUpMs = 2_000
 
 /**
  * Returns a function that runs its argument under V8's defaults, and then sets this process's flags. Code must load that way, because V8
@@ -22,9 +20,7 @@ function tuneV8(command, execArgv, engine = v8) {
   }
   const active = activeProfiles(command, execArgv)
   const own = Object.assign(givenSettings(execArgv), ...active.map(({ running }) => running))
-  const change = (flags) => set(Object.assign(own, flags))
-  if (!own.turbofan) setTimeout(() => change({ turbofan: true }), startUpMs).unref()
-  for (const { largeHeap } of active) if (largeHeap) whenHeapIsLarge(engine, () => change(largeHeap))
+  for (const { largeHeap } of active) if (largeHeap) whenHeapIsLarge(engine, () => set(Object.assign(own, largeHeap)))
   return (act) => {
     set(defaults)
     try {
@@ -63,11 +59,11 @@ function activeProfiles(command, execArgv) {
 /**
  * Returns the command line's settings that V8 keeps reading, which must be restored after code has loaded.
  * @param {readonly string[]} execArgv
- * @returns {Record<string, string | number | boolean>}
+ * @returns {Record<string, string | number>}
  */
 function givenSettings(execArgv) {
   const growth = execArgv.find((flag) => flag.startsWith('--heap-growing-percent='))?.split('=')[1]
-  return { 'heap-growing-percent': growth ?? defaults['heap-growing-percent'], turbofan: !execArgv.includes('--no-turbofan') }
+  return { 'heap-growing-percent': growth ?? defaults['heap-growing-percent'] }
 }
 
 module.exports = { tuneV8 }

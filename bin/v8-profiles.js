@@ -4,8 +4,6 @@
 /** If this variable is "off", Quorate leaves V8's settings alone. */
 const tuningVariable = 'QUORATE_V8_TUNING'
 
-const isNode20 = process.versions.node.startsWith('20.')
-
 /**
  * `start` has the flags for Node's command line, because V8 reads heap sizes only once. The launcher sets the flags in `running`, and
  * adds those in `largeHeap` when the heap has grown.
@@ -13,10 +11,6 @@ const isNode20 = process.versions.node.startsWith('20.')
 const profiles = {
   // Every process. With few CPUs, the compiler takes time from requests. A fifth of its budget made sequential writes 5 to 30% faster.
   common: { running: { 'max-inlined-bytecode-size-cumulative': 200 } },
-
-  // Every process of a local cluster. Optimizing the code that runs only during the start took a tenth of its CPU time, so the launcher
-  // turns the compiler on afterward. After Node.js 20, this flag implies others, which would stay in effect.
-  quickStart: { start: isNode20 ? { turbofan: false } : {} },
 
   // A local cluster's load balancer and real node. By default, a process grows as if it had the whole machine. Collecting garbage
   // earlier saved a third of the memory at the same speed.
@@ -35,9 +29,6 @@ const profiles = {
       // the young generation, and waits longer between full collections.
       'semi-space-growth-factor': 2,
       'heap-growing-percent': 70,
-      // In Node.js 20, the task schedules the whole heap to be marked within half a second, which almost stops the main thread. Without
-      // it, marking advances in proportion to allocation, and other threads do most of it. Later versions gain nothing from this.
-      'incremental-marking-task': !isNode20,
     },
   },
 
@@ -60,8 +51,6 @@ const defaults = {
   'heap-growing-percent': 0,
   'initial-old-space-size': 0,
   'max-inlined-bytecode-size-cumulative': 920,
-  'incremental-marking-task': true,
-  turbofan: true,
 }
 
 /** @returns {boolean} */
@@ -71,14 +60,11 @@ function isTuningOff() {
 
 /**
  * Returns the settings as command-line flags.
- * @param {Record<string, string | number | boolean>} settings
+ * @param {Record<string, string | number>} settings
  * @returns {string[]}
  */
 function toFlags(settings = {}) {
-  return Object.entries(settings).map(([name, value]) => {
-    if (typeof value !== 'boolean') return `--${name}=${value}`
-    return value ? `--${name}` : `--no-${name}`
-  })
+  return Object.entries(settings).map(([name, value]) => `--${name}=${value}`)
 }
 
 module.exports = { defaults, isTuningOff, profiles, toFlags, tuningVariable }

@@ -87,7 +87,7 @@ it("accepts a cache under the flags of a local cluster's processes", () => {
   const files = () => caches().map((path) => [path, statSync(path).ino])
   run(['machine'])
   const written = files()
-  expect(run(['machine'], v8Flags('elastic', 'quickStart'))).toMatchObject({ status: 0, stderr: '' })
+  expect(run(['machine'], v8Flags('elastic'))).toMatchObject({ status: 0, stderr: '' })
   expect(files()).toEqual(written)
 })
 

@@ -13,8 +13,8 @@ function start(command: string, execArgv: string[] = []) {
   const flags: Record<string, string> = {}
   const heap = { space_name: 'old_space', space_used_size: 0 }
   const setFlagsFromString = (flag: string) => {
-    const [, no, name = '', value] = /^--(no-)?([^=]+)(?:=(.*))?$/.exec(flag) ?? []
-    flags[name] = value ?? (no ? 'off' : 'on')
+    const [, name = '', value = ''] = /^--([^=]+)=(.*)$/.exec(flag) ?? []
+    flags[name] = value
   }
   const withDefaults = tuneV8(command, execArgv, { setFlagsFromString, getHeapSpaceStatistics: () => [heap] })
   const load = () => withDefaults(() => ({ ...flags }))
@@ -22,7 +22,7 @@ function start(command: string, execArgv: string[] = []) {
 }
 
 it('loads code under the same flags in every process', () => {
-  expect(start('machine', [...elastic, '--no-turbofan']).whileLoading).toEqual(start('kubelet').whileLoading)
+  expect(start('machine', elastic).whileLoading).toEqual(start('kubelet').whileLoading)
 })
 
 it('makes a kubelet collect garbage early, and keeps the growth that another command was given', () => {
@@ -39,7 +39,6 @@ it('collects less often once an elastic heap is large, also after more code is l
   vi.advanceTimersByTime(5_000)
   load()
   expect(flags).toMatchObject({ 'semi-space-growth-factor': '2', 'heap-growing-percent': '70' })
-  expect(flags['incremental-marking-task']).toBe(process.version.startsWith('v20.') ? 'off' : 'on')
   expect(vi.getTimerCount()).toBe(0)
 })
 
@@ -47,12 +46,4 @@ it('sets no flag, now or later, if tuning is off', () => {
   vi.stubEnv('QUORATE_V8_TUNING', 'off')
   expect(start('kubelet', elastic).flags).toEqual({})
   expect(vi.getTimerCount()).toBe(0)
-})
-
-it('turns the optimizing compiler on after the start', () => {
-  const { flags, load } = start('lb', ['--no-turbofan'])
-  expect(flags.turbofan).toBe('off')
-  vi.advanceTimersByTime(2_000)
-  load()
-  expect(flags.turbofan).toBe('on')
 })

@@ -63,7 +63,7 @@ export function processSpec(context: LocalContext, cluster: ProcessCluster, name
 }
 
 function nodeCommand({ launcher }: LocalContext, name: string, profiles: readonly ProfileName[], args: readonly string[]): ProcessSpec {
-  return { name, command: launcher.node, args: [...v8Flags(...profiles, 'quickStart'), launcher.entry, ...args], env: fewArenas }
+  return { name, command: launcher.node, args: [...v8Flags(...profiles), launcher.entry, ...args], env: fewArenas }
 }
 
 /**
