@@ -17,8 +17,8 @@ export interface NodePressureOptions {
   readonly logger: Logger
   readonly manager: EvictionManager
   observe(): Promise<Observations>
-  /** Returns the running pods with their usage. With `fresh`, volumes are measured again. */
-  candidates(fresh: boolean): Promise<readonly Candidate[]>
+  /** Returns the active pods and their usage. Under `pressure`, the usage of that resource must be current. */
+  candidates(pressure: Pressure | undefined): Promise<readonly Candidate[]>
   /** Removes unused images and dead containers, if that helps with the signal. */
   reclaim?(signal: Signal): Promise<void>
   /** Called for each eviction, for metrics. */
@@ -128,8 +128,8 @@ export class NodePressure {
         observations = await observe()
       }
     }
-    const isFull = short !== undefined && pressureOf(short.signal) === 'DiskPressure'
-    for (const { pod, message, graceSeconds, signal } of manager.evictions(await candidates(isFull), observations)) {
+    const pods = await candidates(short && pressureOf(short.signal))
+    for (const { pod, message, graceSeconds, signal } of manager.evictions(pods, observations)) {
       const uid = pod.metadata.uid ?? ''
       logger.warn('Evicting a pod', { pod: `${pod.metadata.namespace}/${pod.metadata.name}`, message })
       host.evict(uid, { reason: 'Evicted', message, graceSeconds, disruption: message })

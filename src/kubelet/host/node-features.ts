@@ -192,10 +192,11 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
       imagesApart,
     }),
     observe: () => machine.observe(),
-    candidates: async (fresh) => {
+    candidates: async (pressure) => {
       const running = activePods(kubelet)
-      if (fresh) await runtime?.refreshStats?.()
-      return Promise.all(running.map(async (pod) => ({ pod, use: await uses.of(pod, fresh) })))
+      // If the runtime fails, an eviction by older statistics is better than none.
+      if (pressure) await runtime?.refreshStats?.().catch(() => undefined)
+      return Promise.all(running.map(async (pod) => ({ pod, use: await uses.of(pod, pressure === 'DiskPressure') })))
     },
     async reclaim(signal) {
       if (imagesApart && signal.startsWith('nodefs')) return
