@@ -36,7 +36,7 @@ export class CgroupTree {
   static async open(proc = '/proc'): Promise<CgroupTree> {
     const mounts = parseMountInfo(await readFile(`${proc}/self/mountinfo`, 'utf8').catch(() => ''))
     const unified = mounts.find(({ type }) => type === 'cgroup2')?.path
-    const controllers = unified ? ((await read(join(unified, 'cgroup.controllers'))) ?? '') : ''
+    const controllers = unified ? (readKernelFile(join(unified, 'cgroup.controllers')) ?? '') : ''
     const hasV1 = mounts.some(({ type }) => type === 'cgroup')
     if (unified && (!hasV1 || controllers.split(/\s+/).includes('memory'))) return new CgroupTree(2, new Map([['', unified]]))
     const found = new Map<string, string>()
@@ -86,11 +86,7 @@ export class CgroupTree {
       this.version === 2
         ? ['memory.current', 'memory.max', 'inactive_file']
         : ['memory.usage_in_bytes', 'memory.limit_in_bytes', 'total_inactive_file']
-    const [current, limit, statistics] = await Promise.all([
-      read(join(place, usageFile)),
-      read(join(place, limitFile)),
-      read(join(place, 'memory.stat')),
-    ])
+    const [current, limit, statistics] = [usageFile, limitFile, 'memory.stat'].map((file) => readKernelFile(join(place, file)))
     const usage = current ?? usageOfRoot(statistics)
     if (usage === undefined) return undefined
     const cached = Number(new RegExp(`^${inactive} (\\d+)`, 'm').exec(statistics ?? '')?.[1] ?? 0)
@@ -106,19 +102,19 @@ export class CgroupTree {
   async cpuNanoseconds(path: string): Promise<number | undefined> {
     if (this.version === 1) {
       const place = this.place('cpuacct', path)
-      const usage = place && (await read(join(place, 'cpuacct.usage')))
+      const usage = place && readKernelFile(join(place, 'cpuacct.usage'))
       return usage === undefined ? undefined : Number(usage)
     }
     const place = this.place('', path)
-    const micros = /^usage_usec (\d+)/m.exec((place && (await read(join(place, 'cpu.stat')))) ?? '')?.[1]
+    const micros = /^usage_usec (\d+)/m.exec((place && readKernelFile(join(place, 'cpu.stat'))) ?? '')?.[1]
     return micros === undefined ? undefined : Number(micros) * 1_000
   }
 
   async processes(path: string): Promise<{ readonly current: number; readonly limit: number | undefined } | undefined> {
     const place = this.place('pids', path)
-    const current = place && (await read(join(place, 'pids.current')))
+    const current = place && readKernelFile(join(place, 'pids.current'))
     if (!place || current === undefined) return undefined
-    const max = (await read(join(place, 'pids.max')))?.trim()
+    const max = readKernelFile(join(place, 'pids.max'))?.trim()
     return { current: Number(current), limit: max === undefined || max === 'max' ? undefined : Number(max) }
   }
 
@@ -146,7 +142,7 @@ export class CgroupTree {
     const root = this.#mounts.get('') as string
     let place = root
     for (const part of path.split('/').filter((name) => name !== '')) {
-      const available = new Set(((await read(join(place, 'cgroup.controllers'))) ?? '').trim().split(/\s+/))
+      const available = new Set((readKernelFile(join(place, 'cgroup.controllers')) ?? '').trim().split(/\s+/))
       for (const controller of v2Controllers)
         if (available.has(controller)) await writeFile(join(place, 'cgroup.subtree_control'), `+${controller}`).catch(() => undefined)
       place = join(place, part)
@@ -166,8 +162,8 @@ async function seedCpuset(root: string, place: string): Promise<void> {
   if (place === root) return
   await seedCpuset(root, dirname(place))
   for (const file of ['cpuset.cpus', 'cpuset.mems']) {
-    if ((await read(join(place, file)))?.trim() !== '') continue
-    await writeFile(join(place, file), (await read(join(dirname(place), file))) ?? '')
+    if (readKernelFile(join(place, file))?.trim() !== '') continue
+    await writeFile(join(place, file), readKernelFile(join(dirname(place), file)) ?? '')
   }
 }
 
@@ -200,8 +196,4 @@ async function removeBelow(place: string): Promise<void> {
 /** Ignores an unsupported controller or a cgroup that was removed concurrently. */
 function ignoreMissing(error: NodeJS.ErrnoException): void {
   if (error.code !== 'ENOENT' && error.code !== 'EACCES' && error.code !== 'EPERM') throw error
-}
-
-async function read(file: string): Promise<string | undefined> {
-  return readKernelFile(file)
 }

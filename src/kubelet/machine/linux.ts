@@ -50,7 +50,7 @@ export class LinuxMachine {
 
   /** Returns the size and usage of all swap areas together. */
   async swap(): Promise<{ readonly capacity: number; readonly usage: number }> {
-    const [, ...areas] = ((await text(`${this.#options.proc ?? '/proc'}/swaps`)) ?? '').trim().split('\n')
+    const [, ...areas] = (readKernelFile(`${this.#options.proc ?? '/proc'}/swaps`) ?? '').trim().split('\n')
     const total = (column: number) => areas.reduce((sum, area) => sum + Number(area.split(/\s+/)[column]) * 1_024, 0)
     return { capacity: total(2), usage: total(3) }
   }
@@ -65,17 +65,15 @@ export class LinuxMachine {
   /** Profiles are loaded through securityfs, which a host that is itself a container usually lacks. */
   async hasAppArmor(): Promise<boolean> {
     const { sys = '/sys' } = this.#options
-    return existsSync(`${sys}/kernel/security/apparmor`) && (await text(`${sys}/module/apparmor/parameters/enabled`))?.trim() === 'Y'
+    return existsSync(`${sys}/kernel/security/apparmor`) && readKernelFile(`${sys}/module/apparmor/parameters/enabled`)?.trim() === 'Y'
   }
 
   async processes(): Promise<Observation> {
     const { cgroups, proc = '/proc' } = this.#options
-    const [group, pidMax, threadsMax, load] = await Promise.all([
-      cgroups.processes('/'),
-      number(`${proc}/sys/kernel/pid_max`),
-      number(`${proc}/sys/kernel/threads-max`),
-      text(`${proc}/loadavg`),
-    ])
+    const group = await cgroups.processes('/')
+    const pidMax = readNumber(`${proc}/sys/kernel/pid_max`)
+    const threadsMax = readNumber(`${proc}/sys/kernel/threads-max`)
+    const load = readKernelFile(`${proc}/loadavg`)
     const machineMax = Math.min(pidMax ?? Number.POSITIVE_INFINITY, threadsMax ?? Number.POSITIVE_INFINITY)
     const running = Number(/\d+\/(\d+)/.exec(load ?? '')?.[1] ?? 0)
     if (group?.limit !== undefined && group.limit < machineMax) return { capacity: group.limit, available: group.limit - group.current }
@@ -132,7 +130,7 @@ export class LinuxMachine {
   }
 
   async #meminfo(): Promise<Record<string, number>> {
-    const lines = ((await text(`${this.#options.proc ?? '/proc'}/meminfo`)) ?? '').split('\n')
+    const lines = (readKernelFile(`${this.#options.proc ?? '/proc'}/meminfo`) ?? '').split('\n')
     return Object.fromEntries(
       lines.map((line) => /^(\w+):\s+(\d+)/.exec(line)).flatMap((match) => (match ? [[match[1], Number(match[2]) * 1_024]] : [])),
     )
@@ -143,8 +141,7 @@ export class LinuxMachine {
     const pages: Record<string, number> = {}
     for (const name of (await readdir(directory).catch(() => [])).sort()) {
       const kib = Number(/^hugepages-(\d+)kB$/.exec(name)?.[1] ?? 0)
-      if (kib > 0)
-        pages[`hugepages-${binaryQuantity(kib * 1_024)}`] = ((await number(`${directory}/${name}/nr_hugepages`)) ?? 0) * kib * 1_024
+      if (kib > 0) pages[`hugepages-${binaryQuantity(kib * 1_024)}`] = (readNumber(`${directory}/${name}/nr_hugepages`) ?? 0) * kib * 1_024
     }
     return pages
   }
@@ -159,12 +156,8 @@ export interface FileSystem {
   readonly inodesFree: number
 }
 
-async function text(file: string): Promise<string | undefined> {
-  return readKernelFile(file)
-}
-
-async function number(file: string): Promise<number | undefined> {
-  const content = await text(file)
+function readNumber(file: string): number | undefined {
+  const content = readKernelFile(file)
   const value = Number(content?.trim())
   return content === undefined || Number.isNaN(value) ? undefined : value
 }
