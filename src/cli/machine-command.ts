@@ -37,6 +37,7 @@ async function start(config: Config, deps: ComponentDeps, write: LossyWrite): Pr
       return (await import('../local/linux/container-host/host.js')).startContainerHost(config, deps, write)
     case 'guest':
       return (await import('../local/linux/container-host/guest.js')).startGuest({ ...config, kind: 'containers' }, deps)
+    // A gateway's container keeps the command that it was created with.
     case 'inner-gateway':
       return (await import('../local/providers/hosts/gateway/inner.js')).startInnerGateway(config)
     case 'drill-files':

@@ -149,7 +149,7 @@ export class Prober implements ProbeResults {
     for (const worker of all) {
       if (worker.kind === 'Startup' ? worker.good : waits) continue
       this.#schedule(worker, startedAtMs, reportsStartup)
-      if (worker.kind === 'Startup' && componentOf(container.image ?? '') !== undefined) this.#scheduleEarly(worker)
+      if (worker.kind === 'Startup' && isComponent) this.#scheduleEarly(worker)
     }
   }
 

@@ -1,10 +1,11 @@
 /** Drills in which a node cannot connect new pods. */
 import { sh } from '../../../base/shell-word.js'
+import { cniConfDirectory } from '../../../manifests/host-paths.js'
 import type { DrillContext, Drill } from '../../drill.js'
 import { editFile, writeFile } from '../host-files.js'
 import { networkFault, onHosts } from './network-fault.js'
 
-const strayFile = '/etc/cni/net.d/05-trial.conflist'
+const strayFile = `${cniConfDirectory}/05-trial.conflist`
 const leases = '/run/quorate-network/leases/quorate'
 
 /** containerd ignores a file that is only moved into its directory, and reloads the directory after a write. */

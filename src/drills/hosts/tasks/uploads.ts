@@ -4,6 +4,7 @@ import type { PersistentVolume } from '../../../api/types/core-v1.js'
 import { QuorateError } from '../../../base/errors.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
+import { addOnDirectory } from '../../../manifests/host-paths.js'
 import { outputIn } from '../../containers/exec.js'
 import type { DrillContext, Drill } from '../../drill.js'
 import { livePods, lookUpGlobal, removeGlobal, stillRuns } from '../../lookup.js'
@@ -57,7 +58,7 @@ export const uploads: Drill = task({
   async inject(context) {
     if (context.cluster.isNoInit && !(await lookUpGlobal(context, resources.storageClasses, 'standard')))
       throw new QuorateError('DrillUnfit', 'the drill needs a volume provisioner, but the cluster has none', {
-        remedy: 'On a control plane node, run `kubectl apply -f /opt/kubernetes/addons/storage.yaml`.',
+        remedy: `On a control plane node, run \`kubectl apply -f ${addOnDirectory}/storage.yaml\`.`,
       })
     await createRunning(context, { name, replicas: 1 })
   },

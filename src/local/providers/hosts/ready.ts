@@ -7,6 +7,7 @@ import { progressLimit } from '../../../base/progress-limit.js'
 import { scaled, slowMachineHint } from '../../../base/timeout-scale.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
+import { cniConfDirectory } from '../../../manifests/host-paths.js'
 import { isOtherConfig } from '../../../network/cni/conflist.js'
 import type { Progress } from '../../config/options.js'
 import { quotedLines } from '../../logs/log-excerpt.js'
@@ -66,7 +67,7 @@ function namesOf(missing: readonly Missing[]): string {
 export async function needsPodNetwork(lab: Lab): Promise<boolean> {
   if (!lab.state.settings?.noPodNetwork) return false
   const hosts = await withPower(lab.hosts('control-plane', 'worker'), 'on')
-  const listings = await Promise.all(hosts.map((host) => host.exec(['ls', '/etc/cni/net.d'])))
+  const listings = await Promise.all(hosts.map((host) => host.exec(['ls', cniConfDirectory])))
   return !listings.some(({ stdout }) => stdout.split('\n').some(isOtherConfig))
 }
 
