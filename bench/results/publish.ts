@@ -34,11 +34,10 @@ export function platformObstacle(node: string): string | undefined {
   return node.startsWith(`${measuredNode}.`) ? undefined : `the measured platform is Node.js ${measuredNode}, not ${node}`
 }
 
-/** Returns the published columns that the run lacks. A run that shares no column has a new table, not a missing side. */
+/** Returns the published columns that the run lacks. */
 function missingColumns(run: Run, published: Run | undefined): string[] {
   const headings = published ? columnHeadings(published) : []
-  const missing = headings.filter((heading) => !columnHeadings(run).includes(heading))
-  return missing.length < headings.length ? missing : []
+  return headings.filter((heading) => !columnHeadings(run).includes(heading))
 }
 
 function findObstacles({ run, status, isCommitted, env }: Attempt, published: Run | undefined): string[] {

@@ -52,11 +52,6 @@ it.each<[string, Partial<Attempt>]>([
   expect(contents(copy)).toEqual(contents(root))
 })
 
-it('replaces a table that has no column in common with the run', () => {
-  expect(publish(copy, 'lab', { ...valid, run: runWith({ other: [1] }) })).toEqual([])
-  expect(publish(copy, 'lab', valid)).toEqual([])
-})
-
 it('changes nothing if the run lacks a figure of the README', () => {
   expect(() => publish(copy, 'up', valid)).toThrow('The README needs "first app Available"')
   expect(contents(copy)).toEqual(contents(root))
