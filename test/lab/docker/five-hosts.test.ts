@@ -104,7 +104,8 @@ describeLaptop('docker', 'three control planes and two workers in Docker', (lapt
     )
     await vi.waitFor(() => inPod('nslookup -type=a quorate-default-gateway.'), soon)
     await untilHealthy()
-    expect(await json('status')).toMatchObject({ state: 'Running', survives: { losses: 1 } })
+    // The doctor can find no failure while one of the three control planes is still starting.
+    await vi.waitFor(async () => expect(await json('status')).toMatchObject({ state: 'Running', survives: { losses: 1 } }), soon)
     expect(await curlWeb()).toBe('built here\n')
     expect(await pull()).toContain('sha256:')
   })
