@@ -37,6 +37,8 @@ export interface ProbeTarget {
   readonly timeoutMs: number
   /** The pod's UID. */
   readonly uid: string
+  /** Whether the container is one of the cluster's own components, whose probes may share a connection. */
+  readonly isComponent?: boolean
 }
 
 type Kind = ProbeTarget['kind']
@@ -262,8 +264,8 @@ function statusBefore({ status }: Pod, id: string): ContainerStatus | undefined 
   return [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])].find(({ containerID }) => containerID === id)
 }
 
-function targetOf({ kind, uid, container, podIp, probe }: ProbeWorker): ProbeTarget {
-  return { kind, uid, container, podIp, probe, timeoutMs: (probe.timeoutSeconds ?? 1) * 1000 }
+function targetOf({ kind, uid, container, podIp, probe, isComponent }: ProbeWorker): ProbeTarget {
+  return { kind, isComponent, uid, container, podIp, probe, timeoutMs: (probe.timeoutSeconds ?? 1) * 1000 }
 }
 
 function periodMs({ probe }: ProbeWorker): number {

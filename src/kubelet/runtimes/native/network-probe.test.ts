@@ -1,5 +1,6 @@
-import { createServer } from 'node:http'
+import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { setImmediate } from 'node:timers/promises'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { ProbeTarget } from '../../probes/prober.js'
 import { networkProbe, type NetworkProbeOptions } from './network-probe.js'
@@ -9,8 +10,11 @@ afterEach(() => {
   for (const close of closers.splice(0)) close()
 })
 
-async function serverAnswering(status: number, headers: Record<string, string> = {}): Promise<number> {
-  const server = createServer(({ url }, response) => response.writeHead(url === '/broken' ? 500 : status, headers).end())
+function serverAnswering(status: number, headers: Record<string, string> = {}): Promise<number> {
+  return listen(createServer(({ url }, response) => response.writeHead(url === '/broken' ? 500 : status, headers).end()))
+}
+
+async function listen(server: Server): Promise<number> {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   closers.push(() => server.close())
   return (server.address() as AddressInfo).port
@@ -36,6 +40,27 @@ describe('probes over the network', () => {
     await prober().probe(target('Readiness', await serverAnswering(204)))
     const failed = prober().probe(target('Readiness', await serverAnswering(503)))
     await expect(failed).rejects.toThrow('HTTP probe failed with statuscode: 503')
+  })
+
+  it('fail for a workload that has stopped listening but keeps its connections', async () => {
+    const server = createServer((_, response) => response.end())
+    server.closeIdleConnections = () => undefined
+    const [probes, liveness] = [prober(), target('Liveness', await listen(server))]
+    await probes.probe(liveness)
+    server.close()
+    await setImmediate()
+    await expect(probes.probe(liveness)).rejects.toThrow('connection refused')
+  })
+
+  it('reconnect if a component closes the connection that they share', async () => {
+    const sockets: unknown[] = []
+    const server = createServer(({ socket }, response) => (sockets.push(socket) === 2 ? socket.destroy() : response.end()))
+    const [probes, liveness] = [prober(), { ...target('Liveness', await listen(server)), isComponent: true }]
+    await probes.probe(liveness)
+    // The agent takes the connection back after the probe has resolved.
+    await setImmediate()
+    await probes.probe(liveness)
+    expect(sockets.map((socket) => socket === sockets[0])).toEqual([true, true, false])
   })
 
   it('follow redirects only on the same host', async () => {

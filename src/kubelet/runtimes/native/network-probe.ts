@@ -1,8 +1,8 @@
 /**
- * Runs HTTP probes over keep-alive connections, and TCP probes. Readiness probes of an in-process server skip the network, because they run
- * every second. Its liveness probe still checks that it is reachable.
+ * Runs HTTP and TCP probes. Readiness probes of an in-process server skip the network, because they run every second. Its liveness probe
+ * still checks that it is reachable.
  */
-import { Agent as HttpAgent, request as httpRequest } from 'node:http'
+import { type AgentOptions, Agent as HttpAgent, request as httpRequest } from 'node:http'
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
 import { connect } from 'node:net'
 import { joinHostPort } from '../../../base/host-port.js'
@@ -31,28 +31,32 @@ const defaultPorts = { HTTP: 80, HTTPS: 443 }
 
 /** Exec and gRPC probes always pass here. */
 export function networkProbe({ route = (host) => host, hosted }: NetworkProbeOptions = {}): NetworkProbe {
-  const agents = {
-    // As upstream, probes do not verify certificates.
-    HTTPS: new HttpsAgent({ keepAlive: true, maxSockets: 2, rejectUnauthorized: false }),
-    HTTP: new HttpAgent({ keepAlive: true, maxSockets: 2 }),
-  }
+  // As upstream, a workload gets a new connection for each probe, because an open one would hide a server that has stopped listening.
+  const workloadAgents = createAgents({ keepAlive: false })
+  // A TLS handshake every second would be a large part of an idle control plane's work.
+  const componentAgents = createAgents({ keepAlive: true, maxSockets: 2 })
   return {
-    async probe({ kind, probe, container, podIp, timeoutMs }) {
+    async probe({ kind, probe, container, podIp, timeoutMs, isComponent }) {
       const { httpGet, tcpSocket } = probe
       if (httpGet) {
         const scheme = httpGet.scheme === 'HTTPS' ? 'HTTPS' : 'HTTP'
         const target = { host: route(httpGet.host || podIp), port: portOf(httpGet.port, container) }
         const here = kind === 'Readiness' ? hosted?.(joinHostPort(target.host, target.port)) : undefined
         if (here) return checkStatusCode(await inTime(here(httpGet.path ?? '/'), timeoutMs))
+        const agents = isComponent ? componentAgents : workloadAgents
         return runHttpProbe({ scheme, ...target, path: httpGet.path ?? '/' }, headersOf(httpGet), agents, timeoutMs)
       }
       if (tcpSocket) await runTcpProbe(route(tcpSocket.host || podIp), portOf(tcpSocket.port, container), timeoutMs)
     },
     close() {
-      agents.HTTP.destroy()
-      agents.HTTPS.destroy()
+      for (const agent of [...Object.values(workloadAgents), ...Object.values(componentAgents)]) agent.destroy()
     },
   }
+}
+
+/** As upstream, probes do not verify certificates. */
+function createAgents(options: AgentOptions): Agents {
+  return { HTTP: new HttpAgent(options), HTTPS: new HttpsAgent({ ...options, rejectUnauthorized: false }) }
 }
 
 /** As upstream, an unknown name leaves the probe's result unchanged, so it neither restarts the container nor makes it ready. */
@@ -116,9 +120,15 @@ function urlOf({ scheme, host, port, path }: HttpTarget): string {
   return `${scheme.toLowerCase()}://${joinHostPort(host, port)}${path}`
 }
 
-function get(place: HttpTarget, headers: Readonly<Record<string, string>>, agents: Agents, signal: AbortSignal) {
+interface HttpResponse {
+  readonly status: number
+  readonly location: string | undefined
+  readonly body: string
+}
+
+function get(place: HttpTarget, headers: Readonly<Record<string, string>>, agents: Agents, signal: AbortSignal): Promise<HttpResponse> {
   const { scheme, host, port, path } = place
-  return new Promise<{ status: number; location: string | undefined; body: string }>((resolve, reject) => {
+  return new Promise((resolve, reject) => {
     const send = scheme === 'HTTPS' ? httpsRequest : httpRequest
     const sent = send({ host, port, path, agent: agents[scheme], headers, signal }, (response) => {
       const { statusCode: status = 0, headers: answered } = response
@@ -131,7 +141,11 @@ function get(place: HttpTarget, headers: Readonly<Record<string, string>>, agent
         answer('')
       }
     })
-    sent.once('error', (error) => reject(new Error(`Get "${urlOf(place)}": ${signal.aborted ? timeoutMessage : dialText(error, place)}`)))
+    sent.once('error', (error: NodeJS.ErrnoException) => {
+      // A server can close an idle connection just as the request is sent, which says nothing about its health.
+      if (sent.reusedSocket && error.code === 'ECONNRESET') resolve(get(place, headers, agents, signal))
+      else reject(new Error(`Get "${urlOf(place)}": ${signal.aborted ? timeoutMessage : dialText(error, place)}`))
+    })
     sent.end()
   })
 }
