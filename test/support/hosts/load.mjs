@@ -11,7 +11,12 @@ const text = readFileSync(file, 'utf8')
 const field = (name) => new RegExp(`${name}: *(\\S+)`).exec(text)?.[1] ?? ''
 const pem = (name) => Buffer.from(field(`${name}-data`), 'base64').toString()
 const server = field('server')
-const tls = { ca: pem('certificate-authority'), cert: pem('client-certificate'), key: pem('client-key') }
+const tls = {
+  ca: pem('certificate-authority'),
+  cert: pem('client-certificate'),
+  key: pem('client-key'),
+  servername: field('tls-server-name'),
+}
 const clients = 4
 const pauseMs = 20
 const requestTimeoutMs = 10_000

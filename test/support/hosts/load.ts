@@ -17,7 +17,7 @@ export interface LoadReport {
   readonly longestMs: number
 }
 
-export function startLoad(fabric: Fabric, kubeconfig: string, prefix: string): { stop(): Promise<LoadReport> } {
+export function startLoad(fabric: Pick<Fabric, 'spawn'>, kubeconfig: string, prefix: string): { stop(): Promise<LoadReport> } {
   const child = fabric.spawn([process.execPath, join(import.meta.dirname, 'load.mjs'), kubeconfig, prefix])
   let [stdout, stderr] = ['', '']
   child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text))

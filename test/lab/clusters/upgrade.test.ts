@@ -1,0 +1,39 @@
+/** Upgrades the default lab of an earlier release by the steps in docs/guides/upgrading.md, while clients write to it. */
+import { spawn } from 'node:child_process'
+import { mkdtempSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { clusterIn } from '../../support/cluster.js'
+import { missingForHosts } from '../../support/hosts/hosts.js'
+import { startLoad } from '../../support/hosts/load.js'
+import { must } from '../../support/programs.js'
+import { buildRelease, missingRelease } from '../../support/releases.js'
+
+const release = '51c7b565'
+const why = missingRelease(release) ?? missingForHosts('kubectl', 'nft', 'conntrack', 'etcd', 'etcdctl', 'systemctl', 'curl')
+
+it.skipIf(why !== undefined)(`upgrades a lab of ${release} under load (skipped: ${why ?? 'no'})`, { timeout: 1_200_000 }, async () => {
+  const lab = clusterIn(mkdtempSync(join(tmpdir(), 'quorate-upgraded-lab-')), 'upgraded')
+  onTestFinished(() => lab.remove())
+  const earlier = join(await buildRelease(release, lab.home), 'bin/quorate.js')
+  const options = { env: { QUORATE_HOME: lab.home, KUBECONFIG: lab.kubeconfig, HOME: lab.home }, timeoutMs: 280_000 }
+  await must(process.execPath, [earlier, 'up', lab.name, '--runtime=hosts', '--offline', '--api-port=0'], options)
+  await must(process.execPath, [earlier, 'down', lab.name], options)
+  await lab.quorate('up', lab.name)
+
+  const load = startLoad({ spawn: ([program = '', ...args]) => spawn(program, args) }, lab.kubeconfig, 'upgrade')
+  await lab.quorate('ssh', 'cp-1', '--', 'quorate upgrade apply --yes')
+  for (const node of ['cp-2', 'cp-3', 'worker-1', 'worker-2']) await lab.quorate('ssh', node, '--', 'quorate upgrade node')
+  for (const addon of ['daemonset/kube-proxy', 'deployment/coredns'])
+    await lab.kubectl('rollout', 'status', '-n', 'kube-system', addon, '--timeout=110s')
+  const { acknowledged, failures, longestMs } = await load.stop()
+  console.log(`${acknowledged.length} writes, ${failures.length} failures, longest write ${Math.round(longestMs)} ms`)
+
+  const stored = new Set((await lab.kubectl('get', 'configmaps', '-o', 'name')).split('\n'))
+  expect(acknowledged.length).toBeGreaterThan(0)
+  expect(acknowledged.filter((name) => !stored.has(`configmap/${name}`))).toEqual([])
+  expect(failures).toEqual([])
+  expect(await lab.quorate('ssh', 'cp-1', '--', 'quorate upgrade plan')).toContain('All nodes are up to date')
+  await lab.quorate('e2e')
+})
