@@ -8,6 +8,7 @@ import { type Account, copySource, createAccount, installTimeoutMs } from './acc
 import { checkAction } from './action.js'
 
 const guide = 'docs/guides/installing.md'
+const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 
 describe.each([10, 11, 12])('npm %i', { timeout: installTimeoutMs }, (major) => {
   let account: Account
@@ -73,10 +74,12 @@ function documented(heading: string, { home }: Account): [string, string] {
 
 /** Only a running cluster loads the store's native module, which has to work without its install script. */
 async function checkCommands(account: Account, cwd: string): Promise<void> {
+  expect(await account.bash('./quorate version', { cwd })).toContain(`quorate ${version} `)
   const output = await account.bash('./quorate up --control-planes 1 2>&1', { cwd })
   try {
     expect(output).not.toMatch(/warning|flag/i)
     expect(await account.bash('./quorate-kind get clusters 2>&1', { cwd })).toBe('default\n')
+    expect(await account.bash('./quorate rehearse --drain all', { cwd })).toContain('Rehearsed 1 scenario on a copy of quorate-default')
   } finally {
     await account.bash('./quorate delete', { cwd })
   }
