@@ -30,6 +30,12 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     expect(code, `${host.name}: ${stdout}\n${stderr}`).toBe(0)
     return stdout
   }
+  /** Returns the load after its first write. A list would take ever longer, because the tests leave tens of thousands of ConfigMaps. */
+  const startWriting = async (prefix: string) => {
+    const load = startLoad(fabric, cluster.kubeconfig, prefix)
+    await vi.waitFor(() => cluster.kubectl('get', 'configmap', `${prefix}-0-0`), patient)
+    return load
+  }
   /** Checks that every acknowledged write still exists. */
   const expectKept = async ({ acknowledged }: LoadReport) => {
     const names = new Set((await cluster.kubectl('get', 'configmaps', '-o', 'name')).split('\n'))
@@ -115,8 +121,7 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     // Disconnect one control plane node, power off another, and fail a worker. The other hosts are equivalent.
     for (const at of [0, 1, 3]) {
       const host = hosts[at] as Host
-      const load = startLoad(fabric, cluster.kubeconfig, `loss-${at}`)
-      await vi.waitFor(async () => expect(await cluster.kubectl('get', 'configmaps', '-o', 'name')).toContain(`loss-${at}`), patient)
+      const load = await startWriting(`loss-${at}`)
       const isCut = at % 2 === 0
       await (isCut ? host.cut() : host.powerCut())
       const elsewhere = async () => {
@@ -146,8 +151,7 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
   })
 
   it('recover automatically after all of them lose power', { timeout: 300_000 }, async () => {
-    const load = startLoad(fabric, cluster.kubeconfig, 'dark')
-    await vi.waitFor(async () => expect(await cluster.kubectl('get', 'configmaps', '-o', 'name')).toContain('dark'), patient)
+    const load = await startWriting('dark')
     await Promise.all(hosts.map((host) => host.powerCut()))
     await Promise.all(hosts.map((host) => cluster.boot(host)))
     await vi.waitFor(async () => {
