@@ -1,5 +1,7 @@
-import { describe, expect, it } from 'vitest'
-import { leadersOf, survival } from './status.js'
+import { setTimeout } from 'node:timers/promises'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import type { Client } from '../../client/client.js'
+import { leadersOf, queryApi, survival } from './status.js'
 
 const member = (name: string, healthy: boolean) => ({ name, endpoint: `https://${name}:2379`, healthy, leader: false })
 const etcd = (...healthy: boolean[]) => ({
@@ -47,4 +49,14 @@ describe('the leader', () => {
   it('is absent after the Lease is released', () => {
     expect(leadersOf([lease('kube-scheduler', '')])).toEqual({})
   })
+})
+
+it('waits longer for the API with QUORATE_TIMEOUT_SCALE', async () => {
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const list = (options: { signal: AbortSignal }) => setTimeout(100, { items: [] }, options)
+  const slow = { resource: () => ({ list }), close: async () => undefined } as unknown as Client
+  vi.stubEnv('QUORATE_TIMEOUT_SCALE', '1')
+  expect(await queryApi(slow, 20)).toBeUndefined()
+  vi.stubEnv('QUORATE_TIMEOUT_SCALE', '500')
+  expect(await queryApi(slow, 20)).toEqual({ nodes: [], leases: [] })
 })

@@ -10,6 +10,7 @@ import { zoneLabel } from '../../api/well-known.js'
 import { type Replica, type Tolerance, type ToleranceInput, toleranceOf } from '../../availability/tolerance.js'
 import { counted } from '../../base/counted.js'
 import { quorumOf } from '../../base/quorum.js'
+import { scaled } from '../../base/timeout-scale.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import type { StoreKind } from '../home/cluster-state.js'
@@ -48,8 +49,6 @@ export interface Survival {
   readonly losses: number
   readonly because: string
 }
-
-const timeoutMs = 2_000
 
 /** Runs all probes concurrently, and combines their results with the API's. */
 export async function survey(
@@ -107,8 +106,8 @@ export interface ApiObjects {
 }
 
 /** Returns undefined if the API does not respond in time. Closes the client. */
-export async function queryApi(client: Client): Promise<ApiObjects | undefined> {
-  const signal = AbortSignal.timeout(timeoutMs)
+export async function queryApi(client: Client, timeoutMs = 2_000): Promise<ApiObjects | undefined> {
+  const signal = AbortSignal.timeout(scaled(timeoutMs))
   // The signal alone does not end the TLS handshake with a paused API server.
   signal.addEventListener('abort', () => void client.close())
   try {

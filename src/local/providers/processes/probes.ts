@@ -4,6 +4,7 @@ import { Agent } from 'node:https'
 import { basename, join } from 'node:path'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { socketUrl } from '../../../base/local-socket.js'
+import { scaled } from '../../../base/timeout-scale.js'
 import { type ReadyzCheck, readyzCheck } from '../../../lb/readyz.js'
 import type { NodeSettings, WithSettings } from '../../config/layout/settings.js'
 import { zoneOf } from '../../config/layout/zones.js'
@@ -69,7 +70,7 @@ export async function serves({ paths }: ProcessCluster, { name, ports }: Control
   try {
     const ca = readFileSync(join(paths.pki, 'ca.crt'), 'utf8')
     const check = kept?.readyz(ca) ?? readyzCheck(ca)
-    return (await check({ name, host: '127.0.0.1', port: ports.apiServer }, AbortSignal.timeout(timeoutMs))) === 'ready'
+    return (await check({ name, host: '127.0.0.1', port: ports.apiServer }, AbortSignal.timeout(scaled(timeoutMs)))) === 'ready'
   } catch {
     return false
   }
@@ -93,7 +94,7 @@ async function storeMember(
   // A request to a paused member would only wait for its timeout.
   if (process.paused) return healthOfStatus(name, `https://127.0.0.1:${clientPort}`, undefined)
   const pki = join(paths.node(state.controlPlanes[0]?.name ?? ''), 'etc/kubernetes/pki')
-  return memberHealth({ name, clientPort, pki, agent: kept?.etcd }, timeoutMs)
+  return memberHealth({ name, clientPort, pki, agent: kept?.etcd }, scaled(timeoutMs))
 }
 
 type PlannedNode = WithSettings<NodeSettings> & Pick<NodeStatus, 'name' | 'address'>
@@ -143,8 +144,8 @@ async function componentsOf(
   const names = componentNames(cluster.state)
   if (paused || pid === undefined) return names.map((name) => ({ name, node, state: paused ? 'Paused' : 'Off', ready: false, restarts: 0 }))
   const asked = await Promise.all([
-    machinePods(context, cluster, node, timeoutMs),
-    manifestErrors(context, cluster, node, timeoutMs),
+    machinePods(context, cluster, node, scaled(timeoutMs)),
+    manifestErrors(context, cluster, node, scaled(timeoutMs)),
   ]).catch(() => undefined)
   const [pods, errors = {}] = asked ?? []
   return names.map((name) => {
