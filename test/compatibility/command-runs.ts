@@ -65,6 +65,8 @@ export function runsWithoutCluster(root: string): Promise<string[]> {
     for (const line of [...json, 'envtest']) await record(`${line} -o json`)
     const others = ['--help', '--version', 'unknown', 'up --unknown', 'up --workers x', 'status', 'doctor', 'delete', 'token generate']
     for (const line of [...others, 'kube-scheduler --unknown', 'config validate --config bad.yaml']) await record(line)
+    cpSync(join(import.meta.dirname, 'testdata/rehearsal.yaml'), join(home, 'rehearsal.yaml'))
+    for (const flags of ['-o json', '--lose zone=b', '--lose zone=unknown']) await record(`rehearse --from rehearsal.yaml ${flags}`)
   })
 }
 
@@ -108,7 +110,8 @@ export async function runsOfTools(root: string): Promise<string[]> {
 
     await record('up --control-planes 1 --workers 2')
     await recordServer('dashboard --no-open -o json')
-    for (const line of ['e2e', 'drill exam start --tasks 2 --seed 1', 'drill exam next', 'drill exam end']) await record(`${line} -o json`)
+    await record('e2e -o json')
+    for (const step of ['start --tasks 2 --seed 1', 'next', 'back', 'goto 2', 'end']) await record(`drill exam ${step} -o json`)
   })
   // Only some drills have these keys, and the seed selects other drills as the catalog grows.
   return facts.filter((fact) => !/: \.task\.(namespace|filesDirectory) /.test(fact))
