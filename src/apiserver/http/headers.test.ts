@@ -3,6 +3,7 @@ import { connect } from 'node:http2'
 import { get } from 'node:https'
 import type { IncomingMessage } from 'node:http'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { isWindows } from '../../base/testdata/windows.js'
 import { createCa, createLeaf } from '../../pki/certificates.js'
 import { type Listening, listen } from './listen.js'
 
@@ -58,6 +59,9 @@ describe('the request head', () => {
 
   it('can be 1 MiB in HTTP/1.1, as in Go, to fit long selectors', async () => {
     expect(await one(selector(900_000))).toEqual({ status: 200, size: '900000' })
+  })
+  // The server closes the connection with input unread, and Windows discards the response when that reset arrives.
+  it.skipIf(isWindows)('gets a 431 response if it is larger in HTTP/1.1', async () => {
     expect((await one(selector(1_100_000))).status).toBe(431)
     expect((await one('/', headers(20, 100_000))).status).toBe(431)
   })

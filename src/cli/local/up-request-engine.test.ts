@@ -1,11 +1,12 @@
 /** The upstream release that `quorate up --driver docker` chooses on a machine that cannot run the binaries itself. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { serveHttp1 } from '../../client/https/testdata/front-ends.js'
 import { Engine } from '../../local/engine/engine.js'
 import { binariesFor } from '../../local/upstream/binaries.js'
 import { releaseDirectory } from '../../local/upstream/release.js'
-import { serveRelease, temporaryDirectory } from '../../local/upstream/testdata/release-server.js'
+import { temporaryDirectory } from '../../local/upstream/testdata/release-server.js'
 import { localContext } from './context.js'
 import { type UpFlags, upRequest } from './up-request.js'
 
@@ -22,7 +23,12 @@ describe.each(['darwin', 'win32'] as const)('an upstream lab in an engine on %s'
     mkdirSync(cache, { recursive: true })
     for (const binary of binariesFor.lab) writeFileSync(join(cache, binary), '')
     const flags: UpFlags = { init: true, wait: 0, driver: 'docker', distribution: 'upstream', ...given }
-    const env = { QUORATE_KUBERNETES_MIRROR: (await serveRelease()).url }
+    const mirror = await serveHttp1(undefined, ({ url }, response) => {
+      if (url === '/stable-1.34.txt') response.end('v1.34.3')
+      else response.writeHead(404).end()
+    })
+    onTestFinished(() => mirror.stop())
+    const env = { QUORATE_KUBERNETES_MIRROR: `http://127.0.0.1:${mirror.port}` }
     const work = { progress: { working: vi.fn(), done: vi.fn() }, signal: new AbortController().signal, env }
     return (await upRequest(context, 'lab', flags, undefined, work)).options.layout?.settings?.upstream
   }

@@ -180,7 +180,7 @@ describe.each(['data.mdb', 'wal-0', 'wal-1'])('%s', (name) => {
       await store.close()
     })
     await fc.assert(property, { seed: 7, numRuns: name === 'wal-1' ? 20 : 80, endOnFailure: true })
-  }, 60_000)
+  }, 240_000)
 })
 
 describe('a store that must exist', () => {

@@ -1,15 +1,13 @@
 /** Uses a fake host. test/system/host-software.test.ts prepares a real host. */
-import { describe, expect, it, vi } from 'vitest'
+import { afterEach, describe, expect, it, vi } from 'vitest'
+import * as installAdvice from '../../../../base/node/install-advice.js'
 import { pauseProgram } from '../../../linux/container-host/pause-program.js'
 import { quorateSoftware } from '../quorate-distribution.js'
 import { importImages } from './images.js'
 import { prepareHost } from './prepare.js'
 import type { Target } from './target.js'
 
-vi.mock('../../../../base/node/install-advice.js', async (original) => ({
-  ...(await original<object>()),
-  thisSystemFamily: () => 'debian',
-}))
+afterEach(() => vi.restoreAllMocks())
 
 function hostWith(survey: string): Target {
   return { name: 'cp-1', must: () => Promise.resolve(survey) }
@@ -20,6 +18,7 @@ it.each([
   ['cni /usr/lib/cni\n', 'it lacks BusyBox', 'busybox-static'],
   ['cni /usr/lib/cni\napplets sh wget sleep\nbinary AA==\n', 'it lacks a BusyBox with httpd, nslookup', 'busybox-static'],
 ])('names the missing software and its package: %j', async (survey, cause, name) => {
+  vi.spyOn(installAdvice, 'thisSystemFamily').mockReturnValue('debian')
   await expect(prepareHost(hostWith(survey), quorateSoftware)).rejects.toMatchObject({
     code: 'RuntimeMissing',
     message: expect.stringContaining(`cannot prepare cp-1: ${cause}`),
