@@ -81,12 +81,13 @@ describeLaptop('docker', 'three control planes and two workers in Docker', (lapt
   })
 
   it('keeps serving while the node with the virtual IP is partitioned', async () => {
-    expect(await quorate('ssh', 'cp-1', '--', 'ip', 'address', 'show', 'dynamic')).toContain('.5/32')
+    const holder = await kubectl('get', 'lease', '-n', 'kube-system', 'quorate-virtual-ip', '-o', 'jsonpath={.spec.holderIdentity}')
+    expect(await quorate('ssh', holder, '--', 'ip', 'address', 'show', 'dynamic')).toContain('.5/32')
     onTestFinished(() => quorate('heal').then(untilHealthy))
-    await quorate('partition', 'cp-1')
+    await quorate('partition', holder)
     await vi.waitFor(async () => {
       const { store } = await json<ClusterStatus>('status')
-      expect(store.members.map(({ healthy }) => healthy)).toEqual([false, true, true])
+      expect(store.members.filter(({ healthy }) => !healthy)).toMatchObject([{ name: holder }])
     }, soon)
     await vi.waitFor(() => kubectl('label', 'namespace', 'default', 'written=yes', '--overwrite', '--request-timeout=5s'), soon)
     await vi.waitFor(async () => expect(await failures()).toMatchObject([{ commands: ['quorate heal'] }]), soon)
