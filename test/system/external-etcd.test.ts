@@ -68,14 +68,13 @@ describe.skipIf(missing !== undefined)(`etcd on hosts of its own${missing ? ` ($
   it('keeps all acknowledged writes when a host fails', { timeout: 240_000 }, async () => {
     for (const lost of [members[0], members[1], controlPlanes[0]] as Host[]) {
       const load = startLoad(fabric, cluster.kubeconfig, `without-${lost.name}`)
-      const written = (word: string) =>
-        vi.waitFor(
-          async () => expect((await cluster.tryKubectl('create', 'configmap', `${word}-${lost.name}`)).stderr).toMatch(/^$|exists/),
-          slow,
-        )
-      await written('before')
+      // The load must be writing before the failure. Otherwise it could be stopped before it has started.
+      await vi.waitFor(() => cluster.kubectl('get', 'configmap', `without-${lost.name}-0-0`), slow)
       await lost.cut()
-      await written('after')
+      await vi.waitFor(
+        async () => expect((await cluster.tryKubectl('create', 'configmap', `after-${lost.name}`)).stderr).toMatch(/^$|exists/),
+        slow,
+      )
       const { acknowledged } = await load.stop()
       await lost.plug()
       const names = (await cluster.kubectl('get', 'configmaps', '-o', 'name')).split('\n')
