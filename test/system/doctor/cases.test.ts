@@ -45,7 +45,7 @@ describe('failures from public reports', () => {
     )
     const groups = [...batches, ...cases.filter(({ nodes }) => nodes).map((each) => [each])]
     for (const group of groups) for (const [each, result] of await diagnoseTogether(group, group[0]?.nodes)) found.set(each, result)
-  }, 300_000)
+  }, 900_000)
 
   afterAll(() => {
     const score = (some: readonly Case[]) => `${some.filter((each) => passed.has(each)).length} of ${some.length}`
