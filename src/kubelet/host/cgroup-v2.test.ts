@@ -116,7 +116,7 @@ it('reports pressure, page faults and swap for the node, a pod and a container',
 it('adds up all swap areas', async () => {
   const { root, machine } = host()
   appendFileSync(join(root, 'proc/swaps'), '/dev/vdb   partition\t16\t\t3\t\t-3\n')
-  expect(await machine.swap()).toEqual({ capacity: 524_300 * 1_024, usage: 3 * 1_024 })
+  expect(machine.swap()).toEqual({ capacity: 524_300 * 1_024, usage: 3 * 1_024 })
 })
 
 it('applies the swap settings', async () => {

@@ -123,7 +123,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
   const { counted } = options
   const cgroups = podCgroups(tree, options, resources, (operation, change) => counted.cgroupChanged(operation, change))
   const imagesApart = await haveOwnFileSystem(machine, rootDir, imagesDir?.())
-  const hasAppArmor = await machine.hasAppArmor()
+  const hasAppArmor = machine.hasAppArmor()
   recordRootControllers()
   const limits = await startCgroups(cgroups, configuration, deps)
   const swap = await nodeSwap(machine, configuration, logger)

@@ -16,7 +16,7 @@ export async function nodeSwap(
   { failSwapOn, memorySwap }: Pick<KubeletConfiguration, 'failSwapOn' | 'memorySwap'>,
   logger: Pick<Logger, 'warn'>,
 ): Promise<NodeSwap> {
-  const { capacity } = await machine.swap()
+  const { capacity } = machine.swap()
   if (capacity > 0 && failSwapOn)
     throw new QuorateError('BadConfig', 'running with swap on is not supported, because failSwapOn is true', {
       remedy: 'Turn swap off with "swapoff -a", or set failSwapOn to false.',

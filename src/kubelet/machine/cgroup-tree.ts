@@ -79,7 +79,7 @@ export class CgroupTree {
     return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name)
   }
 
-  async memory(path: string): Promise<MemoryOfGroup | undefined> {
+  memory(path: string): MemoryOfGroup | undefined {
     const place = this.place('memory', path)
     if (!place) return undefined
     const [usageFile, limitFile, inactive] =
@@ -99,7 +99,7 @@ export class CgroupTree {
   }
 
   /** CPU time used so far. */
-  async cpuNanoseconds(path: string): Promise<number | undefined> {
+  cpuNanoseconds(path: string): number | undefined {
     if (this.version === 1) {
       const place = this.place('cpuacct', path)
       const usage = place && readKernelFile(join(place, 'cpuacct.usage'))
@@ -110,7 +110,7 @@ export class CgroupTree {
     return micros === undefined ? undefined : Number(micros) * 1_000
   }
 
-  async processes(path: string): Promise<{ readonly current: number; readonly limit: number | undefined } | undefined> {
+  processes(path: string): { readonly current: number; readonly limit: number | undefined } | undefined {
     const place = this.place('pids', path)
     const current = place && readKernelFile(join(place, 'pids.current'))
     if (!place || current === undefined) return undefined

@@ -38,7 +38,7 @@ export class ContainerUsage {
   async ofMachine(): Promise<LabelledUsage[]> {
     const { machine, above, cgroups } = this.#options
     const { usage: memoryUsageBytes, workingSet: memoryWorkingSetBytes } = await machine.memory()
-    const swap = await machine.swap()
+    const swap = machine.swap()
     const root = {
       ...this.#read('/'),
       memoryUsageBytes,

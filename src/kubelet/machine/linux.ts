@@ -31,13 +31,15 @@ export class LinuxMachine {
   }
 
   async capacity(): Promise<MachineCapacity> {
-    const [memory, disk, hugePages] = await Promise.all([this.memory(), this.#fileSystem(this.#options.rootDir), this.#hugePages()])
+    const [memory, disk, hugePages] = await Promise.all([this.memory(), this.fileSystem(this.#options.rootDir), this.#hugePages()])
     return { cpus: availableParallelism(), memoryBytes: memory.capacity, ephemeralStorageBytes: disk?.capacityBytes ?? 0, hugePages }
   }
 
   /** Returns memory statistics. As in cAdvisor, memory outside the working set is available, including inactive page cache. */
   async memory(): Promise<Observation & { readonly workingSet: number; readonly usage: number }> {
-    const [info, group, hugePages] = await Promise.all([this.#meminfo(), this.#options.cgroups.memory('/'), this.#hugePages()])
+    const info = this.#meminfo()
+    const group = this.#options.cgroups.memory('/')
+    const hugePages = await this.#hugePages()
     const total = info.MemTotal ?? 0
     const limit = group?.limit ?? Number.POSITIVE_INFINITY
     const capacity = Math.min(total, limit)
@@ -49,7 +51,7 @@ export class LinuxMachine {
   }
 
   /** Returns the size and usage of all swap areas together. */
-  async swap(): Promise<{ readonly capacity: number; readonly usage: number }> {
+  swap(): { readonly capacity: number; readonly usage: number } {
     const [, ...areas] = (readKernelFile(`${this.#options.proc ?? '/proc'}/swaps`) ?? '').trim().split('\n')
     const total = (column: number) => areas.reduce((sum, area) => sum + Number(area.split(/\s+/)[column]) * 1_024, 0)
     return { capacity: total(2), usage: total(3) }
@@ -63,14 +65,14 @@ export class LinuxMachine {
   }
 
   /** Profiles are loaded through securityfs, which a host that is itself a container usually lacks. */
-  async hasAppArmor(): Promise<boolean> {
+  hasAppArmor(): boolean {
     const { sys = '/sys' } = this.#options
     return existsSync(`${sys}/kernel/security/apparmor`) && readKernelFile(`${sys}/module/apparmor/parameters/enabled`)?.trim() === 'Y'
   }
 
-  async processes(): Promise<Observation> {
+  processes(): Observation {
     const { cgroups, proc = '/proc' } = this.#options
-    const group = await cgroups.processes('/')
+    const group = cgroups.processes('/')
     const pidMax = readNumber(`${proc}/sys/kernel/pid_max`)
     const threadsMax = readNumber(`${proc}/sys/kernel/threads-max`)
     const load = readKernelFile(`${proc}/loadavg`)
@@ -84,16 +86,11 @@ export class LinuxMachine {
   async observe(): Promise<Map<Signal, Observation>> {
     const { rootDir, imagesDir, cgroups, podsGroup = '/kubepods' } = this.#options
     const images = imagesDir() ?? rootDir
-    const [memory, processes, node, image, pods] = await Promise.all([
-      this.memory(),
-      this.processes(),
-      this.#fileSystem(rootDir),
-      this.#fileSystem(images),
-      cgroups.memory(podsGroup),
-    ])
+    const pods = cgroups.memory(podsGroup)
+    const [memory, node, image] = await Promise.all([this.memory(), this.fileSystem(rootDir), this.fileSystem(images)])
     const seen = new Map<Signal, Observation>([
       ['memory.available', memory],
-      ['pid.available', processes],
+      ['pid.available', this.processes()],
     ])
     if (pods && Number.isFinite(pods.limit))
       seen.set('allocatableMemory.available', { capacity: pods.limit, available: Math.max(0, pods.limit - pods.workingSet) })
@@ -110,10 +107,6 @@ export class LinuxMachine {
 
   /** Returns the usage of the file system that contains `path`. */
   async fileSystem(path: string): Promise<FileSystem | undefined> {
-    return this.#fileSystem(path)
-  }
-
-  async #fileSystem(path: string): Promise<FileSystem | undefined> {
     try {
       const [{ bsize, blocks, bavail, bfree, files, ffree }, { dev }] = await Promise.all([statfs(path), stat(path)])
       return {
@@ -129,7 +122,7 @@ export class LinuxMachine {
     }
   }
 
-  async #meminfo(): Promise<Record<string, number>> {
+  #meminfo(): Record<string, number> {
     const lines = (readKernelFile(`${this.#options.proc ?? '/proc'}/meminfo`) ?? '').split('\n')
     return Object.fromEntries(
       lines.map((line) => /^(\w+):\s+(\d+)/.exec(line)).flatMap((match) => (match ? [[match[1], Number(match[2]) * 1_024]] : [])),

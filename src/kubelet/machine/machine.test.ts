@@ -30,8 +30,8 @@ describe('a Linux host', () => {
     await put('kubepods/memory.current', '1000\n')
     await put('kubepods/memory.max', 'max\n')
     await put('kubepods/memory.stat', 'anon 1\ninactive_file 300\n')
-    expect(await tree.memory('/kubepods')).toEqual({ usage: 1_000, workingSet: 700, limit: Number.POSITIVE_INFINITY })
-    expect(await tree.memory('/none')).toBeUndefined()
+    expect(tree.memory('/kubepods')).toEqual({ usage: 1_000, workingSet: 700, limit: Number.POSITIVE_INFINITY })
+    expect(tree.memory('/none')).toBeUndefined()
   })
 
   it('uses cgroup v2 only if the unified hierarchy has the memory controller', async () => {
@@ -49,14 +49,14 @@ describe('a Linux host', () => {
     await put('unified/kubepods/pids.max', 'max\n')
     const tree = await CgroupTree.open(join(root, 'proc'))
     expect(tree.version).toBe(2)
-    expect(await tree.cpuNanoseconds('/kubepods')).toBe(8_712_000)
-    expect(await tree.processes('/kubepods')).toEqual({ current: 7, limit: undefined })
-    expect(await tree.memory('/')).toBeUndefined()
+    expect(tree.cpuNanoseconds('/kubepods')).toBe(8_712_000)
+    expect(tree.processes('/kubepods')).toEqual({ current: 7, limit: undefined })
+    expect(tree.memory('/')).toBeUndefined()
     await mounted([`${root}/cpu,cpuacct rw,relatime shared:9 - cgroup cgroup rw,cpu,cpuacct`, unified])
     await put('unified/cgroup.controllers', 'hugetlb\n')
     await put('cpu,cpuacct/kubepods/cpuacct.usage', '55\n')
     const hybrid = await CgroupTree.open(join(root, 'proc'))
-    expect([hybrid.version, await hybrid.cpuNanoseconds('/kubepods')]).toEqual([1, 55])
+    expect([hybrid.version, hybrid.cpuNanoseconds('/kubepods')]).toEqual([1, 55])
   })
 
   it("creates a v1 cgroup in every controller, and inherits the parent's cpuset", async () => {
@@ -86,7 +86,7 @@ describe('a Linux host', () => {
       new LinuxMachine({ proc: join(root, 'proc'), sys: join(root, 'sys'), rootDir: root, imagesDir: () => undefined, cgroups })
     const whole = at(new CgroupTree(2, new Map([['', join(root, 'none')]])))
     expect(await whole.memory()).toMatchObject({ capacity: 8_000 * 1_024, available: 3_000 * 1_024 })
-    expect(await whole.processes()).toEqual({ capacity: 1_000, available: 850 })
+    expect(whole.processes()).toEqual({ capacity: 1_000, available: 850 })
     expect((await whole.capacity()).hugePages).toEqual({ 'hugepages-2Mi': 8 * 2 ** 20 })
     await put('cgroup/memory.current', '2048000\n')
     await put('cgroup/memory.max', '4096000\n')
@@ -95,7 +95,7 @@ describe('a Linux host', () => {
     await put('cgroup/pids.max', '100\n')
     const part = at(new CgroupTree(2, new Map([['', join(root, 'cgroup')]])))
     expect(await part.memory()).toMatchObject({ capacity: 4_096_000, available: 2_096_000 })
-    expect(await part.processes()).toEqual({ capacity: 100, available: 60 })
+    expect(part.processes()).toEqual({ capacity: 100, available: 60 })
     await put('proc/meminfo', 'MemTotal:       16000 kB\n')
     await put('cgroup/memory.max', 'max\n')
     // Without a limit, the reserved huge pages are not available either.

@@ -49,10 +49,10 @@ export class NodeSampler {
 
   async sample(): Promise<void> {
     const { clock, machine, cgroups, rootDir, imagesDir } = this.#options
-    const [memory, processes, nanoseconds = 0, fileSystem, images] = await Promise.all([
+    const processes = machine.processes()
+    const nanoseconds = cgroups.cpuNanoseconds('/') ?? 0
+    const [memory, fileSystem, images] = await Promise.all([
       machine.memory(),
-      machine.processes(),
-      cgroups.cpuNanoseconds('/'),
       machine.fileSystem(rootDir),
       machine.fileSystem(imagesDir() ?? rootDir),
     ])

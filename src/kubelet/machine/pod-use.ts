@@ -31,7 +31,9 @@ export class PodUses {
     const { cgroups, cgroupOf, stats } = this.#options
     const uid = pod.metadata.uid ?? ''
     const group = cgroupOf(pod)
-    const [memory, processes, volumes] = await Promise.all([cgroups.memory(group), cgroups.processes(group), this.volumes(pod, fresh)])
+    const memory = cgroups.memory(group)
+    const processes = cgroups.processes(group)
+    const volumes = await this.volumes(pod, fresh)
     const containers = stats(uid).map(({ name, memoryBytes, logBytes, writableBytes = 0, writableInodes = 0 }) => ({
       name,
       memoryBytes,
