@@ -5,6 +5,9 @@ import { join } from 'node:path'
 /** The benchmarks that guard a release. `lab` is first, because its hosts would use the code caches that the others leave. */
 const defaults = ['lab', 'up', 'up-stacked', 'envtest', 'one-process', 'api-server', 'operator', 'scale', 'large-writes']
 
+/** The benchmarks that also measure the previous release. */
+export const releaseComparisons: readonly string[] = ['lab', 'up', 'up-stacked', 'envtest', 'api-server', 'operator', 'scale']
+
 /** Returns the names of the benchmarks in the order in which they run. Throws if a word is unknown. */
 export function selectBenchmarks(root: string, words: readonly string[]): string[] {
   const known = readdirSync(join(root, 'bench')).flatMap((file) => /^(.+)\.bench\.ts$/.exec(file)?.[1] ?? [])

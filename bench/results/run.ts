@@ -4,7 +4,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { arch, availableParallelism, cpus, totalmem, type } from 'node:os'
 import { clock, secondsSince } from '../processes.js'
 import { prepareRelease, type Release } from '../release.js'
-import { selectBenchmarks } from '../selection.js'
+import { releaseComparisons, selectBenchmarks } from '../selection.js'
 import { type Measurements, resultsFile, type Run } from './format.js'
 import { pages } from './pages.js'
 import { platformObstacle, publish } from './publish.js'
@@ -63,7 +63,7 @@ export async function runBenchmarks(words: readonly string[], build: (file: stri
   const obstacle = platformObstacle(process.versions.node)
   if (obstacle) console.log(`This run will not be published, because ${obstacle}.`)
   if (!commit) console.log('This run will not be published, because the code is not committed.')
-  const release = await prepareRelease()
+  const release = names.some((name) => releaseComparisons.includes(name)) ? await prepareRelease() : undefined
   const outcomes: Outcome[] = []
   for (const name of names) {
     console.log(`# ${name}`)

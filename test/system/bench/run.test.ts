@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { missedStatus, skippedStatus } from '../../../bench/results/format.js'
 import { summarize } from '../../../bench/results/summary.js'
-import { selectBenchmarks } from '../../../bench/selection.js'
+import { releaseComparisons, selectBenchmarks } from '../../../bench/selection.js'
 import { root } from '../../docs/pages.js'
 
 it('runs the benchmarks that the manual lists, and the long ones only on request', () => {
@@ -11,6 +11,7 @@ it('runs the benchmarks that the manual lists, and the long ones only on request
   const listed = (row: RegExp): string[] => (page.match(row) ?? []).flatMap((line) => line.match(/(?<=`)[a-z-]+(?=`)/g) ?? []).sort()
   expect(selectBenchmarks(root, []).sort()).toEqual(listed(/^\| `.*\| Yes \|/gm))
   expect(selectBenchmarks(root, ['all']).sort()).toEqual(listed(/^\| `.*\| (Yes|No) \|/gm))
+  expect([...releaseComparisons].sort()).toEqual(listed(/^\| `.*\| A loss \|/gm))
 })
 
 it('runs each named benchmark once, and the lab first', () => {
