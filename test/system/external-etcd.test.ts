@@ -5,7 +5,7 @@ import { type AdmCluster, makeCluster } from '../support/hosts/adm-cluster.js'
 import { packageDir, quorate } from '../support/hosts/control-plane.js'
 import type { Host } from '../support/hosts/host.js'
 import { type Fabric, missingForHosts, openFabric } from '../support/hosts/hosts.js'
-import { startLoad } from '../support/hosts/load.js'
+import { lostWrites, startLoad } from '../support/hosts/load.js'
 
 const missing = missingForHosts('etcd', 'nft', 'kubectl')
 const slow = { timeout: 60_000, interval: 300 }
@@ -67,18 +67,15 @@ describe.skipIf(missing !== undefined)(`etcd on hosts of its own${missing ? ` ($
 
   it('keeps all acknowledged writes when a host fails', { timeout: 240_000 }, async () => {
     for (const lost of [members[0], members[1], controlPlanes[0]] as Host[]) {
-      const load = startLoad(fabric, cluster.kubeconfig, `without-${lost.name}`)
-      // The load must be writing before the failure. Otherwise it could be stopped before it has started.
-      await vi.waitFor(() => cluster.kubectl('get', 'configmap', `without-${lost.name}-0-0`), slow)
+      const load = await startLoad(fabric, cluster.kubeconfig, `without-${lost.name}`)
       await lost.cut()
       await vi.waitFor(
         async () => expect((await cluster.tryKubectl('create', 'configmap', `after-${lost.name}`)).stderr).toMatch(/^$|exists/),
         slow,
       )
-      const { acknowledged } = await load.stop()
+      const report = await load.stop()
       await lost.plug()
-      const names = (await cluster.kubectl('get', 'configmaps', '-o', 'name')).split('\n')
-      expect(acknowledged.filter((name) => !names.includes(`configmap/${name}`))).toEqual([])
+      expect(await lostWrites(cluster, report)).toEqual([])
       await vi.waitFor(async () => expect(await run(members[2] as Host, 'etcd', 'status')).toContain('3 of 3 voting members healthy'), slow)
     }
   })

@@ -12,7 +12,7 @@ import { packageDir } from '../../support/hosts/control-plane.js'
 import type { Host } from '../../support/hosts/host.js'
 import { type Fabric, missingForHosts, openFabric } from '../../support/hosts/hosts.js'
 import { busyboxImage } from '../../support/hosts/images.js'
-import { type LoadReport, startLoad } from '../../support/hosts/load.js'
+import { lostWrites, startLoad } from '../../support/hosts/load.js'
 import { copyPackage, install, installedCommand, reportedVersion } from '../../support/hosts/packages.js'
 
 const missing = missingForHosts('etcd', 'nft', 'kubectl')
@@ -29,18 +29,6 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     const { code, stdout, stderr } = await host.exec([...installedCommand, ...args], { timeoutMs: 240_000 })
     expect(code, `${host.name}: ${stdout}\n${stderr}`).toBe(0)
     return stdout
-  }
-  /** Returns the load after its first write. A list would take ever longer, because the tests leave tens of thousands of ConfigMaps. */
-  const startWriting = async (prefix: string) => {
-    const load = startLoad(fabric, cluster.kubeconfig, prefix)
-    await vi.waitFor(() => cluster.kubectl('get', 'configmap', `${prefix}-0-0`), patient)
-    return load
-  }
-  /** Checks that every acknowledged write still exists. */
-  const expectKept = async ({ acknowledged }: LoadReport) => {
-    const names = new Set((await cluster.kubectl('get', 'configmaps', '-o', 'name')).split('\n'))
-    expect(acknowledged.filter((name) => !names.has(`configmap/${name}`))).toEqual([])
-    expect(acknowledged.length).toBeGreaterThan(0)
   }
 
   beforeAll(async () => {
@@ -70,7 +58,7 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     const steadyPods = () =>
       cluster.kubectl('get', 'pods', '-l', 'app=steady', '-o', 'jsonpath={.items[*].status.containerStatuses[*].containerID}')
     const containers = await steadyPods()
-    const load = startLoad(fabric, cluster.kubeconfig, `upgrade-${packageVersion}`)
+    const load = await startLoad(fabric, cluster.kubeconfig, `upgrade-${packageVersion}`)
     for (const [at, host] of hosts.entries()) {
       await install(host, next)
       if (at === 0) expect((await run(host, 'upgrade', 'plan')).replaceAll(/ +/g, ' ')).toContain(`cp-1 control-plane ${from} ${to}`)
@@ -86,7 +74,7 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     const report = await load.stop()
     const { acknowledged, failures, longestMs } = report
     console.log(`${from} to ${to}: ${acknowledged.length} writes, ${failures.length} failures, longest write ${Math.round(longestMs)} ms`)
-    await expectKept(report)
+    expect(await lostWrites(cluster, report)).toEqual([])
     expect(failures).toEqual([])
     expect(await steadyPods()).toBe(containers)
     for (const host of controlPlanes())
@@ -121,7 +109,7 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     // Disconnect one control plane node, power off another, and fail a worker. The other hosts are equivalent.
     for (const at of [0, 1, 3]) {
       const host = hosts[at] as Host
-      const load = await startWriting(`loss-${at}`)
+      const load = await startLoad(fabric, cluster.kubeconfig, `loss-${at}`)
       const isCut = at % 2 === 0
       await (isCut ? host.cut() : host.powerCut())
       const elsewhere = async () => {
@@ -146,18 +134,18 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
       }, patient)
       if (at < 3)
         await vi.waitFor(async () => expect(await run(host, 'etcd', 'status')).toContain('can tolerate 1 member failure'), patient)
-      await expectKept(report)
+      expect(await lostWrites(cluster, report)).toEqual([])
     }
   })
 
   it('recover automatically after all of them lose power', { timeout: 300_000 }, async () => {
-    const load = await startWriting('dark')
+    const load = await startLoad(fabric, cluster.kubeconfig, 'dark')
     await Promise.all(hosts.map((host) => host.powerCut()))
     await Promise.all(hosts.map((host) => cluster.boot(host)))
     await vi.waitFor(async () => {
       expect((await cluster.tryKubectl('create', 'configmap', 'light')).stderr).toMatch(/^$|exists/)
     }, patient)
-    await expectKept(await load.stop())
+    expect(await lostWrites(cluster, await load.stop())).toEqual([])
     // The status of nodes and pods may be stale, so only new pods prove that the cluster works.
     await cluster.kubectl('rollout', 'restart', 'deployment/app')
     await cluster.kubectl('rollout', 'status', 'deployment/app', '--timeout=110s')

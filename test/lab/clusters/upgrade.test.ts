@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { clusterIn } from '../../support/cluster.js'
 import { missingForHosts } from '../../support/hosts/hosts.js'
-import { startLoad } from '../../support/hosts/load.js'
+import { lostWrites, startLoad } from '../../support/hosts/load.js'
 import { must } from '../../support/programs.js'
 import { buildRelease, missingRelease } from '../../support/releases.js'
 
@@ -23,17 +23,16 @@ it.skipIf(why !== undefined)(`upgrades a lab of ${release} under load (skipped: 
   await must(process.execPath, [earlier, 'down', lab.name], options)
   await lab.quorate('up', lab.name)
 
-  const load = startLoad({ spawn: ([program = '', ...args]) => spawn(program, args) }, lab.kubeconfig, 'upgrade')
+  const load = await startLoad({ spawn: ([program = '', ...args]) => spawn(program, args) }, lab.kubeconfig, 'upgrade')
   await lab.quorate('ssh', 'cp-1', '--', 'quorate upgrade apply --yes')
   for (const node of ['cp-2', 'cp-3', 'worker-1', 'worker-2']) await lab.quorate('ssh', node, '--', 'quorate upgrade node')
   for (const addon of ['daemonset/kube-proxy', 'deployment/coredns'])
     await lab.kubectl('rollout', 'status', '-n', 'kube-system', addon, '--timeout=110s')
-  const { acknowledged, failures, longestMs } = await load.stop()
+  const report = await load.stop()
+  const { acknowledged, failures, longestMs } = report
   console.log(`${acknowledged.length} writes, ${failures.length} failures, longest write ${Math.round(longestMs)} ms`)
 
-  const stored = new Set((await lab.kubectl('get', 'configmaps', '-o', 'name')).split('\n'))
-  expect(acknowledged.length).toBeGreaterThan(0)
-  expect(acknowledged.filter((name) => !stored.has(`configmap/${name}`))).toEqual([])
+  expect(await lostWrites(lab, report)).toEqual([])
   const errorResponses = failures.filter(({ fault }) => /^\d{3} /.test(fault))
   expect(errorResponses).toEqual([])
   // A connection cannot follow the virtual IP, so each of the four clients may repeat one write for each control plane node.

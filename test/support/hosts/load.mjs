@@ -1,6 +1,6 @@
 // The client process that load.ts starts. Each client creates ConfigMaps in sequence over HTTP/2, reconnects after a GOAWAY as client-go
-// does, and records every failure. The arguments are a kubeconfig and a name prefix. On SIGTERM, it finishes its requests and prints a JSON
-// report.
+// does, and records every failure. The arguments are a kubeconfig and a name prefix. It prints an empty line after its first write. On
+// SIGTERM, it finishes its requests and prints a JSON report.
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:http2'
 import { performance } from 'node:perf_hooks'
@@ -20,14 +20,24 @@ const tls = {
 const clients = 4
 const pauseMs = 20
 const requestTimeoutMs = 10_000
+/** The time allowed for the first write, and for the last ones after SIGTERM. */
+const deadlineMs = 120_000
 /** REFUSED_STREAM means that the server did not process the request (RFC 9113, 8.7), so client-go retries it silently. */
 const refused = 7
 
 const seen = { acknowledged: [], failures: [], longestMs: 0 }
 let stopping = false
-process.on('SIGTERM', () => (stopping = true))
+const firstWriteTimer = setTimeout(giveUp, deadlineMs)
+process.on('SIGTERM', () => {
+  stopping = true
+  setTimeout(giveUp, deadlineMs)
+})
 // Exit when the parent process does.
 process.stdin.resume().on('end', () => process.exit(1))
+
+function giveUp() {
+  throw new Error(`a write did not succeed within ${deadlineMs} ms: ${JSON.stringify(seen.failures.at(-1))}`)
+}
 
 async function client(number) {
   let session
@@ -72,6 +82,10 @@ async function client(number) {
       await sleep(pauseMs)
     }
     seen.acknowledged.push(name)
+    if (seen.acknowledged.length === 1) {
+      clearTimeout(firstWriteTimer)
+      process.stdout.write('\n')
+    }
     seen.longestMs = Math.max(seen.longestMs, performance.now() - startedAtMs)
     await sleep(pauseMs)
   }
