@@ -134,10 +134,12 @@ export class ControlPlane {
    */
   startControllers(kwokSource: string): void {
     const unlimited = ['--kube-api-qps=5000', '--kube-api-burst=10000', '--secure-port=0']
+    // Under load, kwok renews node leases late. The node controller would mark the pods as not Ready, which kwok never reverses.
+    const gracePeriod = '--node-monitor-grace-period=1h'
     for (const [index, server] of this.urls.entries()) {
       this.#write(`kubeconfig-${index}`, adminKubeconfig(server))
       const flags = [`--kubeconfig=kubeconfig-${index}`, ...unlimited]
-      this.#start('kube-controller-manager', [...flags, '--service-account-private-key-file=sa.key'])
+      this.#start('kube-controller-manager', [...flags, gracePeriod, '--service-account-private-key-file=sa.key'])
       this.#start('kube-scheduler', flags)
     }
     this.#start('kwok', [
