@@ -70,7 +70,7 @@ export function figureTable(run: Run): string {
 export function sourceList(runs: Runs): string {
   const machines: Record<string, Record<string, string[]>> = {}
   for (const [name, { machine, node, commit, release, imported, settings }] of Object.entries(runs)) {
-    const host = `${machine.cores} cores of ${machine.cpu}, ${machine.memoryGiB} GiB, ${machine.system}, Node.js ${node}`
+    const host = `${machine.cores} cores of \`${machine.cpu}\`, ${machine.memoryGiB} GiB, ${machine.system}, Node.js ${node}`
     const commits = `${imported ? 'Imported from' : 'Measured at'} \`${commit}\`${release ? ` against the release \`${release}\`` : ''}`
     const source = `${commits}${settings['ROUNDS'] ? `, ${settings['ROUNDS']} rounds` : ''}`
     machines[host] ??= {}
