@@ -20,23 +20,26 @@ const tls = {
 const clients = 4
 const pauseMs = 20
 const requestTimeoutMs = 10_000
-/** The time allowed for the first write, and for the last ones after SIGTERM. */
-const deadlineMs = 120_000
+const firstWriteTimeoutMs = 60_000
+/** The time allowed for the last writes after SIGTERM. */
+const stopTimeoutMs = 120_000
 /** REFUSED_STREAM means that the server did not process the request (RFC 9113, 8.7), so client-go retries it silently. */
 const refused = 7
 
 const seen = { acknowledged: [], failures: [], longestMs: 0 }
 let stopping = false
-const firstWriteTimer = setTimeout(giveUp, deadlineMs)
+const firstWriteTimer = giveUpAfter(firstWriteTimeoutMs)
 process.on('SIGTERM', () => {
   stopping = true
-  setTimeout(giveUp, deadlineMs)
+  giveUpAfter(stopTimeoutMs)
 })
 // Exit when the parent process does.
 process.stdin.resume().on('end', () => process.exit(1))
 
-function giveUp() {
-  throw new Error(`a write did not succeed within ${deadlineMs} ms: ${JSON.stringify(seen.failures.at(-1))}`)
+function giveUpAfter(timeoutMs) {
+  return setTimeout(() => {
+    throw new Error(`a write did not succeed within ${timeoutMs} ms: ${JSON.stringify(seen.failures.at(-1))}`)
+  }, timeoutMs)
 }
 
 async function client(number) {
