@@ -62,7 +62,8 @@ export function buildBinaries(names: readonly UpstreamBinary[]): void {
   mkdirSync(join(upstreamOutput, 'bin'), { recursive: true })
   for (const name of names) {
     console.error(`Building ${name} for Kubernetes ${kubernetesVersion}. The first build can take many minutes.`)
-    const command = name === 'e2e.test' ? ['test', '-c'] : ['build']
+    // By default, `go test` also runs `go vet` on every dependency, which takes minutes.
+    const command = name === 'e2e.test' ? ['test', '-c', '-vet=off'] : ['build']
     const module = name in csiPackages ? ['-C', 'csi'] : []
     go(...module, ...command, `-ldflags=-s -w ${linkerFlags.join(' ')}`, '-o', binaryPath(name), { ...packages, ...csiPackages }[name])
   }
