@@ -52,7 +52,9 @@ const shared = cases.filter(({ nodes }) => !nodes)
 describe.skipIf(shared.length === 0)('cases in one namespace', { timeout: 120_000 }, () => {
   let patient: Awaited<ReturnType<typeof startPatient>>
   beforeAll(async () => {
-    patient = await startPatient(2, shared)
+    // The cases assume two nodes, and together they exceed the default limit of 110 pods on each.
+    const nodes = numberedNodes(2).map((node) => ({ ...node, capacity: { pods: '250' } }))
+    patient = await startPatient(nodes, shared)
     await patient.build()
     await sleep(settleMs)
   }, 3 * settleMs)
