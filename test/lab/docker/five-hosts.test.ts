@@ -35,7 +35,7 @@ const drills: [string, RegExp][] = [
   ['couriers', /stray CNI configuration/],
   ['dispatch', /kubelet service on worker-1 is stopped/],
   ['forklift', /containerd service on worker-1 is stopped/],
-  ['customs', /nftables rule in table inet hardening/],
+  ['customs', /firewall on worker-1 drops connections to the API server .* inet hardening output/],
   ['expansion', /has never started/],
   ['restock', /turns off replicaset-controller/],
   ['sorting', /runs the command kube-schedular/],
