@@ -1,6 +1,7 @@
 import type { ContainerStats } from '../../runtime.js'
 import type { CriClient } from './api/client.js'
 import { pidIn } from './main-processes.js'
+import { stateName } from './pod-cache.js'
 import type { ProgramUsage } from '../native/program.js'
 import { sharesCgroups, usageMeter } from '../native/process-usage.js'
 
@@ -36,6 +37,9 @@ export class StatsCollector {
     for (const { attributes, cpu, memory, writableLayer } of await this.#client.listContainerStats()) {
       if (!attributes) continue
       const before = this.#samples.get(attributes.id)
+      const source = before ?? (await this.#sourceOf(attributes.id))
+      if (!source) continue
+      const { meter } = source
       const at = cpu?.timestamp ?? 0
       const cpuCoreNanoSeconds = cpu?.usageCoreNanoSeconds?.value ?? 0
       const elapsed = before ? at - before.at : 0
@@ -43,7 +47,6 @@ export class StatsCollector {
         before && elapsed > 0
           ? ((cpuCoreNanoSeconds - before.cpuCoreNanoSeconds) / elapsed) * 1e9
           : (before?.cpuNanoCores ?? cpu?.usageNanoCores?.value ?? 0)
-      const meter = before ? before.meter : await this.#meterOf(attributes.id)
       next.set(attributes.id, {
         at,
         meter,
@@ -58,13 +61,16 @@ export class StatsCollector {
     this.#samples = next
   }
 
-  async #meterOf(id: string): Promise<Sample['meter']> {
+  /** Returns how to measure a container, or undefined if that is not known yet: a container has no PID until it starts. */
+  async #sourceOf(id: string): Promise<Pick<Sample, 'meter'> | undefined> {
+    const inspected = await this.#client.inspectContainer(id).catch(() => undefined)
+    if (!inspected || stateName(inspected.status.state) === 'created') return undefined
     try {
-      const pid = pidIn(await this.#client.inspectContainer(id))
-      return pid && sharesCgroups(pid) ? usageMeter(pid) : undefined
+      const pid = pidIn(inspected)
+      return { meter: pid && sharesCgroups(pid) ? usageMeter(pid) : undefined }
     } catch {
-      // The container has been removed, or the runtime reports no PID.
-      return undefined
+      // The format of the verbose status is the runtime's choice.
+      return { meter: undefined }
     }
   }
 }
