@@ -15,6 +15,7 @@ import { classOf } from '../persistent-volume-binder/binding.js'
 import { chooseNode } from './choose-node.js'
 import {
   validateClaim,
+  creatorOf,
   directoryOf,
   helperLabel,
   helperName,
@@ -111,8 +112,9 @@ async function provision(key: string, view: View, options: HostPathOptions): Pro
     throw new Error(`failed to create the directory ${path} on node ${nodeName}`)
   }
   if (outcome !== 'done') return
+  const volume = volumeFor(claim, { ...storageClass, provisioner: creatorOf(storageClass, options) }, node, path)
   try {
-    await view.client.resource<PersistentVolume>(resources.persistentVolumes).create(volumeFor(claim, storageClass, node, path))
+    await view.client.resource<PersistentVolume>(resources.persistentVolumes).create(volume)
     view.events.event(about, 'Normal', 'ProvisioningSucceeded', `Successfully provisioned volume ${volumeName(claim)}`)
   } catch (error) {
     if (!hasReason(error, 'AlreadyExists')) throw error

@@ -62,6 +62,14 @@ export function validateClaim({ spec }: PersistentVolumeClaim): string | undefin
   return undefined
 }
 
+/**
+ * Returns the provisioner that a PV names as its creator. Upstream's controller manager takes over each PV that names the in-tree
+ * provisioner, and then fails to delete it. So a provisioner that has its own name uses that one instead.
+ */
+export function creatorOf({ provisioner }: StorageClass, { provisioners }: HostPathOptions): string {
+  return provisioner === inTreeProvisionerName && provisioners.includes(provisionerName) ? provisionerName : provisioner
+}
+
 /** Builds the PV. Without `node`, it has no node affinity. */
 export function volumeFor(
   claim: PersistentVolumeClaim,

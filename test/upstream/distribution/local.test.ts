@@ -102,6 +102,19 @@ describe.each(['1.34', '1.37'])('three control planes of v%s', { timeout }, (min
     expect(await cluster.quorate('e2e')).toMatch(/passed +storage\/volume/)
   })
 
+  it('provisions and deletes a volume of a class that names the in-tree provisioner', async () => {
+    const metadata = { name: 'in-tree' }
+    const spec = { storageClassName: 'in-tree', accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } }
+    await apply(
+      cluster,
+      { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata, provisioner: 'kubernetes.io/host-path' },
+      { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec },
+    )
+    await vi.waitFor(async () => expect(await cluster.kubectl('get', 'pvc/in-tree')).toContain('Bound'), soon)
+    await cluster.kubectl('delete', 'pvc/in-tree', 'storageclass/in-tree')
+    await vi.waitFor(async () => expect(await cluster.kubectl('get', 'pv')).not.toContain('in-tree'), soon)
+  })
+
   it('calls a webhook on this machine through the Service of a simulated pod', async () => {
     const ca = await createCa('webhook', { nowMs: Date.now() })
     const pair = await createLeaf(ca, { commonName: 'hook', usages: ['server'], dnsNames: ['hook.default.svc'], nowMs: Date.now() })
