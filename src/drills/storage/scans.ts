@@ -2,18 +2,11 @@ import { resources } from '../../client/resources.js'
 import { claimAt } from '../containers/mounts.js'
 import { isRunning, lookUp, lookUpGlobal, removeGlobal } from '../lookup.js'
 import { app, create } from '../objects.js'
-import { applyCommand, task } from '../task.js'
+import { task } from '../task.js'
 import type { Drill } from '../drill.js'
 import { claim, provisionedVolume } from './volumes.js'
 
 const name = 'shop-local'
-const storageClass = {
-  apiVersion: 'storage.k8s.io/v1',
-  kind: 'StorageClass',
-  metadata: { name },
-  provisioner: 'kubernetes.io/host-path',
-  volumeBindingMode: 'WaitForFirstConsumer',
-}
 
 export const scans: Drill = task({
   id: 'scans',
@@ -29,7 +22,19 @@ export const scans: Drill = task({
     fault:
       'With volumeBindingMode: WaitForFirstConsumer, the provisioner waits for the scheduler and creates the volume on the chosen node.',
     find: ['kubectl get storageclasses'],
-    mend: [applyCommand('drill-scans', storageClass)],
+    mend: [
+      [
+        'kubectl apply -f - <<EOF',
+        'apiVersion: storage.k8s.io/v1',
+        'kind: StorageClass',
+        'metadata:',
+        `  name: ${name}`,
+        // The provisioner depends on the distribution.
+        "provisioner: $(kubectl get storageclass standard -o jsonpath='{.provisioner}')",
+        'volumeBindingMode: WaitForFirstConsumer',
+        'EOF',
+      ].join('\n'),
+    ],
   },
   inject: (context) =>
     create(
@@ -44,10 +49,10 @@ export const scans: Drill = task({
     ),
   async evaluate(context) {
     const created = await lookUpGlobal(context, resources.storageClasses, name)
-    const standard = (await lookUpGlobal(context, resources.storageClasses, 'standard')) ?? storageClass
+    const standard = (await lookUpGlobal(context, resources.storageClasses, 'standard')) ?? created
     const pod = (await lookUp(context, resources.deployments, 'scans'))?.spec?.template.spec
     const volume = await provisionedVolume(context, claimAt(pod, 'scans', '/scans', 'write'))
-    const isProvisioned = volume?.spec?.storageClassName === name && created?.provisioner === standard.provisioner
+    const isProvisioned = volume?.spec?.storageClassName === name && created?.provisioner === standard?.provisioner
     return {
       goals: [
         [created?.volumeBindingMode === 'WaitForFirstConsumer', `no StorageClass ${name} waits for the scheduler`],
