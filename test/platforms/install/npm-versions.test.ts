@@ -10,7 +10,8 @@ import { checkAction } from './action.js'
 const guide = 'docs/guides/installing.md'
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 
-describe.each([10, 11, 12])('npm %i', { timeout: installTimeoutMs }, (major) => {
+// One test installs up to three times.
+describe.each([10, 11, 12])('npm %i', { timeout: 3 * installTimeoutMs }, (major) => {
   let account: Account
   let project: string
 
