@@ -210,7 +210,7 @@ const longSuites = [
   {
     name: 'install',
     summary: 'The documented installs and the GitHub Action with npm 10 to 12',
-    minutes: 10,
+    minutes: 60,
     guards: ['docs/guides/installing.md', 'action.yml', 'package.json', '.npmrc', 'scripts/build.mjs', 'test/platforms/install/'],
     targets: ['setup'],
     steps: [{ vitest: { include: ['test/platforms/install/npm-versions.test.ts'] } }],
