@@ -173,10 +173,12 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       expect(containers).toMatchObject([{ name: 'main', usage: { memory: expect.stringMatching(/^[1-9]\d{1,4}Ki$/) } }])
     })
 
-    it.runIf(name === 'as-root')('passes quorate e2e with a loaded image (tested only as root, to save time)', async () => {
-      const { checks } = JSON.parse(await cluster.quorate('e2e', '--image', image, '-o', 'json')) as E2eReport
-      expect(checks.filter(({ status }) => status !== 'passed').map(({ id }) => id)).toEqual(['cross-node'])
-    })
+    // This runs only as root, to save time. It is left out instead of skipped, because the runtimes suite counts a skip as a failure.
+    if (name === 'as-root')
+      it('passes quorate e2e with a loaded image', async () => {
+        const { checks } = JSON.parse(await cluster.quorate('e2e', '--image', image, '-o', 'json')) as E2eReport
+        expect(checks.filter(({ status }) => status !== 'passed').map(({ id }) => id)).toEqual(['cross-node'])
+      })
 
     it('freezes its containers while it is paused', async () => {
       const isStopped = (pid: string) => readFileSync(`/proc/${pid}/stat`, 'utf8').includes('(httpd) T')
