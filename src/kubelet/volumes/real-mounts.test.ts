@@ -15,6 +15,11 @@ describe('mountinfo', () => {
 const why = whyNoMounts()
 
 describe.skipIf(why !== undefined)(`volumes with real mounts${why ? ` (${why})` : ''}`, () => {
+  it('are read-only in containers if they are read-only on the node', { timeout: 60_000 }, async () => {
+    const readOnly = await runWithPrivateMounts(fileURLToPath(new URL('testdata/read-only-scenario.ts', import.meta.url)))
+    expect(readOnly).toEqual(['protected', 'protected/file', 'link'])
+  })
+
   it('enforce limits, block symlink escapes, survive a restart and are cleaned up', { timeout: 60_000 }, async () => {
     const found = await runWithPrivateMounts<Record<string, unknown>>(fileURLToPath(new URL('testdata/mount-scenario.ts', import.meta.url)))
     expect(found).toMatchObject({

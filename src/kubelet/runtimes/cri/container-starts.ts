@@ -12,6 +12,7 @@ import type { DeviceGrant } from '../../devices/messages.js'
 import { type Notice, RuntimeError } from '../../runtime.js'
 import { podText } from '../../worker/pod-events.js'
 import type { PodResources } from '../../volumes/pod-resources.js'
+import { keepReadOnly } from '../../volumes/read-only-sources.js'
 import { componentOf } from '../native/native-runtime.js'
 import type { CriClient } from './api/client.js'
 import type { CriImage, PodSandboxConfig } from './api/types.js'
@@ -144,7 +145,7 @@ export class ContainerStarts {
     const { pod, container, attempt, image, sandboxConfig, component } = what
     const [environment, mounts, devices, grants = []] = await Promise.all([
       resources.environment(pod, container, entry.ips, hostIps()),
-      resources.mounts(pod, container, entry.ips),
+      resources.mounts(pod, container, entry.ips).then(keepReadOnly),
       resources.devices(pod, container),
       this.#options.grantsOf?.(pod, container),
     ])
