@@ -1,3 +1,5 @@
+import { shareClaimsScript } from '../mounted-claims.js'
+
 /** The top-level directories that a container host does not share with the machine. */
 export const ownDirectories: readonly string[] = [
   '/boot',
@@ -99,6 +101,7 @@ while [ "$count" -gt 0 ]; do
 done
 umount -l /.machine
 rmdir /.machine
+${shareClaimsScript}
 mount --make-rshared /
 # These name directories of the machine. containerd would create a file there for each exec.
 unset XDG_RUNTIME_DIR TMPDIR

@@ -3,6 +3,7 @@
  * environment variable. The mounts are those that https://systemd.io/CONTAINER_INTERFACE/ asks for.
  */
 import { peersScript } from '../../command-host.js'
+import { shareClaimsScript } from '../mounted-claims.js'
 
 /**
  * Runs the host, and runs it again after a reboot for as long as the file `on` exists. It stays outside the host's cgroups, in the fabric's
@@ -148,11 +149,19 @@ if [ ! -e "$own/installed" ]; then
   : > "$own/installed"
 fi
 { ${peersScript}; } < "$own/peers"
+make_read_only() {
+  points=$(findmnt --raw --noheadings --output TARGET --submounts --mountpoint "$1") || return
+  while read -r point; do mount -n -o remount,bind,ro "$(printf %b "$point")" || return; done <<< "$points"
+}
 while [ $# -gt 0 ]; do
   if [ -d "$machine$1" ]; then mkdir -p "$2"
   elif [ ! -e "$2" ]; then mkdir -p "$(dirname "$2")"; : > "$2"; fi
-  mount -n --bind "$machine$1" "$2"
-  if [ "$3" = ro ]; then mount -n -o remount,bind,ro "$2"; fi
+  mount -n --rbind "$machine$1" "$2"
+  if [ "$3" = ro ] && ! make_read_only "$2"; then
+    # Some file systems under a source reject even root. They are left out, so that none stays writable.
+    umount -n -l "$2"
+    mount -n --bind -o ro "$machine$1" "$2"
+  fi
   shift 3
 done`
 
@@ -220,6 +229,7 @@ ${hardware}
 ${cgroups}
 ${pivot}
 ${files}
+${shareClaimsScript}
 ${systemdSettings}
 umount -n -l "$machine"
 rmdir "$machine"
