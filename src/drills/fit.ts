@@ -1,6 +1,8 @@
 /** Decides whether a drill can run on a cluster. */
 import type { LocalCluster } from '../local/cluster.js'
+import { mountTouching } from '../local/config/layout/mount-paths.js'
 import type { Drill, RunsOn } from './drill.js'
+import { changedPaths } from './hosts/changed-paths.js'
 
 export const runsOnOf = ({ runsOn }: Drill): RunsOn => runsOn ?? 'simulated'
 
@@ -15,7 +17,15 @@ export function whyUnfit(drill: Drill, cluster: LocalCluster): string | undefine
   const hasServices = cluster.state.settings?.controlPlaneServices === true
   if (drill.controlPlane === 'services' && !hasServices) return 'it needs a lab that was created with --control-plane services'
   if (drill.controlPlane === 'pods' && hasServices) return 'it needs the control plane and kube-proxy to run as pods, not as services'
-  return drill.unfit?.(cluster)
+  return (runsOn === 'hosts' ? mountInTheWay(cluster) : undefined) ?? drill.unfit?.(cluster)
+}
+
+function mountInTheWay({ nodes }: LocalCluster): string | undefined {
+  const mount = mountTouching(
+    changedPaths,
+    nodes.flatMap(({ settings }) => settings?.mounts ?? []),
+  )
+  return mount && `it could change your files in ${mount.source}, which extraMounts puts at ${mount.target}`
 }
 
 /** Returns the command that creates a cluster on which the drill can run. */

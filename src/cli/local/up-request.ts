@@ -174,7 +174,7 @@ function planFile(
   upstreamVersion?: string,
   existing?: LocalCluster,
 ): Promise<KindPlan> {
-  if (!existing) return planKindCluster(config, runtime, source, upstreamVersion, { hasEngine })
+  if (!existing) return planKindCluster(config, runtime, source, upstreamVersion, { hasEngine, isNew: true })
   const [controlPlanes, workers] = [new Set(existing.controlPlanes), new Set(existing.workers)]
   return replanKindCluster((rules) => planKindCluster(config, runtime, source, upstreamVersion, { rules, hasEngine }), {
     settings: existing.state.settings,

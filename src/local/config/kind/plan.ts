@@ -6,6 +6,7 @@ import { controlPlaneSettings, kubeletSettings } from './cluster-fields.js'
 import { reviewComponentFiles } from './component-files.js'
 import { invalidConfig, type KindConfig } from './config-file.js'
 import { containerdSettings } from './containerd-patches.js'
+import { reviewLabMounts } from './lab-mounts.js'
 import { networkingOf } from './networking.js'
 import { nodeSettings } from './node-fields.js'
 import { mergedFields, type PatchField, patchFields } from './patches.js'
@@ -63,6 +64,7 @@ export async function planKindCluster(
     for (const { field } of ofKind('KubeletConfiguration'))
       if (review.applied.has(field)) review.ignore(`${field} (on the workers)`, 'simulated workers have no kubelet of their own')
   if (!review.isUpstream('kube-apiserver')) await reviewComponentFiles(settings, controlPlanes[0]?.settings ?? {}, review)
+  if (options?.isNew && review.capabilities.hosts) reviewLabMounts(controlPlanes, workers, review)
   const nodes = hasRealNode ? withRealNode(controlPlanes, workers, review) : asListed(controlPlanes, workers)
   if (review.errors.length > 0) throw invalidConfig(source, [...new Set(review.errors)])
   return {

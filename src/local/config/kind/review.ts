@@ -11,6 +11,8 @@ export interface IgnoredField {
 export interface ReviewOptions {
   readonly rules?: PatchRules
   readonly hasEngine?: boolean
+  /** Whether the cluster has yet to be created. The mounts of an existing cluster contain its own files. */
+  readonly isNew?: boolean
 }
 
 /** Collects the errors and the ignored fields of a kind configuration, so that all of them are reported together. */

@@ -1,0 +1,31 @@
+import { resetPaths } from '../../local/config/layout/node-files.js'
+
+/** The paths under which the host drills and their solutions change files. They do not run on a lab that has mounts there. */
+export const changedPaths: readonly string[] = [
+  ...resetPaths,
+  '/etc/containerd/config.toml',
+  '/etc/default',
+  '/etc/hosts',
+  '/etc/kubernetes',
+  '/etc/modules',
+  '/etc/modules-load.d',
+  '/etc/resolv.conf',
+  '/etc/sysctl.conf',
+  '/etc/sysctl.d',
+  '/etc/systemd',
+  '/opt/bin',
+  '/opt/cni',
+  '/opt/kubernetes',
+  '/root',
+  '/srv/uploads',
+  '/usr/bin',
+  '/usr/lib/systemd',
+  '/usr/local/bin',
+  '/usr/local/cni',
+  '/usr/local/lib',
+  '/usr/local/sbin',
+  '/var/backups',
+  '/var/lib/cni-net.d',
+  '/var/lib/etcd-ssd',
+  '/var/log/kubernetes',
+]
