@@ -21,8 +21,11 @@ export const shutDownTimeoutMs = 30_000
 const unitsTimeoutMs = 20_000
 
 const peersMark = ' # quorate'
-/** Replaces the marked lines of /etc/hosts with standard input, and keeps the lines that the user added. */
-export const peersScript = String.raw`kept=$(grep -sv '${peersMark}$' /etc/hosts || true); { printf '%s\n' "$kept"; cat; } > /etc/hosts`
+/** Replaces the marked lines of /etc/hosts with standard input, and keeps the lines that the user added. A mounted file is the user's. */
+export const peersScript = String.raw`if ! mountpoint -q /etc/hosts; then
+  kept=$(grep -sv '${peersMark}$' /etc/hosts || true)
+  { printf '%s\n' "$kept"; cat; } > /etc/hosts
+fi`
 
 export abstract class CommandHost {
   abstract readonly name: string

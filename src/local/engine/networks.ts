@@ -5,6 +5,8 @@ import type { Engine } from './engine.js'
 export interface EngineNetwork {
   readonly name: string
   readonly subnets: readonly string[]
+  /** The engine's own addresses in the network. */
+  readonly routers: readonly string[]
   readonly labels: Readonly<Record<string, string>>
 }
 
@@ -12,10 +14,10 @@ export interface EngineNetwork {
 interface Report {
   readonly Name?: string
   readonly Labels?: Record<string, string> | null
-  readonly IPAM?: { readonly Config?: readonly { readonly Subnet?: string }[] | null }
+  readonly IPAM?: { readonly Config?: readonly { readonly Subnet?: string; readonly Gateway?: string }[] | null }
   readonly name?: string
   readonly labels?: Record<string, string>
-  readonly subnets?: readonly { readonly subnet: string }[]
+  readonly subnets?: readonly { readonly subnet: string; readonly gateway?: string }[]
 }
 
 export async function listNetworks(engine: Engine): Promise<EngineNetwork[]> {
@@ -27,6 +29,7 @@ export async function listNetworks(engine: Engine): Promise<EngineNetwork[]> {
   return (JSON.parse(text) as Report[]).map((report) => ({
     name: report.Name ?? report.name ?? '',
     subnets: report.IPAM?.Config?.flatMap(({ Subnet }) => Subnet ?? []) ?? report.subnets?.map(({ subnet }) => subnet) ?? [],
+    routers: report.IPAM?.Config?.flatMap(({ Gateway }) => Gateway ?? []) ?? report.subnets?.flatMap(({ gateway }) => gateway ?? []) ?? [],
     labels: report.Labels ?? report.labels ?? {},
   }))
 }

@@ -14,3 +14,8 @@ export async function inspectImage(engine: Engine, reference: string, signal: Ab
   if (result.code !== 0 && /no such (image|object)|image not known|failed to find image/i.test(result.stderr)) return undefined
   return (JSON.parse(outputOf(`\`${engine.kind} image inspect ${reference}\``, result)) as ImageDetails[])[0]
 }
+
+/** Returns the ID of an image that the engine has. */
+export async function imageId(engine: Engine, reference: string): Promise<string> {
+  return (await engine.must(['image', 'inspect', '--format={{.Id}}', reference])).trim()
+}

@@ -10,6 +10,7 @@ import type { Host } from './driver.js'
 import { proxyPort } from './gateway/config.js'
 import { connectToLab } from './kubeconfig.js'
 import type { Lab } from './lab.js'
+import { recordMounts } from './software/files.js'
 import { prepareHost } from './software/prepare.js'
 import { installTools } from './tools/install.js'
 
@@ -17,6 +18,7 @@ import { installTools } from './tools/install.js'
 export async function bootHosts(lab: Lab, hosts: readonly Host[]): Promise<void> {
   await allSettled(hosts.map((host) => bootHost(lab, host)))
   await lab.distribution.install?.(hosts, () => connectToLab(lab))
+  await allSettled(hosts.map(async (host) => host.saveRoot?.()))
 }
 
 async function bootHost(lab: Lab, host: Host): Promise<void> {
@@ -25,6 +27,7 @@ async function bootHost(lab: Lab, host: Host): Promise<void> {
   if (scale) await host.write(hostScaleFile.path, scale, hostScaleFile.mode)
   await host.setPeers(lab.hosts())
   if (lab.isStock) return
+  await recordMounts(host, lab.entry(host.name).settings?.mounts ?? [])
   const { settings } = lab.state
   const gateway = gatewayAddresses(lab.state).ip
   await prepareHost(host, lab.distribution.software, {

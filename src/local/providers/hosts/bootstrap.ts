@@ -2,20 +2,16 @@
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../../base/errors.js'
-import type { Progress } from '../../config/options.js'
+import type { SetupRole } from '../../config/layout/node-files.js'
 import { startLimitMs } from '../../context.js'
 import { virtualIpOf } from './addresses.js'
 import { allSettled } from './all-settled.js'
 import type { Installer } from './distribution.js'
-import { type Host, withPower } from './driver.js'
+import { type Host, withPower, type Work } from './driver.js'
 import { apiEndpoint, initDocuments, kubeadmApi, type LabNode, nodeRegistration } from './kubeadm-config.js'
 import { type LabHost, withRole } from './lab-state.js'
 import { inTurn, type Lab } from './lab.js'
-
-export interface BootstrapOptions {
-  readonly progress: Progress
-  readonly signal: AbortSignal
-}
+import { checkReset, checkSetup, mountInResetPaths, startOverAdvice } from './user-mounts.js'
 
 interface JoinSecrets {
   readonly token: string
@@ -29,19 +25,20 @@ const commandTimeoutMs = 600_000
 const errorLines = 15
 
 /** Sets up every host that is not set up yet. It continues where an interrupted or failed call stopped. */
-export async function bootstrap(lab: Lab, options: BootstrapOptions): Promise<void> {
+export async function bootstrap(lab: Lab, options: Work): Promise<void> {
   const pending = (role: LabHost['role']): LabHost[] => withRole(lab.state.hosts, role).filter(({ setup }) => setup !== 'done')
   let secrets: JoinSecrets | undefined
   const [first] = pending('control-plane')
   if (first && !withRole(lab.state.hosts, 'control-plane').some(({ setup }) => setup === 'done')) {
     if (pending('etcd').length > 0) await installEtcd(lab, lab.host(first.name), options)
-    secrets = await setUp(lab, first, options, (host) => init(lab, host, options))
+    secrets = await setUp(lab, first, 'init', options, (host) => init(lab, host, options))
   }
   const controlPlanes = pending('control-plane')
   const workers = pending('worker')
   if (controlPlanes.length + workers.length === 0) return
   const joinSecrets = secrets ?? (await newJoinSecrets(lab, controlPlanes.length > 0, options))
-  const joinNode = (entry: LabHost): Promise<void> => setUp(lab, entry, options, (host) => join(lab, host, joinSecrets, options))
+  const joinNode = (entry: LabHost): Promise<void> =>
+    setUp(lab, entry, entry.role === 'worker' ? 'worker' : 'control-plane', options, (host) => join(lab, host, joinSecrets, options))
   // etcd accepts one learner at a time.
   const joinControlPlanes = async (): Promise<void> => {
     for (const entry of controlPlanes) await joinNode(entry)
@@ -62,11 +59,16 @@ export async function workingControlPlane(lab: Lab, except?: string): Promise<Ho
   })
 }
 
-async function setUp<T>(lab: Lab, entry: LabHost, options: BootstrapOptions, act: (host: Host) => Promise<T>): Promise<T> {
+async function setUp<T>(lab: Lab, entry: LabHost, role: SetupRole, options: Work, act: (host: Host) => Promise<T>): Promise<T> {
   const host = await lab.activeHost(entry.name)
-  if (entry.setup === 'started') await runInstaller(lab, host, ['reset', '--force'], options.signal)
+  if (entry.setup === 'started') {
+    checkReset(lab, entry)
+    await runInstaller(lab, host, ['reset', '--force'], options.signal)
+  }
+  await checkSetup(lab, host, role)
   markSetup(lab, entry.name, 'started')
   const result = await act(host)
+  await host.saveRoot?.()
   markSetup(lab, entry.name, 'done')
   return result
 }
@@ -75,7 +77,7 @@ function markSetup(lab: Lab, name: string, setup: 'started' | 'done'): void {
   lab.save({ hosts: lab.state.hosts.map((host) => (host.name === name ? { ...host, setup } : host)) })
 }
 
-async function installEtcd(lab: Lab, first: Host, { progress, signal }: BootstrapOptions): Promise<void> {
+async function installEtcd(lab: Lab, first: Host, { progress, signal }: Work): Promise<void> {
   const members = lab.hosts('etcd')
   progress.working('Installing etcd')
   await runQuorate(
@@ -88,6 +90,7 @@ async function installEtcd(lab: Lab, first: Host, { progress, signal }: Bootstra
     members.map(async (host) => {
       await copyDirectory(first, `${etcdDirectory}/${host.name}`, host, `/root/${host.name}`)
       await runQuorate(lab, host, ['etcd', 'install', `/root/${host.name}`], signal)
+      await host.saveRoot?.()
       markSetup(lab, host.name, 'done')
     }),
   )
@@ -99,7 +102,7 @@ async function copyDirectory(from: Host, source: string, to: Host, target: strin
   for (const file of files.split('\n').filter(Boolean)) await to.write(`${target}/${file}`, await from.read(`${source}/${file}`))
 }
 
-async function init(lab: Lab, host: Host, { progress, signal }: BootstrapOptions): Promise<JoinSecrets> {
+async function init(lab: Lab, host: Host, { progress, signal }: Work): Promise<JoinSecrets> {
   progress.working(`Running ${lab.distribution.installer} init on ${host.name}`)
   const isExternal = lab.state.store === 'external'
   if (isExternal) await copyDirectory(host, `${etcdDirectory}/control-planes/pki`, host, '/etc/kubernetes/pki')
@@ -107,22 +110,26 @@ async function init(lab: Lab, host: Host, { progress, signal }: BootstrapOptions
   const base = isExternal ? parseYamlFile(await host.read(etcdFile), etcdFile) : undefined
   const documents = initDocuments(lab.state, lab.distribution.kubeadmSettings(), labNode(lab, host), base)
   await host.write(configFile, documents.map((document) => writeYaml(document)).join('---\n'))
-  const args = ['init', `--config=${configFile}`, '--upload-certs', ignoredChecks(lab)]
+  const args = ['init', `--config=${configFile}`, '--upload-certs', ignoredChecks(lab, host)]
   const printed = await lab.distribution.init(host, (flags) => runInstaller(lab, host, [...args, ...flags], signal), signal)
   progress.done(`Ran ${lab.distribution.installer} init on ${host.name}`)
   return joinSecretsIn(printed)
 }
 
 /** All hosts report the resources of one machine, and kubeadm's minimums are meant for hosts of their own. */
-function ignoredChecks({ distribution }: Lab): string {
-  return `--ignore-preflight-errors=${['NumCPU', 'Mem', ...distribution.ignoredChecks].join(',')}`
+function ignoredChecks(lab: Lab, host: Host): string {
+  // A mounted directory may have the user's other files. `checkSetup` has found none that is in the way.
+  const directories = mountInResetPaths(lab.entry(host.name))
+    ? ['DirAvailable--var-lib-etcd', 'DirAvailable--etc-kubernetes-manifests']
+    : []
+  return `--ignore-preflight-errors=${['NumCPU', 'Mem', ...directories, ...lab.distribution.ignoredChecks].join(',')}`
 }
 
 function labNode(lab: Lab, host: Host): LabNode {
-  return { settings: lab.entry(host.name).settings, addresses: lab.addressesOf(host) }
+  return { settings: lab.entry(host.name).settings, addresses: lab.addressesOf(host), isContainer: lab.state.containers !== undefined }
 }
 
-async function newJoinSecrets(lab: Lab, forControlPlane: boolean, { signal }: BootstrapOptions): Promise<JoinSecrets> {
+async function newJoinSecrets(lab: Lab, forControlPlane: boolean, { signal }: Work): Promise<JoinSecrets> {
   const host = await workingControlPlane(lab)
   const command = await runInstaller(lab, host, ['token', 'create', '--ttl=1h', '--print-join-command'], signal)
   const key = forControlPlane ? await runInstaller(lab, host, ['init', 'phase', 'upload-certs', '--upload-certs'], signal) : ''
@@ -136,7 +143,7 @@ function joinSecretsIn(printed: string): JoinSecrets {
 }
 
 /** The secrets go into a file, because every user of this machine can read the hosts' command lines. */
-async function join(lab: Lab, host: Host, secrets: JoinSecrets, { progress, signal }: BootstrapOptions): Promise<void> {
+async function join(lab: Lab, host: Host, secrets: JoinSecrets, { progress, signal }: Work): Promise<void> {
   progress.working(`Running ${lab.distribution.installer} join on ${host.name}`)
   const { token, caCertHash, certificateKey } = secrets
   const node = labNode(lab, host)
@@ -148,7 +155,7 @@ async function join(lab: Lab, host: Host, secrets: JoinSecrets, { progress, sign
     ...(lab.entry(host.name).role === 'control-plane' ? { controlPlane: { certificateKey, localAPIEndpoint: apiEndpoint(node) } } : {}),
   }
   await host.write(configFile, writeYaml(configuration))
-  await runInstaller(lab, host, ['join', `--config=${configFile}`, ignoredChecks(lab)], signal)
+  await runInstaller(lab, host, ['join', `--config=${configFile}`, ignoredChecks(lab, host)], signal)
   if (configuration.controlPlane) await lab.distribution.afterControlPlaneJoin?.(host)
   progress.done(`Ran ${lab.distribution.installer} join on ${host.name}`)
 }
@@ -170,7 +177,12 @@ async function run(lab: Lab, host: Host, program: Installer, args: readonly stri
   signal?.throwIfAborted()
   if (code === 0) return stdout
   const reason = stderr.trim().split('\n').slice(-errorLines).join('\n')
+  const entry = lab.entry(host.name)
+  const next =
+    entry.setup === 'started' && mountInResetPaths(entry)
+      ? `Do not reset the node, because that deletes files in its extraMounts. ${startOverAdvice(lab, entry)}`
+      : `After you fix the cause, run \`quorate up ${lab.state.name}\` to continue.`
   throw new QuorateError('StartFailed', `\`${program} ${args[0]}\` failed on ${host.name}:\n${reason}`, {
-    remedy: `To investigate, run \`${lab.command(`ssh ${host.name}`)}\`. After you fix the cause, run \`quorate up ${lab.state.name}\` to continue.`,
+    remedy: `To investigate, run \`${lab.command(`ssh ${host.name}`)}\`. ${next}`,
   })
 }

@@ -1,5 +1,6 @@
 /** A driver provides a lab's hosts and the network between them. Everything that runs on the hosts is the same for all drivers. */
 import type { CommandHost, Peer } from '../../command-host.js'
+import type { Progress } from '../../config/options.js'
 import type { LocalContext } from '../../context.js'
 import type { ClusterPaths } from '../../home/paths.js'
 import type { LogsOptions } from '../../logs/logs.js'
@@ -16,11 +17,18 @@ export interface StoredLab {
   save(change: Partial<LabState>): void
 }
 
+export interface Work {
+  readonly progress: Progress
+  readonly signal: AbortSignal
+}
+
 export interface HostDriver {
   /** Whether containerd pulls images through the gateway's proxy. */
   readonly pullsThroughProxy: boolean
   /** Throws QuorateError if the driver cannot run these hosts now. */
   check(hosts: readonly LabHost[]): Promise<void>
+  /** Prepares to boot these hosts after another program has removed parts of the lab, and reports the data that is lost. */
+  recover?(hosts: readonly LabHost[], work: Work): Promise<void>
   host(entry: LabHost): Host
   hasNetwork(): Promise<boolean>
   /** Call it only if there is no network. */
@@ -55,6 +63,8 @@ export interface Host extends CommandHost {
   boot(timeoutMs: number): Promise<void>
   /** `stop` lets systemd stop its units for a limited time, and `kill` cuts the power. The disk stays. */
   turnOff(how: 'stop' | 'kill'): Promise<void>
+  /** Copies the running host's root to lasting storage, if it is not there already. Call it before recording a change as done. */
+  saveRoot?(): Promise<void>
   pause(): Promise<void>
   resume(): Promise<void>
   /** Deletes the host and its disk. */

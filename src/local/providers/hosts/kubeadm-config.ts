@@ -15,6 +15,8 @@ export interface LabNode {
   readonly settings?: NodeSettings | undefined
   /** The node's addresses, with the primary one first. */
   readonly addresses: readonly string[]
+  /** A container can join other networks, which can take its default route. */
+  readonly isContainer?: boolean
 }
 
 /** The part of the configuration that depends on the distribution. */
@@ -61,15 +63,15 @@ function certSansOf(state: LabState): readonly string[] | undefined {
   return state.containers ? [...new Set([...(given ?? []), balancerName(state), 'localhost', '127.0.0.1'])] : given
 }
 
-/** A kubelet finds its IPv4 address automatically, and needs --node-ip for any other. */
-export function nodeRegistration({ settings, addresses }: LabNode): object {
-  const nodeIp = addresses.some(isIpv6) ? [{ name: 'node-ip', value: addresses.join(',') }] : []
+/** A kubelet finds the IPv4 address of the default route, and needs --node-ip for any other. */
+export function nodeRegistration({ settings, addresses, isContainer }: LabNode): object {
+  const nodeIp = isContainer || addresses.some(isIpv6) ? [{ name: 'node-ip', value: addresses.join(',') }] : []
   return { kubeletExtraArgs: [...nodeIp, ...kubeletArgsOf(settings)], taints: settings?.taints }
 }
 
-/** The API server must advertise an address of the primary family. The default is the IPv4 address. */
-export function apiEndpoint({ addresses: [primary = ''] }: LabNode): object | undefined {
-  return isIpv6(primary) ? { advertiseAddress: primary } : undefined
+/** The API server must advertise an address of the primary family. The default is the IPv4 address of the default route. */
+export function apiEndpoint({ addresses: [primary = ''], isContainer }: LabNode): object | undefined {
+  return isContainer || isIpv6(primary) ? { advertiseAddress: primary } : undefined
 }
 
 const isIpv6 = (address: string): boolean => ipFamilyOf(address) === 'IPv6'

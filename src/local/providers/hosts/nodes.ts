@@ -17,6 +17,7 @@ import { type LabHost, planHosts, withRole } from './lab-state.js'
 import { type Lab, openLab } from './lab.js'
 import { isGatewayOn } from './network.js'
 import { untilReady } from './ready.js'
+import { mountInResetPaths } from './user-mounts.js'
 
 /** Returns the names of the new nodes. In a lab that was created with `--no-init`, they are empty hosts. */
 export function addNodes(context: LocalContext, name: string, addition: NodeAddition): Promise<string[]> {
@@ -102,7 +103,8 @@ function checkRemoval({ state }: Lab, { name, role }: LabHost): void {
 async function leaveControlPlane(lab: Lab, node: string): Promise<void> {
   const other = await workingControlPlane(lab, node)
   const host = lab.host(node)
-  if ((await isActive(host)) && host.partition === undefined) await runInstaller(lab, host, ['reset', '--force'])
+  const canReset = !mountInResetPaths(lab.entry(node)) && host.partition === undefined && (await isActive(host))
+  if (canReset) await runInstaller(lab, host, ['reset', '--force'])
   else if (lab.state.store === 'stacked' && (await hasEtcdMember(lab, other, node)))
     await runQuorate(lab, other, ['etcd', 'member', 'remove', node])
 }

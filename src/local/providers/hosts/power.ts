@@ -49,17 +49,20 @@ export const stopTarget: TargetAction = onTarget(async (lab, target, text) => {
 
 export const startTarget: TargetAction = onTarget(async (lab, target, text) => {
   if (target.kind === 'container') throw managedByKubelet(lab, target)
+  const notes: string[] = []
   if (target.kind === 'service') await systemctl(lab, target, 'start')
   else if (target.kind === 'gateway') {
     if (!(await startNetwork(lab))) return `${text} is already running.`
   } else {
     const host = lab.host(target.node)
     if (await isActive(host)) return `${text} is already running.`
+    const progress = { working: () => undefined, done: (note: string) => notes.push(note) }
+    await lab.driver.recover?.([lab.entry(host.name)], { progress, signal: new AbortController().signal })
     // A lab that is down has no network, but a gateway that the user stopped stays stopped.
     if (!(await lab.driver.hasNetwork())) await startNetwork(lab)
     await bootHosts(lab, [host])
   }
-  return `Started ${text}.`
+  return [...notes, `Started ${text}.`].join('\n')
 })
 
 export const pauseTarget: TargetAction = onTarget(async (lab, target, text) => {

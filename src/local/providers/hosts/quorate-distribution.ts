@@ -19,7 +19,7 @@ export const quorateSoftware: HostSoftware = { commands: quorateCommands, system
 
 const disabledNetwork = { apiVersion: 'quorate.dev/v1alpha1', kind: 'NetworkConfiguration', disabled: true }
 
-/** In another program's network, the engine publishes ports to a node's second address. Upstream's iptables mode serves it by default. */
+/** An engine may publish ports to any address of a node, such as one in a second network. Upstream's iptables mode serves them all. */
 const nodePortsOnAllAddresses = {
   apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',
   kind: 'KubeProxyConfiguration',
@@ -47,7 +47,7 @@ export function quorateDistribution(lab: DistributionLab): Distribution {
       componentArgs: addOnArgs(loadBalancerCidr('hosts', lab.state.portBlock)),
       documents: [
         ...(lab.state.settings?.noPodNetwork ? [disabledNetwork] : []),
-        ...(lab.state.containers?.isForeignNetwork ? [nodePortsOnAllAddresses] : []),
+        ...(lab.state.containers ? [nodePortsOnAllAddresses] : []),
       ],
     }),
     init: (_host, runInit) => runInit([`--virtual-ip=${virtualIpOf(lab.state)}`]),

@@ -85,6 +85,7 @@ async function restoreMembers(lab: Lab, { file, checkDigest }: RestoreOptions, p
       remedy: `Run \`${lab.command('heal')}\` first.`,
     })
   progress.working('Restoring the etcd members')
+  await lab.driver.recover?.(lab.state.hosts, { progress, signal: new AbortController().signal })
   if (!(await lab.driver.hasNetwork())) await startNetwork(lab)
   await bootHosts(lab, await withPower(lab.hosts('control-plane', 'etcd'), 'off', 'paused'))
   const [first, ...others] = await runningMembers(lab)

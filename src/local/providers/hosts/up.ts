@@ -22,7 +22,9 @@ import { driverOf, isLab, withRole } from './lab-state.js'
 import { type Lab, openLab } from './lab.js'
 import { startNetwork } from './network.js'
 import { needsPodNetwork, untilReady } from './ready.js'
+import { untilServicesWork } from './services-ready.js'
 import { removeLab } from './teardown.js'
+import { mountWarnings } from './user-mounts.js'
 
 export interface LabReport {
   readonly lab: Lab
@@ -44,10 +46,13 @@ export async function upLab(context: LocalContext, options: ProviderOptions): Pr
   const { lab, bootstrapped } = report
   if (!lab.state.init || waitMs === 0) return report
   const nodes = lab.hosts('control-plane', 'worker').filter((host) => host.partition === undefined)
-  await untilReady(lab, { nodes, systemPods: bootstrapped, waitMs, progress, signal }).catch((error: unknown) => {
+  try {
+    await untilReady(lab, { nodes, systemPods: bootstrapped, waitMs, progress, signal })
+    if (!bootstrapped && !report.needsPodNetwork) await untilServicesWork(lab, { nodes, waitMs, progress, signal })
+  } catch (error) {
     if (signal.aborted) throw new QuorateError('Interrupted', `interrupted: cluster "${name}" is running, but may not be Ready yet`)
     throw error
-  })
+  }
   progress.done(`All nodes ${report.needsPodNetwork ? 'have registered' : 'are Ready'} (${nodes.length})`)
   return report
 }
@@ -85,11 +90,13 @@ async function openAndStart(context: LocalContext, options: ProviderOptions): Pr
 
 async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport, 'lab' | 'created'>> {
   const { progress, signal } = options
+  await lab.driver.recover?.(lab.state.hosts, options)
   progress.working(lab.distribution.bootMessage)
   const startedGateway = await startNetwork(lab)
   const booted = (await withPower(lab.hosts(), 'off')).map((host) => host.name)
   await bootHosts(lab, lab.hosts())
   progress.done(booted.length === 0 ? 'All hosts are already running' : `Started hosts: ${booted.join(', ')}`)
+  for (const host of lab.hosts()) for (const warning of await mountWarnings(lab, host)) progress.done(`Warning: ${warning}`)
   signal.throwIfAborted()
   forgetInterruptedAdditions(lab.paths, lab.context.platform)
   if (lab.state.init && lab.state.hosts.some(({ setup }) => setup !== 'done')) lab.save({ needsAddOns: true })

@@ -13,12 +13,10 @@ import { parsePodManifest } from '../../../../kubelet/files/static-pod.js'
 import { containerState } from '../../../../kubelet/runtimes/cri/api/types.js'
 import { type ImageFile, tar } from '../../../images/tar.js'
 import { allSettled } from '../all-settled.js'
-import type { BootstrapOptions } from '../bootstrap.js'
 import { newestContainer, withRuntime } from '../containers.js'
-import { type Host, withPower } from '../driver.js'
+import { type Host, withPower, type Work } from '../driver.js'
 import type { Lab } from '../lab.js'
-import { unpackFiles } from '../software/files.js'
-import { stateDirectory } from '../software/survey.js'
+import { stateDirectory, unpackFiles } from '../software/files.js'
 import { kubeProxyPod, replaceAddon } from './kube-proxy.js'
 import { unitOf } from './unit.js'
 
@@ -35,7 +33,7 @@ const healthUrls: Readonly<Record<ServiceComponent, string>> = {
 }
 
 /** Converts every running node that still has the pods. It continues where an interrupted or failed call stopped. */
-export async function installServices(lab: Lab, { progress, signal }: BootstrapOptions): Promise<void> {
+export async function installServices(lab: Lab, { progress, signal }: Work): Promise<void> {
   if (!lab.state.settings?.controlPlaneServices) return
   const hosts: Host[] = []
   for (const host of await withPower(lab.hosts('control-plane', 'worker'), 'on'))
@@ -62,6 +60,7 @@ async function convert(lab: Lab, host: Host, proxyFiles: readonly ImageFile[], s
   await until('the pods that the services replace did not stop', 'crictl ps', () => stopContainers(lab, host, names))
   await host.must(['sh', '-ec', sh`systemctl enable ${names}; systemctl restart ${names}`])
   for (const name of names) await until(`${name} did not become healthy`, `journalctl -u ${name}`, () => isHealthy(host, name))
+  await host.saveRoot?.()
   await host.write(marker, '')
 }
 

@@ -7,8 +7,7 @@ import { hostsDirectory } from '../../../config/layout/registries.js'
 import type { ImageFile } from '../../../images/tar.js'
 import { pauseName } from '../../../linux/container-host/pause-image.js'
 import { pluginDirectory } from './containerd-service.js'
-import { scriptFile } from './files.js'
-import { stateDirectory } from './survey.js'
+import { scriptFile, stateDirectory } from './files.js'
 
 const wrapperPath = `${stateDirectory}/containerd`
 const linkPath = '/usr/local/sbin/containerd'

@@ -20,11 +20,11 @@ export const kernelSettingFiles: readonly ImageFile[] = [
 
 /**
  * Comments out the distribution's sysctls that a host cannot set, so that `sysctl --system` reports only the user's own errors. It keeps
- * the keys with wildcards or slashes, which name network interfaces.
+ * the keys with wildcards or slashes, which name network interfaces. It needs `isMountedFunction`.
  */
 export const kernelSettingsScript = String.raw`[ -e /etc/fstab ] || echo '# This host has no disks or swap of its own.' > /etc/fstab
 for file in /etc/sysctl.conf /etc/sysctl.d/*.conf /usr/lib/sysctl.d/*.conf; do
-  [ -f "$file" ] && [ -w "$file" ] || continue
+  [ -f "$file" ] && [ -w "$file" ] && ! is_mounted "$file" || continue
   for key in $(sed -nE 's/^\s*-?([[:alnum:]_.-]+)\s*=.*/\1/p' "$file"); do
     [ -w "/proc/sys/$(echo "$key" | tr . /)" ] ||
       sed -Ei --follow-symlinks "s/^\s*-?$key\s*=/# Only the outer machine can set this: &/" "$file"

@@ -9,6 +9,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { pauseName } from '../../../linux/container-host/pause-image.js'
 import { containerdWrapper } from './containerd-defaults.js'
 import { kernelScripts } from './kernel-commands.js'
+import { isMountedFunction } from './files.js'
 import { kernelSettingsScript } from './kernel-settings.js'
 
 let root: string
@@ -83,7 +84,7 @@ describe.skipIf(process.platform !== 'linux')('the commands that prepare a host 
   it('comments out only the sysctls that a host cannot set', () => {
     const kept = 'net.bridge.bridge-nf-call-iptables = 1\nnet.ipv4.conf.*.rp_filter = 2\n'
     write('etc/sysctl.d/a.conf', `kernel.pid_max = 9\n-net.core.default_qdisc=fq\n${kept}`)
-    expect(runScript(`set -e\n${kernelSettingsScript}`)).toMatchObject({ status: 0, stderr: '' })
+    expect(runScript(`set -e\n${isMountedFunction}\n${kernelSettingsScript}`)).toMatchObject({ status: 0, stderr: '' })
     expect(readFileSync(join(root, 'etc/sysctl.d/a.conf'), 'utf8').replaceAll(/^#.*\n/gm, '')).toBe(kept)
   })
 

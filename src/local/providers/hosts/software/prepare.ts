@@ -8,9 +8,9 @@ import { hostArchitecture } from './architecture.js'
 import { containerdWrapper, linkContainerdWrapper } from './containerd-defaults.js'
 import { containerdFiles, pluginDirectory, proxyEnvironment, proxyFile } from './containerd-service.js'
 import { demoArchive, pauseArchive } from './demo-image.js'
-import { unpackFiles } from './files.js'
+import { isMountedFunction, stateDirectory, unpackFiles } from './files.js'
 import { kernelSettingFiles, kernelSettingsScript } from './kernel-settings.js'
-import { preparedMarker, type Survey, stateDirectory, surveyHost } from './survey.js'
+import { preparedMarker, type Survey, surveyHost } from './survey.js'
 import type { Target } from './target.js'
 import type { HostsFile } from '../../../config/layout/registries.js'
 
@@ -43,6 +43,7 @@ export const importBuiltInImages = `for image in pause demo; do ctr --namespace 
  */
 const script = `
 ${unpackFiles}
+${isMountedFunction}
 if cmp -s ${proxyFile}.new ${proxyFile}; then
   rm ${proxyFile}.new
 else
@@ -56,11 +57,16 @@ if ! node --version > /dev/null; then
   exit 1
 fi
 command -v vi > /dev/null || ln -sf "$(command -v busybox)" /usr/local/bin/vi
-if [ "$1" != ${pluginDirectory} ]; then
-  mkdir -p ${pluginDirectory} ${pluginDirectory}.new
-  cp "$1"/* ${pluginDirectory}.new
-  mv ${pluginDirectory}.new/* ${pluginDirectory}
-  rmdir ${pluginDirectory}.new
+mkdir -p ${pluginDirectory}
+if [ "$1" != ${pluginDirectory} ] && [ -w ${pluginDirectory} ]; then
+  staged=$(mktemp -d ${pluginDirectory}/.new-XXXXXX)
+  cp "$1"/* "$staged"
+  for plugin in "$staged"/*; do
+    installed=${pluginDirectory}/\${plugin##*/}
+    if [ -e "$installed" ] && is_mounted "$installed"; then rm "$plugin"; fi
+  done
+  find "$staged" -type f -exec mv -t ${pluginDirectory} {} +
+  rmdir "$staged"
 fi
 ${linkContainerdWrapper}
 ${kernelSettingsScript}

@@ -3,10 +3,9 @@ import { QuorateError } from '../../../../base/errors.js'
 import { cniPlugins, installHint, thisSystemFamily } from '../../../../base/node/install-advice.js'
 import { cniDirectories } from '../../../linux/container-needs.js'
 import { type Busybox, demoApplets } from './demo-image.js'
+import { stateDirectory } from './files.js'
 import type { Target } from './target.js'
 
-/** The directory of a host that holds the archives of the built-in images. */
-export const stateDirectory = '/var/lib/quorate-lab'
 /** This file exists once the first preparation has finished. */
 export const preparedMarker = `${stateDirectory}/prepared`
 

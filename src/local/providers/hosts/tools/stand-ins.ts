@@ -1,7 +1,6 @@
 /** Scripts that take the place of programs that a host lacks, for example because its lab was created with `--offline`. */
 import type { ImageFile } from '../../../images/tar.js'
-import { scriptFile } from '../software/files.js'
-import { stateDirectory } from '../software/survey.js'
+import { scriptFile, stateDirectory } from '../software/files.js'
 
 const directory = `${stateDirectory}/stand-ins`
 const howToGet = 'Install it on the outer machine, or create the lab without --offline.'

@@ -6,6 +6,7 @@ import { scaled } from '../../../../base/timeout-scale.js'
 import type { Client } from '../../../../client/client.js'
 import { resources } from '../../../../client/resources.js'
 import { retryUntilAborted } from '../../../api/objects.js'
+import { mountTouching } from '../../../config/layout/mount-paths.js'
 import { tar } from '../../../images/tar.js'
 import { etcdBinaries } from '../../../upstream/binaries.js'
 import type { UpstreamRelease } from '../../../upstream/release.js'
@@ -14,9 +15,8 @@ import { allSettled } from '../all-settled.js'
 import type { DistributionLab } from '../distribution.js'
 import type { Host } from '../driver.js'
 import { hostArchitecture } from '../software/architecture.js'
-import { unpackFiles } from '../software/files.js'
+import { stateDirectory, unpackFiles } from '../software/files.js'
 import { importImages } from '../software/images.js'
-import { stateDirectory } from '../software/survey.js'
 import { upstreamAddOns } from './add-ons.js'
 import { baseLayers } from './base-layers.js'
 import { binariesOnHost, copyBinaries, nodeBinaries } from './binaries.js'
@@ -67,7 +67,8 @@ async function installNodes(lab: DistributionLab, hosts: readonly Host[], releas
   const names = await imageNames(builder, '/usr/bin/kubeadm', release)
   const images = [...(await releaseImages(lab, release, names, base)), ...(await quorateImages(base))]
   const files = tar([...kubeletKernelFiles, ...(lab.state.init ? [] : addOnFiles(upstreamAddOns(lab.state)))])
-  if (hosts.every(canShareImages)) await shareImages(lab, hosts, images)
+  const hasMountedImages = hosts.some(({ name }) => mountTouching(['/var/lib/containerd'], lab.entry(name).settings?.mounts))
+  if (!hasMountedImages && hosts.every(canShareImages)) await shareImages(lab, hosts, images)
   else await allSettled(hosts.map((host) => importFor(lab, host, images)))
   await allSettled(hosts.map((host) => host.must(['sh', '-ec', `${unpackFiles}; ${enableKubelet}`], { stdin: files })))
 }

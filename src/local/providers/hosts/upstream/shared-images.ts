@@ -5,7 +5,7 @@ import type { Host, StoredLab } from '../driver.js'
 import { hostArchitecture } from '../software/architecture.js'
 import { importImages } from '../software/images.js'
 import { importBuiltInImages } from '../software/prepare.js'
-import { stateDirectory } from '../software/survey.js'
+import { stateDirectory } from '../software/files.js'
 import { restoreImages, saveImages } from './image-cache.js'
 import { archiveOf, type LayeredImage } from './layers.js'
 

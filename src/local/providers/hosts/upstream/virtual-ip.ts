@@ -6,7 +6,7 @@ import { writeYaml } from '../../../../api/codec/yaml/write-yaml.js'
 import { QuorateError } from '../../../../base/errors.js'
 import { pollUntil } from '../../../../base/poll.js'
 import { slowMachineHint } from '../../../../base/timeout-scale.js'
-import { virtualIpOf } from '../addresses.js'
+import { findInterface, virtualIpOf } from '../addresses.js'
 import type { DistributionLab } from '../distribution.js'
 import type { Host } from '../driver.js'
 import { addOnImage } from './images.js'
@@ -21,7 +21,7 @@ const pollMs = 500
 export async function withInitialAddress<T>(lab: DistributionLab, host: Host, init: () => Promise<T>, signal: AbortSignal): Promise<T> {
   const virtualIp = virtualIpOf(lab.state)
   const address = `${virtualIp}/32`
-  await host.must(['ip', 'address', 'replace', address, 'dev', 'eth0'])
+  await host.must(['sh', '-ec', `${findInterface}; ip address replace "$1" dev "$interface"`, 'sh', address], { env: { IP: host.ip } })
   const result = await init()
   const objects = endpointObjects({ virtualIP: virtualIp }).map((object) => writeYaml(object))
   await host.must(['kubectl', '--kubeconfig=/etc/kubernetes/admin.conf', 'apply', '--filename=-'], { stdin: objects.join('---\n'), signal })

@@ -3,28 +3,32 @@ import { shellWord } from '../../../../../base/shell-word.js'
 import { systemPath } from '../../../../command-host.js'
 import { familiesOf } from '../../../../config/layout/subnets.js'
 import type { ImageFile } from '../../../../images/tar.js'
+import { shareClaimsScript } from '../../../../linux/mounted-claims.js'
 import { cgroupV1Arguments, maskUnits } from '../../../../linux/namespaces/boot-script.js'
 import type { Addresses } from '../../../../linux/namespaces/fabric.js'
-import { addressesEndingIn, gatewayAddresses } from '../../addresses.js'
-import type { LabState } from '../../lab-state.js'
+import { addressesEndingIn, findInterface, gatewayAddresses, hostAddresses } from '../../addresses.js'
+import type { LabHost, LabState } from '../../lab-state.js'
 import { borrowed } from '../../software/programs.js'
+import { nameRelayScript } from './name-relay.js'
+import { loadRules } from './partitions.js'
+import { copyCommand, installedMarker, labDirectory } from './root-copy.js'
 
-const directory = '/opt/quorate-lab'
-export const bootFile = `${directory}/boot.sh`
-export const partitionFile = `${directory}/partition.nft`
-export const gatewayFile = `${directory}/gateway.json`
+export const bootFile = `${labDirectory}/boot.sh`
+export const partitionFile = `${labDirectory}/partition.nft`
+export const gatewayFile = `${labDirectory}/gateway.json`
 
 /** If the engine has assigned another address, the lab's goes in front of it, so that programs choose the lab's. */
-const addresses = `if [ -z "$(ip -4 -oneline address show to "$IP")" ]; then
-  read -r _ _ assigned _ <<< "$(ip -4 -brief address show dev eth0)"
+const addresses = `${findInterface}
+if [ -z "$(ip -4 -oneline address show to "$IP")" ]; then
+  read -r _ _ assigned _ <<< "$(ip -4 -brief address show dev "$interface")"
   route=$(ip -4 route show default)
-  ip address delete "$assigned" dev eth0
-  ip address add "$IP/\${assigned#*/}" dev eth0
-  ip address add "$assigned" dev eth0
+  ip address delete "$assigned" dev "$interface"
+  ip address add "$IP/\${assigned#*/}" dev "$interface"
+  ip address add "$assigned" dev "$interface"
   ip route replace $route
 fi
-ip link set eth0 address "$MAC"
-if [ -n "$IPV6" ]; then ip address replace "$IPV6/64" dev eth0 nodad; fi`
+ip link set "$interface" address "$MAC"
+if [ -n "$IPV6" ]; then ip address replace "$IPV6/64" dev "$interface" nodad; fi`
 
 /** The rest of /proc/sys belongs to the engine's machine, and stays read-only. */
 const kernel = `mount --bind /proc/sys/net /proc/sys/net
@@ -64,26 +68,41 @@ else
 fi`
 
 /** The engine rewrites these files at each start. Its DNS server has a loopback address, which pods cannot use, so the gateway relays. */
-const files = String.raw`for file in /etc/hosts /etc/hostname /etc/resolv.conf; do umount "$file" || true; done
-if [ ! -e ${directory}/installed ]; then
-  rm -f /etc/machine-id /var/lib/dbus/machine-id
-  tr -d - < /run/boot_id > /etc/machine-id
-  echo "$HOSTNAME" > /etc/hostname
-  printf '127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n' > /etc/hosts
-  echo "nameserver $GATEWAY" > /etc/resolv.conf
-  chmod 644 /etc/hostname /etc/hosts /etc/resolv.conf
-  mkdir -p /var/log/journal /var/log/pods
-  : > ${directory}/installed
-fi`
+const engineFiles = ['/etc/hosts', '/etc/hostname', '/etc/resolv.conf']
 
+const files = String.raw`for file in $ENGINE_FILES; do umount "$file" || true; done
+[ -e ${installedMarker} ] || ${copyCommand} restore
+if [ ! -e ${installedMarker} ]; then
+  if ! mountpoint -q /etc/machine-id; then
+    rm -f /etc/machine-id
+    tr -d - < /run/boot_id > /etc/machine-id
+  fi
+  for file in $ENGINE_FILES; do
+    case $file in
+      /etc/hostname) echo "$HOSTNAME" ;;
+      /etc/hosts) printf '127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n' ;;
+      /etc/resolv.conf) echo "nameserver $GATEWAY" ;;
+    esac > "$file"
+    chmod 644 "$file"
+  done
+  mkdir -p /var/log/journal /var/log/pods
+  : > ${installedMarker}
+fi
+${copyCommand} enable`
+
+/** The kubelet and `init` take a node's address from the default route, which the engine may have given to another network. */
 const routes = `if [ -n "$OFFLINE" ]; then
   while ip -4 route delete default || ip -6 route delete default; do :; done 2> /dev/null
   ip route add default via "$GATEWAY"
+elif [ -n "$ROUTER" ] && [ "$(ip -4 route show default | wc -l)" != "$(ip -4 route show default dev "$interface" | wc -l)" ]; then
+  ip -4 route flush exact 0/0
+  # The metric leaves room for the route that the engine adds when the host leaves the other network.
+  ip route add default via "$ROUTER" metric 1
 fi
 if [ -n "$IPV6" ] && [ -z "$(ip -6 route show default)" ]; then ip -6 route add default via "$ROUTER6"; fi
 # A cloud serves the credentials of the engine's machine at this address.
 ip route replace unreachable 169.254.169.254
-nft --file ${partitionFile}`
+${loadRules(partitionFile)}`
 
 /** The engine masks parts of /proc and /sys. A pod in a user namespace can mount them only if its host has an unmasked copy. */
 const unmasked = `mkdir -m 700 /run/unmasked
@@ -92,7 +111,11 @@ for type in proc sysfs; do mount --mkdir -t "$type" "$type" "/run/unmasked/$type
 const hostScript = `${kernel}
 ${unmasked}
 ${cgroups}
+if [ -n "$RELAYS_NAMES" ]; then
+${nameRelayScript}
+fi
 ${files}
+${shareClaimsScript}
 ${addresses}
 ${routes}
 ${maskUnits}
@@ -102,7 +125,7 @@ exec env -i container=quorate PATH="$PATH" SYSTEMD_COLORS=0 /lib/systemd/systemd
 /** The hosts of an offline lab route through the gateway, which rejects their packets. */
 const gatewayScript = `${addresses}
 if [ -n "$OFFLINE" ]; then
-  ip rule add iif eth0 unreachable
+  ip rule add iif "$interface" unreachable
 else
   dnsmasq --conf-file=/dev/null --no-hosts --cache-size=0 --bind-interfaces --listen-address="$IP"
 fi
@@ -112,8 +135,21 @@ export function hasIpv6({ settings }: LabState): boolean {
   return familiesOf(settings).includes('IPv6')
 }
 
-/** Returns the script that a container with these addresses runs at each start. */
-export function bootScript(role: 'host' | 'gateway', state: LabState, { ip, ipv6, mac }: Addresses): ImageFile {
+/** Returns the script that a host runs at each start. `router` is the engine's address in the lab's network. */
+export function hostBootScript(state: LabState, entry: LabHost, router = ''): ImageFile {
+  const notMounted = engineFiles.filter((file) => !entry.settings?.mounts?.some(({ target }) => target === file))
+  return bootScript(hostScript, state, hostAddresses(state, entry), {
+    ROUTER: router,
+    ENGINE_FILES: notMounted.join(' '),
+    RELAYS_NAMES: !state.offline && notMounted.includes('/etc/resolv.conf') ? 'yes' : '',
+  })
+}
+
+export function gatewayBootScript(state: LabState): ImageFile {
+  return bootScript(gatewayScript, state, gatewayAddresses(state))
+}
+
+function bootScript(script: string, state: LabState, { ip, ipv6, mac }: Addresses, additional: Record<string, string> = {}): ImageFile {
   const gateway = gatewayAddresses(state)
   const variables = Object.entries({
     PATH: systemPath,
@@ -123,6 +159,7 @@ export function bootScript(role: 'host' | 'gateway', state: LabState, { ip, ipv6
     GATEWAY: gateway.ip,
     ROUTER6: (state.offline ? gateway : addressesEndingIn(state, 1)).ipv6,
     OFFLINE: state.offline ? 'yes' : '',
+    ...additional,
   }).map(([name, value]) => `${name}=${shellWord(value)}`)
-  return { path: bootFile, content: ['set -eu', 'umask 022', ...variables, role === 'host' ? hostScript : gatewayScript, ''].join('\n') }
+  return { path: bootFile, content: ['set -eu', 'umask 022', ...variables, script, ''].join('\n') }
 }

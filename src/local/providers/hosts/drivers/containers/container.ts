@@ -17,6 +17,11 @@ export function containerName(
   return kindNames && part.startsWith(`${lab}-`) ? part : `quorate-${lab}-${part}`
 }
 
+/** Returns a tar archive of files with absolute paths, to be unpacked in the root. */
+export function archiveOf(files: readonly ImageFile[]): Uint8Array {
+  return tar(files.map((file) => ({ ...file, path: file.path.slice(1) })))
+}
+
 export class Container {
   readonly name: string
   readonly #lab: StoredLab
@@ -81,8 +86,7 @@ export class Container {
 
   /** Copies files into the container in any state. Their paths are absolute. */
   async copyIn(files: readonly ImageFile[]): Promise<void> {
-    const stdin = tar(files.map((file) => ({ ...file, path: file.path.slice(1) })))
-    await this.#inventory.engine.must(['cp', '-', `${this.id}:/`], { stdin })
+    await this.#inventory.engine.must(['cp', '-', `${this.id}:/`], { stdin: archiveOf(files) })
   }
 
   /** Runs a command of the engine whose last argument is the container. */

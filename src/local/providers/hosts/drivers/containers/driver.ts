@@ -3,15 +3,17 @@ import { join } from 'node:path'
 import { QuorateError } from '../../../../../base/errors.js'
 import { pollUntil } from '../../../../../base/poll.js'
 import { engineInfo } from '../../../../engine/info.js'
+import { imageId, inspectImage } from '../../../../engine/node-image/inspect.js'
+import { nodeImage } from '../../../../engine/node-image/node-image.js'
 import { isListening } from '../../../../home/port-allotment.js'
 import { proxySettingsOf } from '../../../../linux/container-host/https-proxy.js'
 import { gatewayAddresses } from '../../addresses.js'
 import { allSettled } from '../../all-settled.js'
-import type { HostDriver, StartingGateway, StoredLab } from '../../driver.js'
+import type { HostDriver, StartingGateway, StoredLab, Work } from '../../driver.js'
 import { checkApiPort } from '../../gateway/api-port.js'
 import { gatewayProcess, type InnerGatewayConfig, type InnerSettings, sockets } from '../../gateway/config.js'
 import { containerSettings, type LabHost } from '../../lab-state.js'
-import { bootScript, gatewayFile } from './boot-scripts.js'
+import { gatewayBootScript, gatewayFile } from './boot-scripts.js'
 import { Container } from './container.js'
 import { gatewayFlags } from './flags.js'
 import { ContainerHost } from './host.js'
@@ -43,6 +45,28 @@ export class ContainerDriver implements HostDriver {
   async check(hosts: readonly LabHost[]): Promise<void> {
     const { engine } = this.#inventory
     checkMemory(engine.kind, await engineInfo(engine), { ...this.#lab.state, hosts })
+  }
+
+  async recover(hosts: readonly LabHost[], work: Work): Promise<void> {
+    await this.#recoverImage(work)
+    const copies = await Promise.all(hosts.map(async (entry) => ({ name: entry.name, copy: await this.host(entry).pendingRestore() })))
+    for (const { name, copy } of copies) {
+      if (!copy) continue
+      work.progress.done(`Restoring the removed container of ${name} from its volume`)
+      if (!copy.isComplete)
+        work.progress.done(`Warning: ${name} did not finish a shutdown, so its files outside /var are those of ${copy.savedAt}.`)
+    }
+  }
+
+  /** `system prune --all` removes the node image together with the last container. */
+  async #recoverImage(work: Work): Promise<void> {
+    const { context, state } = this.#lab
+    const { engine } = this.#inventory
+    const settings = containerSettings(state)
+    if ((await this.#inventory.list()).length > 0 || (await inspectImage(engine, settings.image, work.signal))) return
+    const { architecture, prebuiltImage: prebuilt } = settings
+    const reference = await nodeImage(context, engine, { ...work, architecture, prebuilt, offline: state.offline })
+    this.#lab.save({ containers: { ...settings, image: await imageId(engine, reference) } })
   }
 
   host(entry: LabHost): ContainerHost {
@@ -92,10 +116,7 @@ export class ContainerDriver implements HostDriver {
     const { state, context } = this.#lab
     await checkApiPort(this.#lab)
     const config: InnerGatewayConfig = { ...settings, kind: 'inner-gateway', dir: socketDirectory, isContainer: true }
-    await this.#gateway.copyIn([
-      bootScript('gateway', state, gatewayAddresses(state)),
-      { path: gatewayFile, content: JSON.stringify(config) },
-    ])
+    await this.#gateway.copyIn([gatewayBootScript(state), { path: gatewayFile, content: JSON.stringify(config) }])
     await this.#gateway.apply('start')
     const waiting = { clock: context.clock, timeoutMs: portTimeoutMs, intervalMs: pollMs }
     // The engine accepts connections on a published port before the container does.

@@ -23,7 +23,7 @@ export function hostFlags(state: LabState, { settings = {} }: LabHost, volume: s
     '--tty',
     '--stop-signal=38',
     `--stop-timeout=${shutDownTimeoutMs / 1000}`,
-    '--tmpfs=/tmp:exec,mode=1777',
+    ...(mounts.some(({ target }) => target === '/tmp') ? [] : ['--tmpfs=/tmp:exec,mode=1777']),
     // An overlay cannot hold the upper layers of the pods' overlays.
     `--volume=${volume}:/var`,
     ...ipv6Flags(state),

@@ -16,24 +16,28 @@ import {
   rootEnvironment,
   shutDownTimeoutMs,
 } from '../../../../command-host.js'
-import { commandOn } from '../../../../context.js'
 import { commandStream } from '../../../../engine/command-stream.js'
+import type { ImageFile } from '../../../../images/tar.js'
 import { serveConnections } from '../../../../relay.js'
 import { printOutput } from '../../../../logs/command-log.js'
 import { copyLogs } from '../../../../logs/copy-logs.js'
 import { type LogsOptions, noLogYet, withoutCriPrefix } from '../../../../logs/logs.js'
-import { type RunOptions, type RunResult, runTimeoutMs } from '../../../../run-child.js'
-import { hostAddresses } from '../../addresses.js'
+import { outputOf, type RunOptions, type RunResult, runTimeoutMs } from '../../../../run-child.js'
+import { findInterface, hostAddresses } from '../../addresses.js'
 import { type Host, isActive, type Power, type StoredLab } from '../../driver.js'
-import { containerSettings, type LabHost } from '../../lab-state.js'
-import { bootScript, partitionFile } from './boot-scripts.js'
-import { Container } from './container.js'
+import type { LabHost } from '../../lab-state.js'
+import { hostBootScript, partitionFile } from './boot-scripts.js'
+import { archiveOf, Container } from './container.js'
 import { hostFlags } from './flags.js'
 import type { Inventory } from './inventory.js'
 import { noLogText, podLogScript, untilInputEnds } from './log-scripts.js'
-import { partitionRules, type Partitions, readPartitions, writePartitions } from './partitions.js'
+import { routerOf } from './network.js'
+import { loadRules, partitionRules, type Partitions, readPartitions, writePartitions } from './partitions.js'
+import { copyScriptFile, saveScript } from './root-copy.js'
+import { HostVolume, type RootCopy } from './volume.js'
 
 const bootPollMs = 250
+const saveTimeoutMs = 600_000
 /** Some versions of runc start a command with the umask 0. */
 const inHome = ['/bin/sh', '-c', 'umask 022; cd /root; exec "$@"', 'sh']
 /** The engine's own errors start like this, and share their exit codes with programs. */
@@ -47,8 +51,7 @@ export class ContainerHost extends CommandHost implements Host {
   readonly #inventory: Inventory
   readonly #entry: LabHost
   readonly #container: Container
-  /** The volume on /var. Its name has the lab's ID, because the engine would reuse another volume of the same name. */
-  readonly #volume: string
+  readonly #volume: HostVolume
 
   constructor(lab: StoredLab, inventory: Inventory, entry: LabHost) {
     super()
@@ -60,7 +63,7 @@ export class ContainerHost extends CommandHost implements Host {
     this.#inventory = inventory
     this.#entry = entry
     this.#container = new Container(lab, inventory, entry.name)
-    this.#volume = `${this.#container.name}-${containerSettings(lab.state).id}`
+    this.#volume = new HostVolume(lab, inventory, entry.name)
   }
 
   power(): Promise<Power> {
@@ -95,32 +98,39 @@ export class ContainerHost extends CommandHost implements Host {
     })
   }
 
+  /** A new container restores its root from the volume, if the volume has a copy. */
   async #create(): Promise<void> {
     const { state } = this.#lab
-    const { engine, label } = this.#inventory
-    if (this.#container.wasCreated)
-      throw new QuorateError('HostNotMade', `cannot boot host ${this.name}: its container ${this.#container.name} has been removed`, {
-        remedy:
-          `The volume ${this.#volume} may still have the host's /var. To give up that data, ` +
-          `run \`${commandOn(state.name, `node remove ${this.name}`)}\`, or delete the cluster.`,
-      })
-    // Podman rejects this command if an interrupted one has already created the volume.
-    await engine.must(['volume', 'create', `--label=${label}`, this.#volume]).catch(async (error: unknown) => {
-      if ((await engine.run(['volume', 'inspect', this.#volume])).code !== 0) throw error
-    })
-    await this.#container.create(hostAddresses(state, this.#entry), hostFlags(state, this.#entry, this.#volume))
+    await (this.#container.wasCreated ? this.#volume.checkRestorable(this.#container.name) : this.#volume.create())
+    await this.#container.create(hostAddresses(state, this.#entry), hostFlags(state, this.#entry, this.#volume.name))
+  }
+
+  /** Returns the copy from which the next boot restores the host, if its container has been removed. */
+  async pendingRestore(): Promise<RootCopy | undefined> {
+    return this.#container.wasCreated && !(await this.#container.find()) ? this.#volume.rootCopy() : undefined
   }
 
   async #start(): Promise<void> {
-    const { state } = this.#lab
-    const rules = partitionRules(state, readPartitions(this.#lab), this.name)
-    await this.#container.copyIn([bootScript('host', state, hostAddresses(state, this.#entry)), { path: partitionFile, content: rules }])
+    const rules = partitionRules(this.#lab.state, readPartitions(this.#lab), this.name)
+    await this.#container.copyIn([...(await this.#scripts()), { path: partitionFile, content: rules }])
     await this.#container.apply('start')
+  }
+
+  async #scripts(): Promise<ImageFile[]> {
+    const { state } = this.#lab
+    return [hostBootScript(state, this.#entry, await routerOf(this.#inventory.engine, state)), copyScriptFile]
+  }
+
+  async saveRoot(): Promise<void> {
+    const result = await this.exec(['sh', '-ec', saveScript], { stdin: archiveOf(await this.#scripts()), timeoutMs: saveTimeoutMs })
+    outputOf(`copying the files of host ${this.name} to its volume`, result)
   }
 
   async turnOff(how: 'stop' | 'kill'): Promise<void> {
     if (how === 'kill') return this.#container.kill()
     if ((await this.power()) === 'paused') await this.#container.apply('unpause')
+    // The shutdown has time only for the last changes. A broken host must still stop, and a restore then warns of the incomplete copy.
+    await this.saveRoot().catch(() => undefined)
     await this.#container.apply('stop', '-t', String(Math.ceil(scaled(shutDownTimeoutMs) / 1000)))
   }
 
@@ -136,7 +146,7 @@ export class ContainerHost extends CommandHost implements Host {
   async remove(): Promise<void> {
     await this.#container.kill()
     if (await this.#container.find()) await this.#container.apply('rm', '--force')
-    await this.#inventory.engine.must(['volume', 'rm', '--force', this.#volume])
+    await this.#volume.remove()
     writePartitions(this.#lab, { ...readPartitions(this.#lab), [this.name]: undefined })
     remove(this.#lab.paths.node(this.name))
   }
@@ -147,8 +157,11 @@ export class ContainerHost extends CommandHost implements Host {
 
   /** Loads the host's rules. A host that is off or paused gets them when it starts or resumes. */
   async applyPartitions(partitions: Partitions): Promise<void> {
-    const stdin = partitionRules(this.#lab.state, partitions, this.name)
-    if (await isActive(this)) await this.must(['sh', '-ec', 'cat > "$1"; nft --file "$1"', 'sh', partitionFile], { stdin })
+    if (!(await isActive(this))) return
+    const rules = { path: partitionFile, content: partitionRules(this.#lab.state, partitions, this.name) }
+    // The boot script of an earlier release could not load these rules after a reboot.
+    const stdin = archiveOf([...(await this.#scripts()), rules])
+    await this.must(['sh', '-ec', `tar -x -m -f - -C /; ${findInterface}; ${loadRules(partitionFile)}`], { stdin, env: { IP: this.ip } })
   }
 
   async setPeers(peers: readonly Peer[]): Promise<void> {
@@ -206,10 +219,11 @@ export class ContainerHost extends CommandHost implements Host {
   /** Returns a command that sees the host's /var. If the host is off or paused, it uses a temporary container. */
   async #readerCommand(argv: readonly string[]): Promise<string[]> {
     if (await isActive(this)) return this.command([...untilInputEnds, ...argv])
-    const { engine, label } = this.#inventory
-    const flags = ['--rm', '--interactive', '--sig-proxy=false', '--pull=never', '--network=none', '--security-opt=label=disable']
-    const { image } = containerSettings(this.#lab.state)
-    return [engine.kind, 'run', ...flags, `--label=${label}`, `--volumes-from=${this.#container.id}:ro`, image, ...untilInputEnds, ...argv]
+    const found = await this.#container.find()
+    // The engine would create an empty volume.
+    if (!found && !(await this.#volume.exists())) throw this.notRunning('off')
+    const reader = this.#volume.readerArgs(found && `--volumes-from=${found.id}:ro`)
+    return [this.#inventory.engine.kind, ...reader, ...untilInputEnds, ...argv]
   }
 
   async copyPodLogs(directory: string): Promise<void> {

@@ -11,7 +11,7 @@ import { hasIpv6 } from './boot-scripts.js'
 import { containerName } from './container.js'
 import { balancerName } from './internal-api.js'
 import { type Inventory, labels } from './inventory.js'
-import { checkKindRange, kindRange, ownSubnet, sharedSubnet, type UsedRange } from './subnet-choice.js'
+import { checkKindRange, kindRange, overlaps, ownSubnet, sharedSubnet, type UsedRange } from './subnet-choice.js'
 
 const kindNetwork = 'kind'
 
@@ -69,7 +69,7 @@ export async function createNetwork(inventory: Inventory, state: LabState): Prom
   const ipv6 = hasIpv6(state) ? ['--ipv6', `--subnet=${addressesEndingIn(state, 0).ipv6.replace('::', ':0:1::')}/64`] : []
   // Another lab may create the shared network at the same time.
   await engine.must(['network', 'create', ...flags, ...ipv6, ...(await mtuFlags(engine)), network]).catch(async (error: unknown) => {
-    if (!kindNames || !(await exists())) throw error
+    if (!kindNames || !(await exists())) throw (await subnetTaken(engine, state)) ?? error
   })
   // `network prune` removes the network of a stopped lab, and Docker's containers then still refer to the old one.
   for (const { id, name } of await inventory.list()) {
@@ -79,6 +79,27 @@ export async function createNetwork(inventory: Inventory, state: LabState): Prom
     const alias = host ? [] : [`--alias=${balancerName(state)}`]
     await engine.must(['network', 'connect', ...alias, ...(isForeignNetwork ? [] : [`--ip=${ip}`]), network, id])
   }
+}
+
+/** Another network can take the subnet after a stopped lab's network was pruned. */
+async function subnetTaken(engine: Engine, state: LabState): Promise<QuorateError | undefined> {
+  const { subnet } = containerSettings(state)
+  const other = (await listNetworks(engine)).find(({ subnets }) => subnets.some((cidr) => overlaps(cidr, subnet)))
+  if (!other) return undefined
+  return new QuorateError(
+    'SubnetBusy',
+    `cannot create the network of cluster "${state.name}": the network "${other.name}" overlaps its subnet ${subnet}`,
+    {
+      remedy: `The nodes must keep their addresses. Remove that network when nothing uses it, and run \`quorate up ${state.name}\` again.`,
+    },
+  )
+}
+
+/** Returns the engine's IPv4 address in the lab's network, if it reports one. */
+export async function routerOf(engine: Engine, state: LabState): Promise<string | undefined> {
+  const { network, kindNames } = containerSettings(state)
+  if (!kindNames) return addressesEndingIn(state, 1).ip
+  return (await listNetworks(engine)).find(({ name }) => name === network)?.routers.find((address) => address.includes('.'))
 }
 
 /** Other containers that join the network get addresses from the range that the lab does not use. */

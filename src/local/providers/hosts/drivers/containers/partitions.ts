@@ -31,14 +31,19 @@ export function partitionRules(state: LabState, partitions: Partitions, host: st
   return `${withoutTable}table ${table} {
   chain incoming {
     type filter hook prerouting priority -450;
-    iifname "eth0" ether saddr != { ${peers.map(({ mac }) => mac).join(', ')} } drop
+    iifname $interface ether saddr != { ${peers.map(({ mac }) => mac).join(', ')} } drop
   }
   chain outgoing {
     type filter hook postrouting priority 450;
     icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept
-    oifname "eth0" rt ip nexthop != { ${nextHops.join(', ')} } drop
-    oifname "eth0" rt ip6 nexthop != { ${peers.map(({ ipv6 }) => ipv6).join(', ')} } drop
+    oifname $interface rt ip nexthop != { ${nextHops.join(', ')} } drop
+    oifname $interface rt ip6 nexthop != { ${peers.map(({ ipv6 }) => ipv6).join(', ')} } drop
   }
 }
 `
+}
+
+/** Returns the shell command that loads a file of these rules. It needs the name of the lab's network interface in $interface. */
+export function loadRules(file: string): string {
+  return `nft --define "interface=$interface" --file ${file}`
 }

@@ -38,12 +38,13 @@ export function sharedSubnet(range: string, used: readonly UsedRange[], seed: nu
   return firstFree(candidates, used, remedy)
 }
 
+export function overlaps(first: string, second: string): boolean {
+  const [a, b] = [parseCidr(first), parseCidr(second)]
+  return a !== undefined && b !== undefined && overlap(a, b)
+}
+
 function firstFree(candidates: readonly string[], used: readonly UsedRange[], remedy: string): string {
-  const conflictOf = (candidate: string): UsedRange | undefined =>
-    used.find(({ cidr }) => {
-      const other = parseCidr(cidr)
-      return other && overlap(other, parseCidr(candidate) as Cidr)
-    })
+  const conflictOf = (candidate: string): UsedRange | undefined => used.find(({ cidr }) => overlaps(cidr, candidate))
   const free = candidates.find((candidate) => !conflictOf(candidate))
   if (free) return free
   const [first = ''] = candidates

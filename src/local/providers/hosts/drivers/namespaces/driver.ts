@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { QuorateError } from '../../../../../base/errors.js'
 import { remove } from '../../../../../base/node/files.js'
 import { prepareCodeCaches } from '../../../../../component-base/code-caches.js'
+import { outermostFirst } from '../../../../config/layout/mount-paths.js'
 import type { LocalContext } from '../../../../context.js'
 import { entriesOf } from '../../../../home/entries.js'
 import type { ClusterPaths } from '../../../../home/paths.js'
@@ -54,7 +55,7 @@ export class NamespaceDriver implements HostDriver {
       init: 'systemd',
       ...(state.root ? { root: state.root } : {}),
       hide: [context.home],
-      binds: [...this.#software, ...(settings?.mounts ?? [])],
+      binds: [...this.#software, ...outermostFirst(settings?.mounts ?? [])],
     })
   }
 

@@ -1,0 +1,49 @@
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { copyFunctions, labDirectory } from './root-copy.js'
+
+/** The last command waits for the file system's clock to advance, as it does between an image's build and its first use. */
+const image = `mkdir -p .${labDirectory} etc/app usr; mkdir -m 700 root
+for file in etc/app/config etc/motd root/.profile usr/program; do echo image > $file; done
+until touch ../now; [ ../now -nt usr/program ]; do :; done`
+
+const describeTree = `find . -mindepth 1 -path ./opt -prune -o -printf '%p %y %m %l\\n' -type f -exec sha256sum {} + | sort`
+
+/** Returns a function that runs a script in the root of a new container. All of them have the same volume. */
+function containers(): (script: string) => string {
+  const directory = mkdtempSync(join(tmpdir(), 'quorate-root-copy-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  return (script) =>
+    execFileSync('bash', ['-c', [copyFunctions, image, 'restore', script].join('\n')], {
+      cwd: mkdtempSync(join(directory, 'root-')),
+      env: { ...process.env, copy: join(directory, 'copy') },
+      encoding: 'utf8',
+    })
+}
+
+describe.skipIf(process.platform !== 'linux')("the copy of a host's root (needs Linux)", () => {
+  it.each([
+    ['new and changed files', 'echo key > etc/key; chmod 600 etc/key; echo changed > root/.profile'],
+    ['an old modification time', 'echo changed > etc/motd; touch -d 2001-01-01 etc/motd'],
+    ["the deletion of the image's files", 'rm -r etc/app usr/program'],
+    ['the deletion of a saved file', 'echo pod > etc/pod.yaml; save; rm etc/pod.yaml'],
+    ['a renamed directory', 'save; mv etc/app root/app'],
+    ['a directory that became a link', 'save; rm -r etc/app; ln -s ../usr etc/app'],
+    ['a link that became a directory', 'ln -s usr data; save; rm data; mkdir data; echo row > data/program'],
+    ['unusual names', String.raw`echo a > 'two  words'; echo b > ./--help; echo c > $'new\nline'; echo d > 'back\nslash'`],
+  ])('restores %s, also a second time', (_, change) => {
+    const inNewContainer = containers()
+
+    const expected = inNewContainer(`${change}; save; ${describeTree}`)
+
+    expect(inNewContainer(`${describeTree}; touch etc; save`)).toBe(expected)
+    expect(inNewContainer(describeTree)).toBe(expected)
+  })
+
+  it("leaves out the image's unchanged files", () => {
+    expect(containers()('echo key > etc/key; save; cd "$copy/files"; find . -type f')).toBe('./etc/key\n')
+  })
+})
