@@ -1,87 +1,14 @@
-/** A lab that an earlier release created must start under this one with its objects and the data of its volumes. */
-import { mkdtempSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { expect, it, onTestFinished, vi } from 'vitest'
-import type { KubeObject } from '../../src/api/object.js'
-import { demoImage } from '../../src/manifests/images.js'
-import { clusterIn, type TestCluster } from '../support/cluster.js'
+/** The `lab` and `docker` suites cover the other releases and labs in containers. */
+import { it } from 'vitest'
+import { clusterForTest } from '../support/cluster-for-test.js'
 import { missingForHosts } from '../support/hosts/hosts.js'
-import { must } from '../support/programs.js'
-import { buildRelease, missingRelease } from '../support/releases.js'
+import { expectStoredLabWhole } from '../support/hosts/stored-lab.js'
+import { missingRelease, previousRelease } from '../support/releases.js'
 
-const release = '51c7b565'
-const why = missingRelease(release) ?? missingForHosts('kubectl', 'nft', 'conntrack', 'etcd', 'etcdctl', 'systemctl', 'curl')
-const soon = { timeout: 120_000, interval: 500 }
+const why = missingRelease(previousRelease) ?? missingForHosts('kubectl', 'nft', 'conntrack', 'etcd', 'etcdctl', 'systemctl', 'curl')
 
 it.skipIf(why !== undefined)(
-  `starts a lab of ${release} with everything whole (skipped: ${why ?? 'no'})`,
+  `starts a lab of ${previousRelease} with everything whole (skipped: ${why ?? 'no'})`,
   { timeout: 900_000 },
-  async () => {
-    const lab = clusterIn(mkdtempSync(join(tmpdir(), 'quorate-stored-lab-')), 'stored')
-    onTestFinished(() => lab.remove())
-    const shell = (pod: string, script: string): Promise<string> =>
-      vi.waitFor(() => lab.kubectl('exec', pod, '--', 'sh', '-ec', script), soon)
-    const earlier = join(await buildRelease(release, lab.home), 'bin/quorate.js')
-    const flags = ['--runtime=hosts', '--offline', '--control-planes=1', '--workers=0', '--api-port=0']
-    const env = { QUORATE_HOME: lab.home, KUBECONFIG: lab.kubeconfig, HOME: lab.home }
-    await must(process.execPath, [earlier, 'up', lab.name, ...flags], { env, timeoutMs: 280_000 })
-
-    await create(lab, [
-      // The release puts the volumes of this class in /tmp, and gives them no node affinity.
-      { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata: { name: 'own' }, provisioner: 'rancher.io/local-path' },
-      { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'word' }, stringData: { word: 'kept' } },
-      {
-        apiVersion: 'v1',
-        kind: 'Service',
-        metadata: { name: 'old' },
-        spec: { selector: { app: 'old' }, ports: [{ port: 80, targetPort: 8080 }] },
-      },
-      ...podWithVolumes('old', 0),
-    ])
-    await shell('old', 'for each in standard own; do echo $each > /$each/note; chown 999 /$each/note; chmod 600 /$each/note; done')
-    const before = await storedObjects(lab)
-
-    await lab.quorate('down', lab.name)
-    await lab.quorate('up', lab.name)
-
-    expect(await storedObjects(lab)).toEqual(before)
-    await create(lab, podWithVolumes('new', 999))
-    expect(await shell('old', 'cat /standard/note /own/note; stat -c %u:%a /standard/note /own/note')).toBe(
-      'standard\nown\n999:600\n999:600\n',
-    )
-    expect(await shell('new', 'touch /standard/note /own/note; timeout 5 wget -qO- http://old')).toBe('old\n')
-    for (const pod of ['old', 'new']) expect(await shell(pod, 'stat -f -c %T /standard /own')).not.toContain('tmpfs')
-    const nodesOfVolumes = (): Promise<string> => lab.kubectl('get', 'pv', '-o', 'jsonpath={..nodeAffinity..values[0]}')
-    await vi.waitFor(async () => expect(await nodesOfVolumes()).toBe('cp-1 cp-1 cp-1 cp-1'), soon)
-  },
+  () => expectStoredLabWhole(clusterForTest('stored'), previousRelease, ['--runtime=hosts', '--offline']),
 )
-
-function create(lab: TestCluster, items: readonly object[]): Promise<string> {
-  return lab.kubectlWith(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }), 'create', '-f', '-')
-}
-
-/** Returns a pod with a PVC of each StorageClass, which it mounts at the name of the class. */
-function podWithVolumes(name: string, runAsUser: number): object[] {
-  const classes = ['standard', 'own']
-  const claims = classes.map((storageClassName) => ({
-    apiVersion: 'v1',
-    kind: 'PersistentVolumeClaim',
-    metadata: { name: `${name}-${storageClassName}` },
-    spec: { storageClassName, accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } },
-  }))
-  const env = [{ name: 'PORT', value: '8080' }]
-  const spec = {
-    securityContext: { runAsUser },
-    tolerations: [{ operator: 'Exists' }],
-    containers: [{ name, image: demoImage, env, volumeMounts: classes.map((each) => ({ name: each, mountPath: `/${each}` })) }],
-    volumes: classes.map((each) => ({ name: each, persistentVolumeClaim: { claimName: `${name}-${each}` } })),
-  }
-  return [...claims, { apiVersion: 'v1', kind: 'Pod', metadata: { name, labels: { app: name } }, spec }]
-}
-
-/** Returns the objects without the fields that a restart changes. */
-async function storedObjects(lab: TestCluster): Promise<object[]> {
-  const { items }: { items: KubeObject[] } = JSON.parse(await lab.kubectl('get', 'ns,sc,pvc,pod,svc,secret,cm,sa', '-o', 'json'))
-  return items.map((object) => ({ ...object, status: undefined, metadata: { ...object.metadata, resourceVersion: undefined } }))
-}

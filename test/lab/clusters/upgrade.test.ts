@@ -1,4 +1,4 @@
-/** Upgrades the default lab of an earlier release by the steps in docs/guides/upgrading.md, while clients write to it. */
+/** Upgrades the default lab of the previous release by the steps in docs/guides/upgrading.md, while clients write to it. */
 import { spawn } from 'node:child_process'
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -8,16 +8,15 @@ import { clusterIn } from '../../support/cluster.js'
 import { missingForHosts } from '../../support/hosts/hosts.js'
 import { lostWrites, startLoad } from '../../support/hosts/load.js'
 import { must } from '../../support/programs.js'
-import { buildRelease, missingRelease } from '../../support/releases.js'
+import { buildRelease, missingRelease, previousRelease } from '../../support/releases.js'
 
 vi.setConfig({ testTimeout: 1_200_000, hookTimeout: 300_000 })
-const release = '51c7b565'
-const why = missingRelease(release) ?? missingForHosts('kubectl', 'nft', 'conntrack', 'etcd', 'etcdctl', 'systemctl', 'curl')
+const why = missingRelease(previousRelease) ?? missingForHosts('kubectl', 'nft', 'conntrack', 'etcd', 'etcdctl', 'systemctl', 'curl')
 
-it.skipIf(why !== undefined)(`upgrades a lab of ${release} under load (skipped: ${why ?? 'no'})`, async () => {
+it.skipIf(why !== undefined)(`upgrades a lab of ${previousRelease} under load (skipped: ${why ?? 'no'})`, async () => {
   const lab = clusterIn(mkdtempSync(join(tmpdir(), 'quorate-upgraded-lab-')), 'upgraded')
   onTestFinished(() => lab.remove())
-  const earlier = join(await buildRelease(release, lab.home), 'bin/quorate.js')
+  const earlier = join(await buildRelease(previousRelease, lab.home), 'bin/quorate.js')
   const options = { env: { QUORATE_HOME: lab.home, KUBECONFIG: lab.kubeconfig, HOME: lab.home }, timeoutMs: 280_000 }
   await must(process.execPath, [earlier, 'up', lab.name, '--runtime=hosts', '--offline', '--api-port=0'], options)
   await must(process.execPath, [earlier, 'down', lab.name], options)

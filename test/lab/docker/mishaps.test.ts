@@ -73,13 +73,27 @@ describeLaptop('docker', 'mishaps of a lab in Docker', (laptop) => {
     expect(await engineObjects(laptop)).toEqual([])
   })
 
-  it('starts after its network was pruned, but does not replace a pruned host with an empty one', async () => {
+  it('restores a pruned host from its volume, but does not replace a lost one with an empty one', async () => {
+    const onHost = (script: string) => quorate('ssh', 'cp-1', '--', script)
     await quorate('up', ...emptyHost)
     await quorate('down')
     await docker('network', 'prune', '--force')
     expect(await quorate('up')).toContain('Started hosts: cp-1')
-    await quorate('down')
-    await docker('container', 'prune', '--force')
+
+    await onHost('echo kept > /mnt/note; rm /usr/bin/wget')
+    const image = (await docker('inspect', '--format={{.Image}}', 'quorate-default-cp-1')).trim()
+    await docker('stop', 'quorate-default-cp-1', 'quorate-default-gateway')
+    await docker('system', 'prune', '--force')
+    await docker('rmi', '--force', image)
+    expect(await quorate('up')).not.toContain('Warning')
+    expect(await onHost('test ! -e /usr/bin/wget && cat /mnt/note')).toBe('kept\n')
+
+    await docker('rm', '--force', 'quorate-default-cp-1')
+    expect(await quorate('start', 'cp-1')).toContain('Warning: cp-1 did not finish a shutdown')
+    expect(await onHost('cat /mnt/note')).toBe('kept\n')
+
+    await docker('rm', '--force', 'quorate-default-cp-1')
+    await docker('volume', 'rm', (await docker('volume', 'ls', '--quiet')).trim())
     await expect(quorate('up')).rejects.toThrow('its container quorate-default-cp-1 has been removed')
   })
 
