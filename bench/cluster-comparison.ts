@@ -5,7 +5,7 @@ import { adminToken, type CommandOf, ControlPlane } from '../test/support/kubern
 import { Cluster, withCluster } from './cluster.js'
 import { upstreamCommands } from './commands.js'
 import { compareBuilds } from './comparison.js'
-import { clock } from './processes.js'
+import { clock, command } from './processes.js'
 import type { Figures, Rows } from './report.js'
 import { UpCluster } from './up-cluster.js'
 
@@ -49,13 +49,13 @@ class UpstreamCluster extends Cluster {
 /** Each round passes `work` a new cluster that has not started yet. `upFlags` are additional flags for `quorate up`. */
 export function compareClusters<Key extends string>(
   rows: Rows<Key>,
-  work: (cluster: Cluster) => Promise<Figures<Key>>,
+  work: (cluster: Cluster, isThisBuild: boolean) => Promise<Figures<Key>>,
   upFlags: readonly string[] = [],
 ): Promise<void> {
   const upstream = upstreamCommands(['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kwok'])
   return compareBuilds(
     rows,
-    (entry) => withCluster(new UpCluster('bench', entry, upFlags), work),
-    upstream && (() => withCluster(new UpstreamCluster(upstream), work)),
+    (entry) => withCluster(new UpCluster('bench', entry, upFlags), (cluster) => work(cluster, entry === command)),
+    upstream && (() => withCluster(new UpstreamCluster(upstream), (cluster) => work(cluster, false))),
   )
 }

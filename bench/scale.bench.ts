@@ -2,7 +2,7 @@
 import { compareClusters } from './cluster-comparison.js'
 import { cpuSeconds, rssMiB, total } from './processes.js'
 import { setting } from './settings.js'
-import { addNodes, deleteDeployment, deploy, startWarm } from './workload.js'
+import { addNodes, checkScheduledEvents, deleteDeployment, deploy, startWarm } from './workload.js'
 
 const nodes = setting('NODES', 1_000)
 const pods = setting('PODS', 5_000)
@@ -16,17 +16,19 @@ const rows = {
 } as const
 
 async function main(): Promise<void> {
-  await compareClusters(rows, async (cluster) => {
+  await compareClusters(rows, async (cluster, isThisBuild) => {
     const pids = await startWarm(cluster)
     const nodesSeconds = await addNodes(cluster, nodes)
     const cpuBefore = total(pids, cpuSeconds)
-    return {
+    const figures = {
       nodes: nodesSeconds,
       pods: await deploy(cluster, pods),
       cpu: total(pids, cpuSeconds) - cpuBefore,
       memory: total(pids, rssMiB),
-      deletion: await deleteDeployment(cluster),
     }
+    // The warm-up has scheduled one more pod.
+    if (isThisBuild) await checkScheduledEvents(cluster, pods + 1)
+    return { ...figures, deletion: await deleteDeployment(cluster) }
   })
 }
 

@@ -55,6 +55,13 @@ export async function deploy(cluster: Cluster, replicas: number): Promise<number
   return secondsSince(startedAtMs)
 }
 
+/** Throws unless the pods get their Scheduled events almost immediately. A scheduler that drops or defers them would seem faster. */
+export async function checkScheduledEvents(cluster: Cluster, count: number): Promise<void> {
+  const path = '/api/v1/namespaces/default/events?fieldSelector=reason%3DScheduled'
+  const allWritten = async (): Promise<boolean> => (await cluster.request<{ items: unknown[] }>('GET', path)).items.length >= count
+  await until(`${count} Scheduled events are written`, 5_000, allWritten, 500)
+}
+
 export async function deleteDeployment(cluster: Cluster): Promise<number> {
   const startedAtMs = clock.monotonic()
   await cluster.request('DELETE', `${deployments}/web`, { propagationPolicy: 'Background' })

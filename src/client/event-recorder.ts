@@ -16,4 +16,8 @@ export interface ActionRecorder {
 export interface EventAction {
   /** The operation that the event is about, such as "Binding". */
   readonly action: string
+  /** A second object that takes part, such as the pod that preempts. */
+  readonly related?: EventObject
+  /** Replaces the recorder's component. Each scheduler profile reports under its own name. */
+  readonly component?: string
 }

@@ -353,7 +353,10 @@ class Scheduler {
   /** Reports a failed attempt. A `nominatedNode` of '' clears the nomination, and undefined leaves it unchanged. */
   #reject(info: PodInfo, reason: 'Unschedulable' | 'SchedulerError', message: string, nominatedNode: string | undefined): void {
     if (nominatedNode === '') this.#nominator.remove(info.key)
-    this.#options.events.event(withKind(info.pod), 'Warning', 'FailedScheduling', message, { action: 'Scheduling' })
+    this.#options.events.event(withKind(info.pod), 'Warning', 'FailedScheduling', message, {
+      action: 'Scheduling',
+      component: info.schedulerName,
+    })
     this.#statuses.write(this.#pods.get(info.key) ?? info.pod, reason, message, nominatedNode)
   }
 
@@ -400,7 +403,10 @@ class Scheduler {
     const { info, attempts, firstSeenMs } = queued
     this.#cache.finishBinding(info.key, clock.monotonic())
     this.#queue.delete(info.key)
-    events.event(withKind(info.pod), 'Normal', 'Scheduled', `Successfully assigned ${info.key} to ${node}`, { action: 'Binding' })
+    events.event(withKind(info.pod), 'Normal', 'Scheduled', `Successfully assigned ${info.key} to ${node}`, {
+      action: 'Binding',
+      component: info.schedulerName,
+    })
     this.#observe(profile, 'scheduled', startedMs)
     this.#metrics.attemptsPerPod.observe([], attempts)
     this.#metrics.sliSeconds.observe([attempts > 15 ? '16+' : String(attempts)], (clock.now() - firstSeenMs) / 1_000)

@@ -6,29 +6,15 @@ import { LRUCache } from 'lru-cache'
 import { timestamp } from '../../base/clock.js'
 import type { Event } from '../../api/types/core-v1.js'
 import { TokenBucket } from '../token-bucket.js'
+import type { EventWrite } from './writer.js'
 
 const keysMax = 4096
 /** Similar events are combined once this many different messages occur within the interval. */
 const similarMax = 10
 const similarIntervalMs = 600_000
-/** Each object and source may send a burst of 25 events, then one every five minutes. */
+/** A source may send a burst of 25 events of each type about an object, then one every five minutes. */
 const spamBurst = 25
 const spamPerSecond = 1 / 300
-
-/** An event to write. If `patch` is set, it updates the existing event. Otherwise the event is created. */
-export interface Correlated {
-  readonly event: Event
-  readonly patch?: Pick<Event, 'count' | 'lastTimestamp' | 'message' | 'series'>
-  /** Names the series in the correlator. */
-  readonly key: string
-}
-
-export interface Correlator {
-  /** Returns undefined if the event must not be written. */
-  correlate(event: Event, nowMs: number): Correlated | undefined
-  /** Records the name of the stored event, so that its next occurrence is a patch. */
-  written(key: string, name: string): void
-}
 
 interface Similar {
   readonly messages: Set<string>
@@ -41,23 +27,19 @@ interface Observed {
   name: string
 }
 
-export class EventCorrelator implements Correlator {
+export class EventCorrelator {
   readonly #similar = new LRUCache<string, Similar>({ max: keysMax })
   readonly #observed = new LRUCache<string, Observed>({ max: keysMax })
   readonly #spam = new LRUCache<string, TokenBucket>({ max: keysMax })
 
-  correlate(event: Event, nowMs: number): Correlated | undefined {
+  /** Returns undefined if the event must not be written. */
+  correlate(event: Event, nowMs: number): EventWrite | undefined {
     const { message, key } = this.#aggregate(event, nowMs)
     const isCombined = message !== (event.message ?? '')
     // In client-go, a combined event has a source but no reporting component.
     const reporting = isCombined ? { reportingComponent: '', reportingInstance: '' } : {}
     const correlated = this.#count({ ...event, ...reporting, message }, key, nowMs)
     return this.#passesSpamFilter(event, nowMs) ? correlated : undefined
-  }
-
-  written(key: string, name: string): void {
-    const observed = this.#observed.get(key)
-    if (observed) observed.name = name
   }
 
   #aggregate(event: Event, nowMs: number): { message: string; key: string } {
@@ -68,22 +50,22 @@ export class EventCorrelator implements Correlator {
     this.#similar.set(aggregate, similar)
     similar.messages.add(message)
     similar.lastMs = nowMs
-    if (similar.messages.size < similarMax) return { message, key: `${aggregate}\0${message}` }
+    if (similar.messages.size < similarMax) return { message, key: [aggregate, event.involvedObject.fieldPath, message].join('\0') }
     similar.messages.delete(similar.messages.values().next().value ?? '')
     return { message: `(combined from similar events): ${message}`, key: aggregate }
   }
 
-  #count(event: Event, key: string, nowMs: number): Correlated {
+  #count(event: Event, key: string, nowMs: number): EventWrite {
     const seen = this.#observed.get(key)
     if (!seen) {
       this.#observed.set(key, { count: 1, firstTimestamp: event.firstTimestamp ?? timestamp(nowMs), name: event.metadata.name ?? '' })
-      return { event, key }
+      return { event }
     }
     seen.count++
     const lastTimestamp = event.lastTimestamp ?? timestamp(nowMs)
     const { count, firstTimestamp, name } = seen
     const known: Event = { ...event, metadata: { ...event.metadata, name }, count, firstTimestamp, lastTimestamp }
-    return { event: known, patch: { count, lastTimestamp, message: event.message ?? '' }, key }
+    return { event: known, patch: { count, lastTimestamp, message: event.message ?? '' } }
   }
 
   #passesSpamFilter(event: Event, nowMs: number): boolean {
@@ -94,10 +76,10 @@ export class EventCorrelator implements Correlator {
   }
 }
 
-function spamKey({ source, involvedObject: about }: Event): string {
-  return [source?.component, source?.host, about.kind, about.namespace, about.name, about.uid, about.apiVersion].join('\0')
+function spamKey({ source, type, involvedObject: about }: Event): string {
+  return [source?.component, source?.host, about.kind, about.namespace, about.name, about.uid, about.apiVersion, type].join('\0')
 }
 
 function aggregateKey(event: Event): string {
-  return [spamKey(event), event.involvedObject.fieldPath, event.type, event.reason].join('\0')
+  return [spamKey(event), event.reason].join('\0')
 }

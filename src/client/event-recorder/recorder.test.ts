@@ -3,6 +3,7 @@ import type { Event } from '../../api/types/core-v1.js'
 import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
+import type { ActionRecorder } from '../event-recorder.js'
 import { resources } from '../resources.js'
 import { restClient } from '../rest-client.js'
 import { type TestApiServer, testApiServer } from '../testdata/api-server.js'
@@ -19,21 +20,29 @@ describe('event recorder', () => {
   let clock: VirtualClock
   let api: TestApiServer
   let transport: FaultyTransport
+  let warnings: unknown[]
+  let ending: AbortController
   beforeEach(async () => {
+    warnings = []
+    ending = new AbortController()
     clock = new VirtualClock()
     api = await testApiServer(clock)
     transport = new FaultyTransport(api.transport)
   })
   afterEach(() => api.stop())
 
-  const recorder = () =>
-    eventRecorder({
-      client: restClient(transport),
-      clock,
-      random: seededRandom(1),
-      logger: silentLogger,
-      component: 'replicaset-controller',
-    })
+  const options = (component: string) => ({
+    client: restClient(transport),
+    clock,
+    random: seededRandom(1),
+    logger: { ...silentLogger, warn: (...entry: unknown[]) => void warnings.push(entry) },
+    signal: ending.signal,
+    component,
+  })
+  const recorder = () => eventRecorder(options('replicaset-controller'))
+  const scheduler = () => actionRecorder({ ...options('default-scheduler'), host: 'cp-1' })
+  const reject = (events: ActionRecorder, name = 'web', message = 'no nodes') =>
+    events.event(about(name), 'Warning', 'FailedScheduling', message, { action: 'Scheduling' })
   const written = async (): Promise<Event[]> => {
     await clock.advance(1_000)
     return (await api.client.resource<Event>(resources.events).list({ namespace: 'default' })).items
@@ -62,8 +71,7 @@ describe('event recorder', () => {
   })
 
   it('records the action, and records repeats as a series with the first message', async () => {
-    const base = { clock, random: seededRandom(1), logger: silentLogger, component: 'default-scheduler', host: 'cp-1' }
-    const events = actionRecorder({ client: restClient(transport), ...base })
+    const events = scheduler()
     for (const message of ['first', 'second', 'third'])
       events.event(about('web'), 'Warning', 'FailedScheduling', message, { action: 'Scheduling' })
     const [event, ...others] = await written()
@@ -133,5 +141,106 @@ describe('event recorder', () => {
     const events = recorder()
     for (let i = 0; i < 1_500; i++) events.event(about(`web-${i}`), 'Normal', 'Said', 'x')
     expect(await written()).toHaveLength(1_000)
+    expect(warnings).toEqual([['Dropped events because the write queue was full', { count: 500 }]])
+  })
+
+  it('logs dropped events while its writes still fail', async () => {
+    const events = recorder()
+    transport.down = true
+
+    for (let i = 0; i < 1_001; i++) events.event(about(`web-${i}`), 'Normal', 'Said', 'x')
+    await clock.advance(10_000)
+
+    expect(warnings).toEqual([['Dropped events because the write queue was full', { count: 1 }]])
+  })
+
+  it('logs the events that a shutdown drops', async () => {
+    const events = scheduler()
+    for (const name of ['a', 'b', 'c']) reject(events, name)
+
+    ending.abort()
+
+    expect(await written()).toEqual([])
+    expect(warnings).toEqual([['Dropped events because the component stopped', { count: 3 }]])
+  })
+
+  it('writes a warning after normal events have used up their burst', async () => {
+    const events = recorder()
+    for (let i = 0; i < 30; i++) events.event(about('web'), 'Normal', 'SuccessfulCreate', 'x')
+
+    events.event(about('web'), 'Warning', 'FailedCreate', 'quota')
+
+    expect(await written()).toMatchObject([{ count: 25 }, { reason: 'FailedCreate' }])
+  })
+
+  it('combines similar events across containers, but counts repeats for each container', async () => {
+    const events = recorder()
+
+    for (let i = 0; i < 12; i++) events.event(about('similar'), 'Normal', 'Started', `c${i}`, `spec.containers{c${i}}`)
+    for (let i = 0; i < 2; i++) events.event(about('same'), 'Normal', 'Pulled', 'x', `spec.containers{c${i}}`)
+
+    const all = await written()
+    expect(all.filter(({ reason }) => reason === 'Started')).toHaveLength(10)
+    expect(all.filter(({ reason }) => reason === 'Pulled')).toHaveLength(2)
+  })
+
+  it('keeps the events of two components about one object in the same millisecond', async () => {
+    reject(scheduler())
+    recorder().event(about('web'), 'Normal', 'Said', 'x')
+
+    expect(await written()).toHaveLength(2)
+  })
+
+  it('writes a burst of 5,000 events with an action, and still finds the series of the first', async () => {
+    const events = scheduler()
+
+    for (let i = 0; i < 5_000; i++) reject(events, `web-${i}`)
+    reject(events, 'web-0')
+
+    const all = await written()
+    expect(all).toHaveLength(5_000)
+    expect(all[0]?.series?.count).toBe(2)
+  })
+
+  it('writes the final count of a series, and then starts a new event', async () => {
+    const events = scheduler()
+    for (let i = 0; i < 5; i++) reject(events)
+
+    await clock.advance(12 * 60_000)
+    reject(events)
+
+    expect((await written()).map(({ series }) => series)).toEqual([
+      { count: 5, lastObservedTime: '2026-01-01T00:00:00.000000Z' },
+      undefined,
+    ])
+  })
+
+  it('refreshes a series that continues for 30 minutes', async () => {
+    const events = scheduler()
+
+    for (let minute = 0; minute < 30; minute++) {
+      reject(events)
+      await clock.advance(60_000)
+    }
+
+    expect(await written()).toMatchObject([{ series: { count: 30 } }])
+  })
+
+  it('shortens a message to the 1,024 bytes that an event with an action can have', async () => {
+    reject(scheduler(), 'web', 'é'.repeat(600))
+
+    expect(await written()).toMatchObject([{ message: `${'é'.repeat(510)} ...` }])
+  })
+
+  it('gives a valid name to an event about an object with the longest name', async () => {
+    reject(scheduler(), 'a'.repeat(253))
+
+    expect((await written())[0]?.metadata.name).toMatch(/^[0-9a-f-]{36}$/)
+  })
+
+  it('records the related object and the profile', async () => {
+    scheduler().event(about('low'), 'Normal', 'Preempted', 'x', { action: 'Preempting', related: about('high'), component: 'batch' })
+
+    expect(await written()).toMatchObject([{ related: { name: 'high' }, reportingComponent: 'batch', reportingInstance: 'batch-cp-1' }])
   })
 })

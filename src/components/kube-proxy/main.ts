@@ -2,7 +2,7 @@
 import { hostname } from 'node:os'
 import { splitKey } from '../../api/object.js'
 import type { RunningComponent } from '../../base/component.js'
-import { eventRecorder } from '../../client/event-recorder/recorder.js'
+import { actionRecorder } from '../../client/event-recorder/recorder.js'
 import { canConnect } from '../../proxy/dns-probes.js'
 import { ProxyHealth } from '../../proxy/health/proxy-health.js'
 import { ServiceHealth } from '../../proxy/health/service-health.js'
@@ -75,7 +75,7 @@ async function startProxy(config: KubeProxyConfig, deps: HostedDeps, features: F
   const client = connectAccess(componentAccess(config.kubeconfig, deps), deps, { userAgent: name, observe: requestMetrics(metrics, clock) })
   await prepareKernel(config, deps)
   const ending = new AbortController()
-  const events = eventRecorder({ client, clock, random, logger, component: name, signal: ending.signal })
+  const events = actionRecorder({ client, clock, random, logger, component: name, host: nodeName, signal: ending.signal })
   const health = new ProxyHealth(clock, 2 * config.syncMs)
   const serviceHealth = new ServiceHealth({
     nodeName,
@@ -84,7 +84,7 @@ async function startProxy(config: KubeProxyConfig, deps: HostedDeps, features: F
     isProxyHealthy: () => health.isHealthy,
     failed(key, message) {
       const about = { apiVersion: 'v1', kind: 'Service', metadata: splitKey(key) }
-      events.event(about, 'Warning', 'FailedToStartServiceHealthcheck', message)
+      events.event(about, 'Warning', 'FailedToStartServiceHealthcheck', message, { action: 'Listen' })
     },
   })
   const { rules, minSyncMs, syncMs } = config

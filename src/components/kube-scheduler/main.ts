@@ -100,14 +100,14 @@ async function startScheduler(flags: Flags, deps: HostedDeps, { identity, onLost
   featuresOf(flags, { component: name, logger }).measure(metrics)
   logIgnored(logger, ignoredFlags(flags, { component: name }))
   const leads = metrics.gauge('leader_election_master_status', '1 if this process is the leader, and 0 if it is a standby.', ['name'])
-  const client = connectAccess(componentAccess(kubeconfig, deps), deps, {
-    userAgent: name,
-    observe: requestMetrics(metrics, clock),
-    sharedEvents: deps.sharedEvents,
-  })
+  const access = componentAccess(kubeconfig, deps)
+  const observe = requestMetrics(metrics, clock)
+  const client = connectAccess(access, deps, { userAgent: name, observe, sharedEvents: deps.sharedEvents })
+  // Slow writes of events must not take the request slots of bindings and Lease renewals.
+  const eventClient = connectAccess(access, deps, { userAgent: name, observe })
   // As upstream, the source of events is the schedulerName, not the name of the binary.
   const component = config.profiles[0]?.schedulerName ?? defaultSchedulerName
-  const reporting = { client, clock, random, logger, component, signal: ending.signal }
+  const reporting = { client: eventClient, clock, random, logger, component, signal: ending.signal }
   const events = actionRecorder({ ...reporting, host: deps.hostname ?? hostname() })
   let scheduler: RunningScheduler | undefined
   let elected: LeaderElection | undefined
@@ -124,7 +124,7 @@ async function startScheduler(flags: Flags, deps: HostedDeps, { identity, onLost
     ending.abort()
     await elected?.stop({ release: !how?.crash })
     if (!how?.crash) await scheduler?.stopped
-    await Promise.all([server?.close(how), serving.close(), client.close()])
+    await Promise.all([server?.close(how), serving.close(), client.close(), eventClient.close()])
   }
   if (!election) work(ending.signal)
   else {

@@ -31,7 +31,7 @@ export interface PodWorkersOptions {
    * the pod has finalizers, which saves a request.
    */
   readonly finalStatus?: 'always' | 'when-kept'
-  /** The event rate limit. Defaults to upstream's eventRecordQPS and eventBurst. */
+  /** The event rate limit. Without it, a burst waits in the recorder's queue, as in upstream's kubelet. */
   readonly eventAllowance?: TokenBucketOptions
   /** The maximum restart backoff. Defaults to five minutes. */
   readonly restartMsMax?: number | undefined

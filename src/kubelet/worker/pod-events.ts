@@ -1,9 +1,9 @@
-import type { Clock } from '../../base/clock.js'
-import type { EventRecorder } from '../../client/event-recorder.js'
-import { TokenBucket, type TokenBucketOptions } from '../../client/token-bucket.js'
+import { DropLog } from '../../client/event-recorder/drop-log.js'
+import { TokenBucket } from '../../client/token-bucket.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { configMirrorAnnotation } from '../../api/well-known.js'
 import type { Notice } from '../runtime.js'
+import type { PodWorkersOptions } from './options.js'
 import type { PodRecord } from './pod-record.js'
 
 /** The reasons of pod events, from pkg/kubelet/events. */
@@ -37,24 +37,28 @@ const warnings = new Set([
   'NetworkNotReady',
 ])
 
-/** eventRecordQPS and eventBurst. */
-const kubeletAllowance: TokenBucketOptions = { perSecond: 50, burst: 100 }
+type PodEventsOptions = Pick<PodWorkersOptions, 'recorder' | 'clock' | 'logger' | 'eventAllowance'>
 
 /**
  * Records pod events. A node can turn off all but the warnings.
- * Events beyond the process's rate limit are dropped. Warnings have a separate limit.
+ * Events beyond the allowance, if there is one, are dropped and counted in the log. Warnings have a separate allowance.
  */
 export class PodEvents {
-  readonly #recorder: EventRecorder
-  readonly #clock: Clock
-  readonly #normal: TokenBucket
-  readonly #warnings: TokenBucket
+  readonly #options: PodEventsOptions
+  readonly #normal: TokenBucket | undefined
+  readonly #warnings: TokenBucket | undefined
+  readonly #drops: DropLog
 
-  constructor(recorder: EventRecorder, clock: Clock, allowance: TokenBucketOptions = kubeletAllowance) {
-    this.#recorder = recorder
-    this.#clock = clock
-    this.#normal = new TokenBucket(allowance, clock.now())
-    this.#warnings = new TokenBucket(allowance, clock.now())
+  constructor(options: PodEventsOptions) {
+    const { clock, eventAllowance } = options
+    this.#options = options
+    this.#normal = eventAllowance && new TokenBucket(eventAllowance, clock.now())
+    this.#warnings = eventAllowance && new TokenBucket(eventAllowance, clock.now())
+    this.#drops = new DropLog(options)
+  }
+
+  stop(): void {
+    this.#drops.flush()
   }
 
   recordEvent(record: PodRecord, reason: PodEventReason, message: string, warning = warnings.has(reason)): void {
@@ -74,9 +78,11 @@ export class PodEvents {
 
   /** Records a runtime's notice, also on a node that records no routine events. */
   notice(record: PodRecord, { reason, message, warning, container }: Notice): void {
-    if (!(warning ? this.#warnings : this.#normal).allow(this.#clock.now())) return
+    const { clock, recorder } = this.#options
+    const allowance = warning ? this.#warnings : this.#normal
+    if (allowance && !allowance.allow(clock.now())) return this.#drops.add('simulated pods exceeded their rate limit')
     const fieldPath = container === undefined ? undefined : fieldPathOf(record.pod, container)
-    this.#recorder.event(about(record), warning ? 'Warning' : 'Normal', reason, message, fieldPath)
+    recorder.event(about(record), warning ? 'Warning' : 'Normal', reason, message, fieldPath)
   }
 }
 

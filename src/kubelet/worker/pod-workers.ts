@@ -63,7 +63,7 @@ export class PodWorkers {
 
   constructor(options: PodWorkersOptions) {
     this.#options = options
-    this.#events = new PodEvents(options.recorder, options.clock, options.eventAllowance)
+    this.#events = new PodEvents(options)
     this.#probes = options.probes ?? runtimeProbeResults
     this.#operations = new PodOperations(options, (uid) => this.wake(uid))
     this.#executor = new PodExecutor(options, this.#events, this.#operations, (uid, failure) => this.evict(uid, failure))
@@ -219,6 +219,7 @@ export class PodWorkers {
     this.#stopped = true
     this.#unsubscribe()
     this.#timers.stop()
+    this.#events.stop()
     this.#dirty.clear()
   }
 

@@ -1,4 +1,5 @@
 /** One control plane node of a test cluster: an API server, a controller manager and a scheduler that fail together. */
+import { setMaxListeners } from 'node:events'
 import type { UserInfo } from '../../apiserver/authn/authenticator.js'
 import type { ApiRequest, Responder } from '../../apiserver/handler.js'
 import { inProcessTransport } from '../../apiserver/in-process-transport.js'
@@ -139,6 +140,8 @@ export class ControlPlane {
 
   #depsOf(component: string, signal: AbortSignal): InProcessDeps {
     const { clock, routineClock, random, logger, dropsEvents } = this.#options
+    // Each event that waits for a retry listens to the signal, which Node.js would report as a leak.
+    setMaxListeners(0, signal)
     const deps = { clock: this.#pausable(clock), random, logger, dropsEvents, signal, client: this.#clientOf(component) }
     return { ...deps, routineClock: this.#pausable(routineClock), informers: informerFactory({ ...deps, transform: compactObjects() }) }
   }

@@ -52,7 +52,11 @@ async function evictOne(
     return false
   }
   const kind = { apiVersion: 'v1', kind: 'Pod' }
-  events.event({ ...pod, ...kind }, 'Normal', 'Preempted', `Preempted by pod ${preemptor.uid} on node ${node}`, { action: 'Preempting' })
+  events.event({ ...pod, ...kind }, 'Normal', 'Preempted', `Preempted by pod ${preemptor.uid} on node ${node}`, {
+    action: 'Preempting',
+    related: { ...preemptor.pod, ...kind },
+    component: preemptor.schedulerName,
+  })
   return true
 }
 

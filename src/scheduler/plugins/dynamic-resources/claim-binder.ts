@@ -83,7 +83,7 @@ export class ClaimBinder {
     if (!written.some(({ claim }) => hasConditions(claim))) return
     const about = { ...pod.pod, apiVersion: 'v1', kind: 'Pod' }
     const text = `waiting for binding conditions for device on node ${node}`
-    this.#deps.events.event(about, 'Normal', 'BindingConditionsPending', text, { action: 'Scheduling' })
+    this.#deps.events.event(about, 'Normal', 'BindingConditionsPending', text, { action: 'Scheduling', component: pod.schedulerName })
     await until(() => written.every((each) => isPrepared(current(each))), {
       clock: this.#deps.clock,
       signal,
