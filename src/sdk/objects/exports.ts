@@ -2,7 +2,6 @@
  * Keeps the references between exported objects, which get new UIDs. Dependents are written before their owners and without the stale
  * references, so the garbage collector leaves them alone, and a controller adopts them instead of creating replacements.
  */
-import { groupBy } from '../../api/lists.js'
 import { keyOf, type KubeObject, type UnknownObject } from '../../api/object.js'
 import { ignoreNotFound } from '../../api/status.js'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
@@ -18,46 +17,24 @@ type Reference = Pick<OwnerReference, 'apiVersion' | 'kind' | 'name'>
 /** Returns the object that a reference in a namespace names, if it exists. */
 export type Find = (reference: Reference, namespace: string) => Promise<KubeObject | undefined>
 
-const definitions = new Set(['Namespace', 'CustomResourceDefinition'])
-/** Admission or a controller needs these before the objects that name them. */
-const prerequisites = new Set(['Node', 'ServiceAccount', 'PriorityClass', 'RuntimeClass', 'StorageClass', 'PersistentVolume'])
-/** These could reject exported objects, which their own cluster has already admitted. */
-const admissionRules = new Set(['ResourceQuota', 'LimitRange', 'MutatingWebhookConfiguration', 'ValidatingWebhookConfiguration'])
-
-/** Returns the objects in the stages in which to write them. Without an export among them, only namespaces and CRDs move ahead. */
-export function stagesOf(objects: readonly UnknownObject[]): UnknownObject[][] {
-  const hasExport = objects.some(({ metadata }) => metadata.uid)
-  const links = objects.flatMap((dependent) => ownersOf(dependent).map(({ uid }) => ({ uid, dependent })))
-  const linksTo = groupBy(links, ({ uid }) => uid)
-  const heights = new Map<UnknownObject, number>()
-  const heightOf = (object: UnknownObject): number => {
-    const known = heights.get(object)
-    if (known !== undefined) return known
-    let height = object.kind === 'Pod' ? 1 : 0
-    // The early entry ends a cycle of owners.
-    heights.set(object, height)
-    for (const { dependent } of linksTo.get(object.metadata.uid ?? '') ?? []) height = Math.max(height, heightOf(dependent) + 1)
-    heights.set(object, height)
-    return height
-  }
-  const stageOf = (object: UnknownObject): number => {
-    const { kind = '', metadata } = object
-    if (definitions.has(kind)) return -2
-    if (!hasExport || prerequisites.has(kind)) return -1
-    return metadata.uid && admissionRules.has(kind) ? Number.MAX_SAFE_INTEGER : heightOf(object)
-  }
-  return [...groupBy(objects, stageOf)].sort(([a], [b]) => a - b).map(([, stage]) => stage)
-}
-
 /** The API server reports a malformed list. */
-const ownersOf = ({ metadata: { ownerReferences } }: KubeObject): OwnerReference[] =>
+export const ownersOf = ({ metadata: { ownerReferences } }: KubeObject): OwnerReference[] =>
   Array.isArray(ownerReferences) ? ownerReferences : []
+
+/** An object that was stored without some of its owners. */
+interface Unlinked {
+  readonly objects: Objects
+  readonly object: UnknownObject
+  readonly stored: UnknownObject
+  readonly isExported: boolean
+}
 
 /** A ReferenceKeeper writes the objects of one call of `apply`. */
 export class ReferenceKeeper {
   readonly #uids: ReadonlySet<string | undefined>
   readonly #find: Find
-  readonly #afterWrites: (() => Promise<void>)[] = []
+  readonly #exported: UnknownObject[] = []
+  readonly #unlinked = new Set<Unlinked>()
   readonly #lost = new Gaps()
 
   constructor(objects: readonly UnknownObject[], find: Find) {
@@ -70,17 +47,28 @@ export class ReferenceKeeper {
     const isExported = await isExport(objects, object)
     const claimUid = (object as PersistentVolume).spec?.claimRef?.uid
     const body = isExported || this.#uids.has(claimUid) ? forNewUids(object) : object
-    if (isExported) this.#afterWrites.push(() => this.#checkBinding(object))
+    if (isExported) this.#exported.push(object)
     if (ownersOf(object).length === 0) return applyObject(objects, body, isExported)
     const { ownerReferences, missing } = await this.#currentOwners(object, isExported)
     const stored = await applyObject(objects, { ...body, metadata: { ...body.metadata, ownerReferences } }, isExported)
-    if (missing.length > 0) this.#afterWrites.push(() => this.#link(objects, object, stored, isExported))
+    if (missing.length > 0) this.#unlinked.add({ objects, object, stored, isExported })
     return stored
   }
 
-  /** Adds the references to the owners that were written later, and warns of the references that lead nowhere. */
+  /** Adds the references of the objects whose owners all exist by now. */
+  async linkOwners(): Promise<void> {
+    for (const unlinked of this.#unlinked) {
+      const { missing } = await this.#currentOwners(unlinked.object, unlinked.isExported)
+      if (missing.length > 0) continue
+      await this.#link(unlinked)
+      this.#unlinked.delete(unlinked)
+    }
+  }
+
+  /** Adds the remaining references to owners, and warns of the references that lead nowhere. */
   async finish(): Promise<void> {
-    for (const step of this.#afterWrites) await step()
+    for (const unlinked of this.#unlinked) await this.#link(unlinked)
+    for (const object of this.#exported) await this.#checkBinding(object)
     for (const { message } of this.#lost.list()) warn(`apply: ${message}`)
   }
 
@@ -97,7 +85,7 @@ export class ReferenceKeeper {
     return { ownerReferences, missing }
   }
 
-  async #link(objects: Objects, object: UnknownObject, stored: UnknownObject, isExported: boolean): Promise<void> {
+  async #link({ objects, object, stored, isExported }: Unlinked): Promise<void> {
     const { ownerReferences, missing } = await this.#currentOwners(object, isExported)
     for (const { kind, name } of missing)
       this.#lost.add(kind, 'the references to these missing owners were removed', `${kind} ${name}`, 'Apply them in the same call.')

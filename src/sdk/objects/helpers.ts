@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { findCondition, isConditionTrue } from '../../api/conditions.js'
 import type { ResourceInfo } from '../../api/kinds.js'
 import { parseApiVersion, type UnknownObject } from '../../api/object.js'
+import { sameJson } from '../../api/same-json.js'
 import { ignoreNotFound } from '../../api/status.js'
 import { testHelperUser } from '../../apiserver/control-plane-users.js'
 import { messageOf } from '../../base/errors.js'
@@ -13,13 +14,16 @@ import type { Client, ResourceClient } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { masterUser } from '../runtime/control-plane.js'
 import type { Runtime } from '../runtime/runtime.js'
+import { applyOrder, type Stage } from './apply-order.js'
 import { differenceOf, shown } from './difference.js'
-import { type Find, ReferenceKeeper, stagesOf } from './exports.js'
+import { type Find, ReferenceKeeper } from './exports.js'
 import { type Manifests, readManifests } from './manifests.js'
 import { type ObjectRef, referenceOf, resourceOf } from './reference.js'
 
 const tickMs = 10
 const crdTimeoutMs = 30_000
+/** The quota controller needs a few turns of the event loop and no timer. This limit ends the wait if it is turned off or held. */
+const quotaTurnsMax = 100
 
 /** Returns undefined if the object, or its absence, is as expected. Otherwise it describes the difference. */
 type Check = (object: UnknownObject | undefined) => Promise<string | undefined>
@@ -44,14 +48,22 @@ export class Helpers {
     const objects = readManifests(manifests)
     const applied = new Map<UnknownObject, UnknownObject>()
     const keeper = new ReferenceKeeper(objects, this.#find)
-    for (const [at, stage] of stagesOf(objects).entries()) {
-      // A controller must see the dependents before it sees their owner.
-      if (at > 0) await this.catchUp().then(nextTurn)
+    const exports = await this.#exportsAmong(objects, namespace)
+    const write = async (stage: Stage): Promise<void> => {
+      // A controller must see the dependents before their owner, and admission must see a rule before the objects that follow it.
+      if (applied.size > 0) await this.catchUp().then(nextTurn)
       for (const object of stage) {
-        applied.set(object, await this.#applyOne(object, namespace, keeper))
+        const stored = await this.#applyOne(object, namespace, keeper)
+        applied.set(object, stored)
         if (object.kind === 'CustomResourceDefinition') await this.#untilServed(object.metadata.name ?? '')
+        if (object.kind === 'ResourceQuota' && exports.has(object)) await this.#untilEnforced(stored)
       }
     }
+    const { beforeRules, fromRules } = applyOrder(objects, exports)
+    for (const stage of beforeRules) await write(stage)
+    // A webhook could reject these updates too.
+    await keeper.linkOwners()
+    for (const stage of fromRules) await write(stage)
     await keeper.finish()
     await this.catchUp()
     return objects.flatMap((object) => applied.get(object) ?? [])
@@ -149,6 +161,28 @@ export class Helpers {
   readonly #find: Find = async ({ apiVersion, kind, name }, namespace) => {
     const info = this.#served().find((each) => each.kind === kind && each.group === parseApiVersion(apiVersion).group)
     return info && ignoreNotFound(this.client.resource<UnknownObject>(info).get(info.namespaced ? namespace : '', name))
+  }
+
+  /** Returns the objects that have the UID of another cluster. */
+  async #exportsAmong(objects: readonly UnknownObject[], defaultNamespace: string | undefined): Promise<Set<UnknownObject>> {
+    const exports = new Set<UnknownObject>()
+    for (const object of objects.filter(({ metadata }) => metadata.uid)) {
+      const { apiVersion = '', kind = '', metadata } = object
+      const namespace = metadata.namespace || defaultNamespace || 'default'
+      const current = metadata.name ? await this.#find({ apiVersion, kind, name: metadata.name }, namespace) : undefined
+      if (current?.metadata.uid !== metadata.uid) exports.add(object)
+    }
+    return exports
+  }
+
+  /** Admission enforces the status of a quota, which an export loses until the controller writes it again. */
+  async #untilEnforced({ metadata: { namespace = '', name = '' } }: UnknownObject): Promise<void> {
+    const quotas = this.client.resource(resources.resourceQuotas)
+    for (let turn = 0; turn < quotaTurnsMax; turn++) {
+      const quota = await ignoreNotFound(quotas.get(namespace, name))
+      if (sameJson(quota?.spec?.hard ?? {}, quota?.status?.hard ?? {})) return
+      await nextTurn()
+    }
   }
 
   #applyOne(object: UnknownObject, defaultNamespace: string | undefined, keeper: ReferenceKeeper): Promise<UnknownObject> {
