@@ -61,6 +61,13 @@ it.each([
   expect(await repeat(patches, settings, nodeSettings)).toEqual({ differences: [], ignored: expect.arrayContaining([warning]) })
 })
 
+it('accepts the file of a cluster that release 0.3.0 created without its flag for sysctls', async () => {
+  const patches = [...reserved, kubeletFlags({ 'allowed-unsafe-sysctls': 'net.*' })]
+  const merged = { kubelet: { kubeReserved: { cpu: '100m', memory: '1Mi' } } }
+
+  expect(await repeat(patches, merged)).toEqual({ differences: [], ignored: expect.arrayContaining([warning]) })
+})
+
 it('does not warn if the cluster has the merged settings', async () => {
   const merged = { kubelet: { kubeReserved: { cpu: '100m', memory: '1Mi' } } }
   expect(await repeat(reserved, merged)).toEqual({ differences: [], ignored: expect.not.arrayContaining([warning]) })

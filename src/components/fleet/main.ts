@@ -56,6 +56,17 @@ const definitions: readonly FlagDefinition[] = [
     type: 'string',
     help: "Version that the nodes report, such as v1.34.0. It must not be newer than the API server's. Defaults to Quorate's version.",
   },
+  {
+    name: 'allowed-unsafe-sysctls',
+    type: 'strings',
+    help: 'Comma-separated unsafe sysctls, or patterns that end in *, that pods may set. A node in --config can have its own "allowedUnsafeSysctls".',
+  },
+  {
+    name: 'max-container-restart-period',
+    type: 'duration',
+    default: '5m',
+    help: 'Maximum time that a crashed container waits for its restart, from 1s to 5m.',
+  },
   permissivePodsFlag,
   verbosityFlag,
   loggingFormatFlag,
@@ -90,8 +101,16 @@ export const fleet: ComponentMain = {
       throw new FlagError('--kubeconfig is required', 'Specify a kubeconfig file whose user can manage nodes and pods.')
     const given = flags.list('nodes').map(nodeOf)
     const ipFamilies = ipFamiliesFlag(flags)
+    checkRestartPeriod(flags)
     return running((_fail, stopping) => start(flags, { given, ipFamilies }, deps, stopping))
   },
+}
+
+/** As in a KubeletConfiguration, 0 stands for the default. */
+function checkRestartPeriod(flags: Flags): void {
+  const ms = flags.durationMs('max-container-restart-period')
+  if (ms !== 0 && (ms < 1_000 || ms > 300_000))
+    throw new FlagError('--max-container-restart-period is out of range', 'Specify a duration from 1s to 5m.')
 }
 
 function ipFamiliesFlag(flags: Flags): IpFamily[] | undefined {
@@ -132,6 +151,8 @@ async function start(
     },
     podCidrWaitMs: flags.durationMs('pod-cidr-wait'),
     startDelayMs: flags.durationMs('start-delay'),
+    allowedUnsafeSysctls: flags.list('allowed-unsafe-sysctls'),
+    restartMsMax: flags.durationMs('max-container-restart-period') || undefined,
     permissive: flags.bool(permissivePodsFlag.name),
   })
   const serving = port > 0 ? await serveApi(flags, running, client, deps) : undefined

@@ -7,6 +7,7 @@ import { informerFactory } from '../../client/informers/informers.js'
 import { restClient } from '../../client/rest-client.js'
 import { selectControllers } from '../../controllers/names.js'
 import { FlagError, type Flags } from '../../component-base/flags/flags.js'
+import { namespacedSysctls } from '../../kubelet/pods/sysctls.js'
 import type { InProcessNodes } from '../in-process/nodes.js'
 import type { End } from './server-options.js'
 import { simulatedNodesMax } from '../../component-base/flags/own-flags.js'
@@ -78,7 +79,16 @@ export class TestFeatures {
     const controllers = startControllers(deps, { enabled, rootCa, serviceAccountPrivateKey, podCidrs, serviceCidrs })
     if (count > 0) {
       startScheduler({ ...deps, client: clientOf('system:kube-scheduler') })
-      this.#nodes = new InProcessNodes({ clock, random, logger, client: clientOf('system:nodes'), nodes: numberedNodes(count), ipFamilies })
+      this.#nodes = new InProcessNodes({
+        clock,
+        random,
+        logger,
+        client: clientOf('system:nodes'),
+        nodes: numberedNodes(count),
+        ipFamilies,
+        // envtest has no kubelet settings with which a test could allow them.
+        allowedUnsafeSysctls: namespacedSysctls,
+      })
       ends.push(() => this.#nodes?.stop())
     }
     await Promise.all([controllers.synced, this.#nodes?.fleet.ready])

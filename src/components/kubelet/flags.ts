@@ -45,6 +45,7 @@ export const table: DocumentedFlags = {
     'pod-manifest-path',
     'file-check-frequency',
     'max-pods',
+    'allowed-unsafe-sysctls',
     'root-dir',
     'feature-gates',
     'v',

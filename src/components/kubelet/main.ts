@@ -210,7 +210,8 @@ async function start(
   })
   const node = real?.node ?? description
   const features = real?.features
-  const simulation = real ? undefined : new SimRuntime({ clock, version: packageVersion })
+  const { clusterDomain } = config.configuration
+  const simulation = real ? undefined : new SimRuntime({ clock, version: packageVersion, clusterDomain })
   const inProcess = hasMachine ? isUnmarkedControlPlane : real ? isNativeOnHost : isStaticComponent
   const allowedSysctls = flags.bool(permissivePodsFlag.name) ? namespacedSysctls : config.configuration.allowedUnsafeSysctls
   const mixed = new MixedRuntime(runtime, real?.runtime ?? (simulation as SimRuntime), inProcess)

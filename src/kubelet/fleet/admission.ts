@@ -1,4 +1,4 @@
-/** The admission checks for which a real kubelet consults its host and its configuration. A fleet has only the API objects. */
+/** The admission checks for which a real kubelet consults its host and its configuration. */
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import { pressureRejection } from '../eviction/eviction-manager.js'
 import { adoptedStates } from '../nodes/adopted-status.js'
@@ -6,24 +6,40 @@ import { supplementalGroupsFailure } from '../pods/admission.js'
 import type { PodFailure } from '../pods/status.js'
 import { namespacedSysctls, sysctlFailure } from '../pods/sysctls.js'
 
-export class FleetAdmission {
-  readonly #allowedSysctls: Set<string>
+export interface AdmissionSettings {
+  /** If true, pods start although a ConfigMap, Secret or key is missing, and may set unsafe sysctls. */
+  readonly permissive?: boolean
+  /** The unsafe sysctls that the nodes without a list of their own allow. */
+  readonly allowedUnsafeSysctls?: readonly string[]
+}
 
-  constructor(permissive: boolean | undefined) {
-    this.#allowedSysctls = new Set(permissive ? namespacedSysctls : [])
+/** Returns the unsafe sysctls that a node allows, if it has a list of its own. */
+type OwnSysctls = (node: string) => readonly string[] | undefined
+
+export class FleetAdmission {
+  readonly #alwaysAllowed: readonly string[]
+  readonly #defaultSysctls: Set<string>
+  readonly #ownSysctls: OwnSysctls
+
+  constructor({ permissive, allowedUnsafeSysctls }: AdmissionSettings, ownSysctls: OwnSysctls) {
+    this.#alwaysAllowed = permissive ? namespacedSysctls : []
+    this.#defaultSysctls = new Set(allowedUnsafeSysctls)
+    this.#ownSysctls = ownSysctls
   }
 
-  /** A running pod proves that the cluster's kubelets allow its sysctls, so its replacement must run too. */
+  /** A running pod proves that the kubelets with the default settings allow its sysctls, so its replacement must run too. */
   observed({ spec, status }: Pod): void {
-    if (status?.phase === 'Running') for (const { name } of spec?.securityContext?.sysctls ?? []) this.#allowedSysctls.add(name)
+    if (status?.phase !== 'Running' || this.#ownSysctls(spec?.nodeName ?? '')) return
+    for (const { name } of spec?.securityContext?.sysctls ?? []) this.#defaultSysctls.add(name)
   }
 
   /** Returns the reason to reject a pod, if any. */
   failure(pod: Pod, node: Node | undefined): PodFailure | undefined {
+    const sysctls = this.#ownSysctls(pod.spec?.nodeName ?? '') ?? this.#defaultSysctls
     const pressures = node ? adoptedStates(node).filter(({ type, status }) => type !== 'Ready' && status === 'True') : []
     return (
       pressureRejection(pod, new Set(pressures.map(({ type }) => type))) ??
-      sysctlFailure(pod, [...this.#allowedSysctls]) ??
+      sysctlFailure(pod, [...this.#alwaysAllowed, ...sysctls]) ??
       (node?.status?.features && supplementalGroupsFailure(pod, node.status))
     )
   }

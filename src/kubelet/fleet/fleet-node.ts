@@ -22,6 +22,8 @@ export interface FleetNode {
   readonly capacity?: Readonly<Record<string, string>>
   /** Sets the resources that are available to pods. Defaults to the capacity. */
   readonly allocatable?: Readonly<Record<string, string>>
+  /** Sets the unsafe sysctls that pods on the node may use. A pattern can end in `*`. */
+  readonly allowedUnsafeSysctls?: readonly string[]
   /** If true, the node registers as cordoned. */
   readonly unschedulable?: boolean
   /** If true, the node is powered off. It sends no heartbeats and runs no containers. */
@@ -55,7 +57,7 @@ export function describeNode(
   identity: FleetIdentity,
   addresses = new NodeAddresses(identity.ipFamilies),
 ): NodeDescription {
-  const { name, ip, stopped: _, ...rest } = node
+  const { name, ip, stopped: _, allowedUnsafeSysctls: __, ...rest } = node
   return {
     ...rest,
     name,

@@ -9,22 +9,38 @@ import { resources } from '../../client/resources.js'
 import { restClient } from '../../client/rest-client.js'
 import { FaultyTransport } from '../../client/testdata/faulty-transport.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
-import { type Fleet, startFleet } from './fleet.js'
+import { type Fleet, type FleetOptions, startFleet } from './fleet.js'
 import type { FleetNode } from './fleet-node.js'
 
 let api: TestApiServer
 let fleet: Fleet
 let writes: string[]
 
-function startOn(transport: Transport, clock: VirtualClock, nodes: readonly FleetNode[], podCidrWaitMs = 0): Fleet {
+function startOn(
+  transport: Transport,
+  clock: VirtualClock,
+  nodes: readonly FleetNode[],
+  podCidrWaitMs = 0,
+  more: Partial<FleetOptions> = {},
+): Fleet {
   const identity = { kubeletVersion: 'v1.36.0+quorate.test', architecture: 'amd64', port: 10250 }
   const client = restClient(transport)
-  return startFleet({ client, clock, random: seededRandom(2), logger: silentLogger, identity, version: '0.0.0', nodes, podCidrWaitMs })
+  return startFleet({
+    client,
+    clock,
+    random: seededRandom(2),
+    logger: silentLogger,
+    identity,
+    version: '0.0.0',
+    nodes,
+    podCidrWaitMs,
+    ...more,
+  })
 }
 
 let transport: FaultyTransport
 
-async function start(nodes: readonly FleetNode[]) {
+async function start(nodes: readonly FleetNode[], more?: Partial<FleetOptions>) {
   const clock = new VirtualClock()
   api = await testApiServer(clock)
   transport = new FaultyTransport(api.transport)
@@ -41,7 +57,7 @@ async function start(nodes: readonly FleetNode[]) {
     if (method !== 'GET') writes.push(`${method} ${path.split('?')[0]}`)
     return undefined
   }
-  fleet = startOn(transport, clock, nodes)
+  fleet = startOn(transport, clock, nodes, 0, more)
   await fleet.ready
   return { clock, client: api.client }
 }
@@ -398,4 +414,42 @@ test("each of kwok's annotations and labels that has no effect gets one Warning 
     expect.stringMatching(/^web 1 .*annotation pod-ready.*sim.quorate.dev\/ready-after/),
     expect.stringMatching(/^web 1 .*label pod-container-running-failed.*exit-code/),
   ])
+})
+
+test("a node allows its own unsafe sysctls instead of the fleet's, and does not pass them on", async () => {
+  const nodes = [{ name: 'own', allowedUnsafeSysctls: ['net.core.*'] }, { name: 'plain' }]
+  const { clock, client } = await start(nodes, { allowedUnsafeSysctls: ['kernel.sem'] })
+  const pods = client.resource<Pod>(resources.pods)
+  const outcome = async (node: string, name: string) => {
+    await pods.create(podOn(node, `${node}.${name}`, {}, { securityContext: { sysctls: [{ name, value: '1' }] } }))
+    await clock.advance(2_000)
+    const { status } = await pods.get('default', `${node}.${name}`)
+    return status?.reason ?? status?.phase
+  }
+
+  expect(await outcome('own', 'net.core.somaxconn')).toBe('Running')
+  expect(await outcome('plain', 'net.core.somaxconn')).toBe('SysctlForbidden')
+  expect(await outcome('plain', 'kernel.sem')).toBe('Running')
+  expect(await outcome('own', 'kernel.sem')).toBe('SysctlForbidden')
+})
+
+test('a crashed container waits no longer than the maximum restart period', async () => {
+  const { clock, client } = await start([{ name: 'worker-1' }], { restartMsMax: 1_000 })
+  const pods = client.resource<Pod>(resources.pods)
+
+  await pods.create(podOn('worker-1', 'web', { annotations: { 'sim.quorate.dev/exit-after': '1s' } }))
+  await clock.advance(20_000)
+
+  expect((await pods.get('default', 'web')).status?.containerStatuses?.[0]?.restartCount).toBeGreaterThan(5)
+})
+
+test('the log counts the pod events beyond the rate limit', async () => {
+  const warnings: string[] = []
+  const { clock, client } = await start([{ name: 'worker-1' }], { logger: { ...silentLogger, warn: (text) => void warnings.push(text) } })
+  const containers = Array.from({ length: 80 }, (_, at) => ({ name: `c${at}`, image: 'nginx' }))
+
+  await client.resource<Pod>(resources.pods).create(podOn('worker-1', 'web', {}, { containers }))
+  await clock.advance(20_000)
+
+  expect(warnings).toEqual(['Dropped events because simulated pods exceeded their rate limit'])
 })

@@ -19,7 +19,7 @@ import { SimRuntime } from '../runtimes/sim/sim-runtime.js'
 import { References } from '../volumes/references.js'
 import { PodWorkers } from '../worker/pod-workers.js'
 import { endWrites, WriteQueue } from '../write-queue.js'
-import { FleetAdmission } from './admission.js'
+import { type AdmissionSettings, FleetAdmission } from './admission.js'
 import { describeFake, describeNode, type FleetIdentity, type FleetNode, type KwokPower } from './fleet-node.js'
 import { AttachedVolumes } from './attached-volumes.js'
 import { ignoredKwokReason, ignoredKwokSettings } from './kwok-settings.js'
@@ -29,7 +29,7 @@ import { NodeAddresses } from './node-addresses.js'
  * Simulates thousands of kubelets in one process, with shared watches and timers. It runs the configured nodes and, like kwok, every Node
  * with the annotation `kwok.x-k8s.io/node: fake`.
  */
-export interface FleetOptions extends ComponentDeps {
+export interface FleetOptions extends ComponentDeps, AdmissionSettings {
   readonly client: Client
   /** Renews the Leases, so that they do not wait behind the pod writes of `client`. Defaults to `client`. */
   readonly leaseClient?: Client
@@ -44,8 +44,8 @@ export interface FleetOptions extends ComponentDeps {
   readonly podCidrWaitMs?: number
   /** The time that a container takes to start. */
   readonly startDelayMs?: number
-  /** If true, pods start although a ConfigMap, Secret or key is missing, and may set unsafe sysctls. */
-  readonly permissive?: boolean
+  /** The maximum restart backoff. Defaults to five minutes. */
+  readonly restartMsMax?: number | undefined
   /** Times the heartbeats of the nodes. Defaults to `clock`. */
   readonly heartbeatClock?: Clock | undefined
 }
@@ -92,7 +92,7 @@ class RunningFleet implements Fleet {
   readonly #nodes
   readonly #pods
   /** The nodes of the configuration, as last set. */
-  #wanted: ReadonlyMap<string, FleetNode> = new Map()
+  #wanted: ReadonlyMap<string, FleetNode>
   /** The UIDs of the kwok nodes that are killed or paused. */
   readonly #halted = new Set<string>()
   /** The nodes that were powered off, by name or, for a kwok node, by UID. Their containers have terminated when they come back. */
@@ -106,7 +106,8 @@ class RunningFleet implements Fleet {
     this.#options = options
     this.#identity = { ...identity, runtimeVersion: `sim://${version}` }
     this.#addresses = new NodeAddresses(identity.ipFamilies, (ip) => this.#nodes.lister.by('ip', ip))
-    this.#admission = new FleetAdmission(options.permissive)
+    this.#wanted = new Map(options.nodes.map((node) => [node.name, node]))
+    this.#admission = new FleetAdmission(options, (name) => this.#wanted.get(name)?.allowedUnsafeSysctls)
     this.runtime = new SimRuntime({
       clock,
       version,
@@ -129,6 +130,7 @@ class RunningFleet implements Fleet {
       finalStatus: 'when-kept' as const,
       pods: client.resource<Pod>(resources.pods),
       eventAllowance,
+      restartMsMax: options.restartMsMax,
       references: new References(client, { permissive: options.permissive }),
       recorder,
       admissionCheck: (pod) => this.#admission.failure(pod, this.node(pod.spec?.nodeName ?? '')),

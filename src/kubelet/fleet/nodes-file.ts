@@ -13,6 +13,7 @@ export const nodeShape: Shape = {
     taints: { list: { fields: { key: 'string', value: 'string', effect: 'string', timeAdded: 'string' } } },
     capacity: { map: 'any' },
     allocatable: { map: 'any' },
+    allowedUnsafeSysctls: { list: 'string' },
     unschedulable: 'boolean',
     stopped: 'boolean',
   },

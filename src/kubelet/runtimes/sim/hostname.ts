@@ -4,10 +4,10 @@ import { domainOf, hostnameOf } from '../../volumes/hosts-file.js'
 
 const kernelLengthMax = 64
 
-/** Returns the error for a pod whose FQDN does not fit into the kernel's host name (KEP-1797). It assumes the default cluster domain. */
-export function hostnameError(pod: Pod): RuntimeError | undefined {
+/** Returns the error for a pod whose FQDN does not fit into the kernel's host name (KEP-1797). */
+export function hostnameError(pod: Pod, clusterDomain: string): RuntimeError | undefined {
   if (!pod.spec?.setHostnameAsFQDN || pod.spec.hostNetwork) return undefined
-  const fqdn = `${hostnameOf(pod)}.${domainOf(pod, 'cluster.local')}`
+  const fqdn = `${hostnameOf(pod)}.${domainOf(pod, clusterDomain)}`
   if (fqdn.length <= kernelLengthMax) return undefined
   const lengths = `${kernelLengthMax} characters is the max, ${fqdn.length} characters requested`
   return new RuntimeError(

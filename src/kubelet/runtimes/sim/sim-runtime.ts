@@ -47,6 +47,8 @@ import { statsOf } from './stats.js'
 export interface SimRuntimeOptions extends Partial<ScriptDefaults> {
   readonly clock: Clock
   readonly version: string
+  /** Defaults to cluster.local. */
+  readonly clusterDomain?: string
   /** The IPv4 pod network for nodes without a podCIDR. */
   readonly fallbackCidr?: string
   /** Returns whether a node's pods also use that network once its podCIDR is full. */
@@ -98,6 +100,7 @@ export class SimRuntime implements Runtime {
   readonly #clock: Clock
   readonly #defaults: ScriptDefaults
   readonly #fallbackCidr: string
+  readonly #clusterDomain: string
   readonly #pods = new Map<string, SimPod>()
   readonly #addresses = new PodAddresses()
   readonly #reserved = new Map<string, readonly string[]>()
@@ -107,11 +110,20 @@ export class SimRuntime implements Runtime {
   #handler: (uid: string) => void = () => undefined
   #notice: (uid: string, notice: Notice) => void = () => undefined
 
-  constructor({ clock, version, startDelayMs = 100, jobDurationMs = 1_000, fallbackCidr = '10.0.0.0/10', mayOverflow }: SimRuntimeOptions) {
+  constructor({
+    clock,
+    version,
+    startDelayMs = 100,
+    jobDurationMs = 1_000,
+    fallbackCidr = '10.0.0.0/10',
+    mayOverflow,
+    clusterDomain,
+  }: SimRuntimeOptions) {
     this.version = version
     this.#clock = clock
     this.#defaults = { startDelayMs, jobDurationMs }
     this.#fallbackCidr = fallbackCidr
+    this.#clusterDomain = clusterDomain || 'cluster.local'
     this.#mayOverflow = mayOverflow
     this.#timers = new TimerQueue(clock, (container) => this.#due(container))
   }
@@ -150,7 +162,7 @@ export class SimRuntime implements Runtime {
   runPod(pod: Pod, sandbox: SandboxOptions): Promise<void> {
     const { uid = '' } = pod.metadata
     if (this.#pods.has(uid)) return done
-    const invalid = hostnameError(pod)
+    const invalid = hostnameError(pod, this.#clusterDomain)
     if (invalid) return Promise.reject(invalid)
     let allocated = this.#addresses.allocate(this.#cidrsOf(pod, sandbox))
     if ('exhausted' in allocated && this.#mayOverflow?.(sandbox.nodeName))

@@ -37,6 +37,7 @@ export const noRuntime = 'it has an effect only on pods that run in containers. 
 
 /** Returns whether a supported field of the KubeletConfiguration has no effect on the nodes of this runtime. */
 export function needsContainers(field: string, { runtime }: Review): boolean {
+  if (field === 'allowedUnsafeSysctls') return runtime === 'process'
   return runtimeFields.has(field) && (runtime === 'sim' || (runtime === 'process' && field !== 'podLogsDir'))
 }
 
@@ -74,7 +75,7 @@ async function reasonToIgnore(component: string, arg: Arg, review: Review): Prom
   if (reserved.has(arg.name) || (component === 'kubelet' && arg.name === 'config')) return 'Quorate sets this flag itself'
   if (arg.name === 'bind-address' && !review.capabilities.hosts) return "it would open the component to this machine's network"
   if (review.isUpstream(component)) return undefined
-  if (review.rules === 'legacy' && isLaterFlag(component, arg)) return createdWithout
+  if (isLaterFlag(component, arg, review.rules)) return createdWithout
   const { errors, flags } = await checkArgs(component, [arg])
   // Other flags may be valid only together, such as those of OIDC, so only their syntax is checked alone.
   return lists.has(arg.name) || !flags.has(arg.name) ? errors[0] : undefined

@@ -4,8 +4,10 @@ import type { Taint } from '../../../api/types/core-v1.js'
 import { isRecord } from '../../../base/record.js'
 import { labelError, parseTaint } from '../layout/node-values.js'
 import type { NodeSettings, PortMapping } from '../layout/settings.js'
+import { sysctlsFlag } from '../layout/simulated-kubelet.js'
 import type { KindNode, KindPortMapping } from './config-file.js'
 import { acceptedArgs } from './flags.js'
+import { createdWithout } from './legacy-rules.js'
 import { mountOf } from './mounts.js'
 import { imageWarning } from './node-image.js'
 import { argsOf, mergedFields, type PatchedArg, type PatchField } from './patches.js'
@@ -46,11 +48,11 @@ export async function nodeSettings({ node, field, patches, isSimulated }: NodeEn
       : mountOf(mount, place, review)
   })
   const ports = (node.extraPortMappings ?? []).flatMap((mapping, index) => portOf(mapping, `${field}.extraPortMappings[${index}]`, review))
-  const kubeletArgs = isSimulated ? [] : await acceptedArgs('kubelet', others, review)
+  const kubeletArgs = await acceptedArgs('kubelet', isSimulated ? simulatedArgs(others, review) : others, review)
   return {
     ...(Object.keys(labels).length > 0 ? { labels } : {}),
     ...(taints ? { taints } : {}),
-    ...(isSimulated ? capacityOf(others, review) : {}),
+    ...(isSimulated ? capacityOf(others) : {}),
     ...(kubeletArgs.length > 0 ? { kubeletArgs } : {}),
     ...(mounts.length > 0 ? { mounts } : {}),
     ...(ports.length > 0 ? { ports } : {}),
@@ -85,10 +87,18 @@ function taintOf(text: string, field: string, review: Review): Taint | [] {
   return parseTaint(text) ?? review.reject(field, `${JSON.stringify(text)} is not a taint such as dedicated=gpu:NoSchedule`)
 }
 
-function capacityOf(args: readonly PatchedArg[], review: Review): Pick<NodeSettings, 'capacity'> {
-  const pods = args
-    .flatMap(({ name, value, field }) => (name === 'max-pods' && /^\d+$/.test(value) ? value : review.ignore(field, noKubelet)))
-    .at(-1)
+const isMaxPods = ({ name, value }: PatchedArg): boolean => name === 'max-pods' && /^\d+$/.test(value)
+
+/** Returns the flags that a simulated worker stores. It stores max-pods as its capacity instead. */
+function simulatedArgs(args: readonly PatchedArg[], review: Review): PatchedArg[] {
+  return args.flatMap((arg) => {
+    if (arg.name === sysctlsFlag) return review.rules === 'current' ? arg : review.ignore(arg.field, createdWithout)
+    return isMaxPods(arg) ? [] : review.ignore(arg.field, noKubelet)
+  })
+}
+
+function capacityOf(args: readonly PatchedArg[]): Pick<NodeSettings, 'capacity'> {
+  const pods = args.findLast(isMaxPods)?.value
   return pods === undefined ? {} : { capacity: { pods } }
 }
 

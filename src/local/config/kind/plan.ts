@@ -1,6 +1,7 @@
 /** Turns a kind configuration into the options of `up`. Every field is honored, reported as ignored, or rejected. */
 import { checkArgs } from '../../../component-base/components/check-args.js'
 import { kubeletArgsOf, type Layout } from '../layout/settings.js'
+import { simulatedKubeletFields } from '../layout/simulated-kubelet.js'
 import { controlPlanesMax } from '../quorum.js'
 import { controlPlaneSettings, kubeletSettings } from './cluster-fields.js'
 import { reviewComponentFiles } from './component-files.js'
@@ -61,8 +62,9 @@ export async function planKindCluster(
     ...(await kubeletSettings(config, ofKind('KubeletConfiguration'), review)),
   }
   if (runtime === 'sim' && workers.length > 0)
-    for (const { field } of ofKind('KubeletConfiguration'))
-      if (review.applied.has(field)) review.ignore(`${field} (on the workers)`, 'simulated workers have no kubelet of their own')
+    for (const { field, path } of ofKind('KubeletConfiguration'))
+      if (review.applied.has(field) && !simulatedKubeletFields.has(path))
+        review.ignore(`${field} (on the workers)`, 'simulated workers have no kubelet of their own')
   if (!review.isUpstream('kube-apiserver')) await reviewComponentFiles(settings, controlPlanes[0]?.settings ?? {}, review)
   if (options?.isNew && review.capabilities.hosts) reviewLabMounts(controlPlanes, workers, review)
   const nodes = hasRealNode ? withRealNode(controlPlanes, workers, review) : asListed(controlPlanes, workers)

@@ -10,15 +10,18 @@ const unmerged: IgnoredField = {
   reason: 'the cluster keeps the settings that it was created with. To apply the patches as kind does, delete it and create it again',
 }
 
-/** Returns the plan by the current rules, unless only the legacy rules yield the stored settings. The provider rejects a changed file. */
+/** Returns the plan by the current rules, unless only earlier rules yield the stored settings. The provider rejects a changed file. */
 export async function replanKindCluster(planBy: (rules: PatchRules) => Promise<KindPlan>, stored: StoredLayout): Promise<KindPlan> {
   const current = planBy('current')
   if (await matches(current, stored)) return current
-  const legacy = planBy('legacy')
-  if (!(await matches(legacy, stored))) return current
-  const plan = await legacy
-  // A later patch may have replaced a field that the review lists as applied.
-  return { ...plan, ignored: [...plan.ignored, unmerged], applied: [] }
+  for (const rules of ['0.3.0', 'legacy'] as const) {
+    const earlier = planBy(rules)
+    if (!(await matches(earlier, stored))) continue
+    const plan = await earlier
+    // By the legacy rules, a later patch may have replaced a field that the review lists as applied.
+    return { ...plan, ignored: [...plan.ignored, unmerged], applied: rules === 'legacy' ? [] : plan.applied }
+  }
+  return current
 }
 
 async function matches(plan: Promise<KindPlan>, stored: StoredLayout): Promise<boolean> {

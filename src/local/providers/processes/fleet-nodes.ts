@@ -1,6 +1,7 @@
 /** The files of the fleet, the process of all simulated workers. */
 import { join } from 'node:path'
 import { readIfPresent, writeFileAtomically } from '../../../base/node/files.js'
+import { workerKubelets } from '../../config/layout/simulated-kubelet.js'
 import { nodeIps } from '../../config/node-addresses.js'
 import type { ClusterPaths } from '../../home/paths.js'
 import type { ClusterState, KwokNode } from './state.js'
@@ -48,14 +49,15 @@ export function setPausedWorkers(cluster: { state: ClusterState; paths: ClusterP
  */
 export function writeFleetNodes({ state, paths }: { state: ClusterState; paths: ClusterPaths }): void {
   const paused = new Set(pausedWorkers(paths))
+  const kubeletOf = workerKubelets(state)
   const nodes = state.workers
     .filter(({ name }) => !paused.has(name))
-    .map(({ name, address, stopped, settings: { labels, taints, capacity } = {} }) => ({
+    .map(({ name, address, stopped, settings }) => ({
       name,
       ip: nodeIps(address, state.settings).join(','),
-      labels,
-      taints,
-      capacity,
+      labels: settings?.labels,
+      taints: settings?.taints,
+      ...kubeletOf(settings),
       ...(stopped ? { stopped } : {}),
     }))
   const kwokNodes = haltedKwokNodes({ state, paths }).map((node) => ({ name: node.name, uid: node.uid, state: node.state }))

@@ -7,6 +7,7 @@ import { kubeletClientBinding } from '../../../manifests/bootstrap-objects.js'
 import { deleteNodeObject } from '../../api/api-access.js'
 import { createObjects } from '../../api/objects.js'
 import { checkKubeletSettings } from '../../config/layout/kubelet-settings.js'
+import { sharedKubeletArgs } from '../../config/layout/simulated-kubelet.js'
 import { inZones } from '../../config/layout/zones.js'
 import { maxWorkers } from '../../config/node-addresses.js'
 import type { NodeAddition } from '../../config/options.js'
@@ -96,7 +97,8 @@ function planWorkers(cluster: ProcessCluster, { count, settings }: NodeAddition)
   if (state.workers.length + count > maxWorkers)
     throw new QuorateError('BadUsage', `cannot add the nodes: a local cluster can have at most ${maxWorkers} workers`)
   const free = freeNumbers(state.workers, namePrefix('worker', state.settings), count)
-  const planned = free.map((number) => plannedWorker(number - 1, settings, state.settings))
+  const kubeletArgs = sharedKubeletArgs(state)
+  const planned = free.map((number) => plannedWorker(number - 1, { kubeletArgs, ...settings }, state.settings))
   const added = inZones(planned, state.settings?.zones, state.workers)
   const after = { ...cluster, state: { ...state, workers: [...state.workers, ...added] } }
   return [after, added.map((worker) => worker.name)]

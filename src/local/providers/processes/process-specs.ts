@@ -11,6 +11,7 @@ import { type ProfileName, v8Flags } from '../../../component-base/v8-tuning.js'
 import { etcdFlags, type EtcdVersion } from '../../../manifests/etcd.js'
 import { loadBalancerCidr } from '../../config/layout/components.js'
 import { controlPlaneTaint, kubeletFlagsOf } from '../../config/layout/settings.js'
+import { fleetKubeletFlags } from '../../config/layout/simulated-kubelet.js'
 import { familiesOf } from '../../config/layout/subnets.js'
 import { nodeIps, simulatedNetworks, subnetsOf } from '../../config/node-addresses.js'
 import type { LocalContext } from '../../context.js'
@@ -140,6 +141,7 @@ function fleetSpec(context: LocalContext, { state, paths }: ProcessCluster): Pro
       `--client-ca-file=${join(paths.pki, 'ca.crt')}`,
       `--ip-families=${familiesOf(state.settings).join(',')}`,
       ...(kubeletVersion ? [`--kubelet-version=${kubeletVersion}`] : []),
+      ...fleetKubeletFlags(state.settings),
       ...simulationFlags(state),
     ],
   )
