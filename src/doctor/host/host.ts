@@ -10,6 +10,8 @@ export interface Host {
   /** Absent if the host is off or paused, or has no files, like a simulated worker. */
   readonly view?: HostView
   readonly role?: 'control-plane' | 'worker' | 'etcd'
+  /** The address that a lab has assigned to the host. */
+  readonly address?: string
   readonly isOn: boolean
   /** The reason why a host that the user asked for cannot be inspected, or only in part. */
   readonly accessError?: string

@@ -24,7 +24,7 @@ export async function localHosts(cluster: LocalCluster, clock: Clock): Promise<D
   const { endpoints } = cluster.store
   return withSlowParts({
     cluster: cluster.name,
-    hosts: await Promise.all(status.nodes.map((node) => withView(cluster, hostOf(status, node)))),
+    hosts: await Promise.all(status.nodes.map((node) => withView(cluster, hostOf(status, node), node.address))),
     // The user builds a --no-init cluster, so its plan does not say which etcd members should exist.
     shared: [...(cluster.isNoInit ? [] : [storePart(cluster, status)]), balancerPart(cluster, status)],
     ...(endpoints ? { storeAnswers: () => Promise.all(endpoints.map((endpoint) => queryStore(cluster, endpoint, clock))) } : {}),
@@ -43,11 +43,11 @@ function hostOf({ name, components }: ClusterStatus, { name: node, machine, role
   }
 }
 
-async function withView(cluster: LocalCluster, host: Host): Promise<Host> {
+async function withView(cluster: LocalCluster, host: Host, address: string): Promise<Host> {
   if (!cluster.capabilities.hosts) return host.role === 'worker' ? host : withDirectory(host, cluster.node(host.node))
   const view = (await cluster.isOn(host.node)) ? viewOf(cluster, cluster.node(host.node)) : undefined
-  if (!cluster.isNoInit) return { ...host, view }
-  return { ...host, view, components: view ? await surveyStaticPods(view) : [] }
+  if (!cluster.isNoInit) return { ...host, address, view }
+  return { ...host, address, view, components: view ? await surveyStaticPods(view) : [] }
 }
 
 async function withDirectory(host: Host, node: LocalNode): Promise<Host> {

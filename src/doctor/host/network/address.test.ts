@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { addonCluster } from '../../checks/network/testdata/addon-cluster.js'
 import { diagnoseHosts, type FakeMachine } from '../../testdata/fake-view.js'
 import { kubeconfigFor, link, manifest, networkedHost } from '../../testdata/networked-hosts.js'
 import { components } from '../components.js'
@@ -39,6 +40,21 @@ test('an overlay that still uses the old address is reported', async () => {
   const links = [link('eth0', '192.0.2.77'), { ifname: 'flannel.1', linkinfo: { info_data: { local: '192.0.2.12' } } }]
   const { causes } = await diagnoseHosts([hostAddress], [networkedHost(2, { programs: { '-details address': JSON.stringify(links) } })])
   expect(causes).toMatchObject([{ cause: expect.stringContaining('VXLAN interface flannel.1') }])
+})
+
+test.each([
+  { name: 'is reported if a lab assigned the other one', address: '198.51.100.2', flags: '', count: 1 },
+  { name: 'is right if a lab assigned it', address: '192.0.2.12', flags: '', count: 0 },
+  { name: 'is right if --node-ip chose it', address: '198.51.100.2', flags: '--node-ip=192.0.2.12', count: 0 },
+  { name: 'is right outside a lab', address: undefined, flags: '', count: 0 },
+])('the InternalIP of a host with two addresses $name', async ({ address, flags, count }) => {
+  const links = [link('eth0', '198.51.100.2'), link('eth1', '192.0.2.12')]
+  const host = networkedHost(2, kubeletWith(flags, { '-details address': JSON.stringify(links) }), { address })
+
+  const diagnosis = await diagnoseHosts([hostAddress], [host], { api: addonCluster({ nodes: 2 }) })
+
+  const cause = 'the InternalIP of Node node-2 is 192.0.2.12 on eth1, but the lab reaches that host at 198.51.100.2 on eth0'
+  expect(diagnosis).toMatchObject({ causes: Array(count).fill({ cause }), notChecked: [] })
 })
 
 const behindBalancer = {

@@ -44,7 +44,7 @@ const flagKinds = {
 export const hostAddress: Check<Hosts> = {
   id: 'host-address',
   area: 'network',
-  title: 'hosts that no longer have the IP address in their configuration',
+  title: 'hosts that no longer have the IP address in their configuration, and lab nodes whose InternalIP is in another network',
   explanation: {
     reads: "The addresses of each host, its manifests, kubeconfigs and certificates, and the kubelet's flags.",
     manually: "Compare the host's addresses with --node-ip, --advertise-address and the URLs on which etcd listens.",
@@ -71,8 +71,29 @@ export const hostAddress: Check<Hosts> = {
       }
       return (await isLost(loss)) ? findingOf(loss) : []
     })
-    return (await Promise.all(findings)).flat()
+    return [...(await Promise.all(findings)).flat(), ...(context ? otherNetwork(host, context, links) : [])]
   }),
+}
+
+/**
+ * Without --node-ip, the kubelet follows the default route, which a second network can take over. Only a lab knows which of a host's
+ * addresses is the right one.
+ */
+function otherNetwork({ address }: VisibleHost, { name, node, kubelet, view }: NodeContext, links: readonly Link[]): readonly Finding[] {
+  const internal = node && addressOf(node)
+  if (!address || address.includes(':') || !internal || kubelet.flags.get('node-ip')?.value) return []
+  const [assigned, used] = [address, internal].map((ip) => links.find((link) => hasIp(link, ip)))
+  if (!assigned || !used || assigned === used) return []
+  return [
+    {
+      cause: `the InternalIP of Node ${name} is ${internal} on ${used.ifname}, but the lab reaches that host at ${address} on ${assigned.ifname}`,
+      about: [networkSubject('Traffic', name), networkSubject('KubeletPort', name)],
+      evidence: ['the kubelet has no --node-ip, so it chose the address itself'],
+      remedy: `Set the kubelet's --node-ip on ${name} to ${address}, and restart the kubelet, kube-proxy and the pod network's agent on that node.`,
+      commands: [view.command('ip -brief address')],
+      isClusterWide: true,
+    },
+  ]
 }
 
 function componentUses(instance: Instance): readonly Use[] {
