@@ -3,11 +3,13 @@ import { keyOf, type KubeObject, type TypedResource } from '../api/object.js'
 import { builtinResource } from '../api/registry.js'
 import { ignoreNotFound, StatusError, timeout } from '../api/status.js'
 import type { Event, Pod } from '../api/types/core-v1.js'
+import { isRecord } from '../base/record.js'
 import type { Client, ListOptions, TransportResponse } from '../client/client.js'
 import { listAll } from '../client/list-all.js'
 import { resources } from '../client/resources.js'
 import type { Subject } from './subject.js'
 import { asKlogText } from './json-log.js'
+import { jsonIn } from './json-text.js'
 import { orIfNotRecorded } from './out-of-reach.js'
 import { Logs } from './reads/logs.js'
 import { type FailedRead, type OnProgress, Reader } from './reads/reader.js'
@@ -56,6 +58,14 @@ export interface ClusterView {
   readonly skipped: NotChecked[]
   /** The view records these itself, so a check may continue without the data. */
   readonly failedReads: readonly FailedRead[]
+  /** Returns the objects that have been read so far, whose values the report must not show. */
+  objectsRead(): readonly ReadObjects[]
+}
+
+/** The objects of one response, and their API group. */
+export interface ReadObjects {
+  readonly group: string
+  readonly items: readonly unknown[]
 }
 
 export interface Page<T> {
@@ -126,10 +136,16 @@ export function viewCluster(server: Client, options: ClusterViewOptions): Cluste
     results.set(key, result)
     return result as Promise<T>
   }
+  const lists: ReadObjects[] = []
+  const bodies = new Map<string, string>()
+  const noted = <T>({ group }: { readonly group: string }, page: Page<T>): Page<T> => {
+    lists.push({ group, items: page.items })
+    return page
+  }
   const listOnce = <T extends KubeObject>(of: TypedResource<T>, metadataOnly: boolean, only?: string): Promise<readonly T[]> =>
     once(['list', of.group, of.resource, metadataOnly, only], async () => {
       const read: ReadList<T> = (scope) => listAll(client.resource(of, { metadataOnly }), { namespace: only, ...scope })
-      return (await listWidely(of, only === undefined ? namespace : undefined, read)).items
+      return noted(of, await listWidely(of, only === undefined ? namespace : undefined, read)).items
     })
   const metadata: ClusterView['metadata'] = (of, only) =>
     listedInFull.has(of.resource) && builtinResource(of)
@@ -144,7 +160,8 @@ export function viewCluster(server: Client, options: ClusterViewOptions): Cluste
     showsValues,
     isComplete,
     list: (of, only) => listOnce(of, false, only),
-    page: (of, selection) => listWidely(of, namespace, (scope) => client.resource(of).list({ ...selection, ...scope })),
+    page: async (of, selection) =>
+      noted(of, await listWidely(of, namespace, (scope) => client.resource(of).list({ ...selection, ...scope }))),
     names: async (of) => new Set((await metadata(of)).map(keyOf)),
     metadata,
     secretKeys: async (namespace, name) => {
@@ -171,12 +188,23 @@ export function viewCluster(server: Client, options: ClusterViewOptions): Cluste
       return log === undefined ? undefined : timedLinesOf(log)
     },
     text: (path, accept) =>
-      once(['text', path, accept], async () => asText(await client.raw({ method: 'GET', path, headers: accept ? { accept } : {} }))),
+      once(['text', path, accept], async () => {
+        const response = asText(await client.raw({ method: 'GET', path, headers: accept ? { accept } : {} }))
+        if (response.status === 200) bodies.set(path, response.body)
+        return response
+      }),
     forwarded: (path) => once(['forwarded', path], () => readForwarded(reader, path)),
     unseen: [],
     skipped: [],
     failedReads: reader.failures,
+    objectsRead: () => [...lists, ...[...bodies].flatMap(([path, body]) => objectsIn(path, body))],
   }
+}
+
+function objectsIn(path: string, body: string): readonly ReadObjects[] {
+  const json = jsonIn(body)
+  if (!isRecord(json) || !json.metadata) return []
+  return [{ group: /^\/apis\/([^/]+)/.exec(path)?.[1] ?? '', items: Array.isArray(json.items) ? json.items : [json] }]
 }
 
 async function readSecret(client: Client, namespace: string, name: string): ReturnType<SecretData> {

@@ -33,7 +33,7 @@ export interface Diagnosis {
   readonly tooYoung: readonly YoungObject[]
   /** The changes of the last hour in the selected namespace, if it has no failure. */
   readonly recentChanges: readonly string[]
-  /** Set if a change omits values that --show-values would print. */
+  /** Set if the report omits values that --show-values would print. */
   readonly hidesValues?: true
   /** The number of checks that ran to completion. */
   readonly checked: number

@@ -21,6 +21,7 @@ import type { KubectlTarget } from './kubectl.js'
 import { probeCluster, withoutGuesses } from './probe/probe.js'
 import { describeFailures } from './reads/failed-reads.js'
 import { attempt, type OnProgress, responds } from './reads/reader.js'
+import { redactedReport } from './redaction/report.js'
 import { adminCredentialsSubject, componentSubject, machineSubject, processSubject, type Subject } from './subject.js'
 import { youngObjects } from './too-young.js'
 
@@ -41,7 +42,7 @@ export interface ExamineOptions {
   readonly probe?: TestAccess
   /** Allows the doctor to read the values of Secrets. A bundle must not record such a run. */
   readonly readsSecrets?: boolean
-  /** Shows all old and new values of changed objects other than Secrets, although they can be credentials. */
+  /** Shows the values of all objects other than Secrets, although they can be credentials. */
   readonly showsValues?: boolean
   /** Lifts the limits on the number of logs and objects that are read. */
   readonly isComplete?: boolean
@@ -53,18 +54,30 @@ export interface ExamineOptions {
 
 /** An unhealthy cluster never causes an exception. Throws QuorateError TargetUnknown if the selected namespace does not exist. */
 export async function examineCluster(patient: DoctorTarget, options: ExamineOptions): Promise<Diagnosis> {
+  const { diagnosis, api } = await examineUnredacted(patient, options)
+  return redactedReport(diagnosis, api)
+}
+
+/** A diagnosis that can contain credentials, and the view from which it was made. */
+export interface Unredacted {
+  readonly diagnosis: Diagnosis
+  readonly api?: ClusterView
+}
+
+/** Only bundles need this result, because they redact the data instead of the report. */
+export async function examineUnredacted(patient: DoctorTarget, options: ExamineOptions): Promise<Unredacted> {
   const hosts = { ...patient.machines, nowMs: options.nowMs }
   const { api, ...cluster } = await examineByApi(patient, hosts, options)
   const machines = await examineMachines({ ...hosts, api })
   if (api && options.probe) {
     // The probe runs last, so that no other check sees its pods.
     const probed = await probeCluster(options.probe, api)
-    return diagnose([withoutGuesses(cluster, probed), machines, probed, unread(api)], options.namespace, options.target)
+    return { diagnosis: diagnose([withoutGuesses(cluster, probed), machines, probed, unread(api)], options.namespace, options.target), api }
   }
   const examinations = [reviewed(cluster, options), reviewed(machines, options)]
   // Without the API, the namespace filter is dropped, because the cluster's problems affect every namespace.
-  if (!api) return diagnose(examinations, undefined, options.target)
-  return diagnose([...examinations, unread(api)], options.namespace, options.target)
+  if (!api) return { diagnosis: diagnose(examinations, undefined, options.target) }
+  return { diagnosis: diagnose([...examinations, unread(api)], options.namespace, options.target), api }
 }
 
 /** Returns the limits and failed reads of a run. Call it last, because the checks of hosts also use the API. */

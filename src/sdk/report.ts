@@ -5,6 +5,7 @@ import type { Client } from '../client/client.js'
 import { checks } from '../doctor/checks/checks.js'
 import { viewCluster } from '../doctor/cluster-view.js'
 import { diagnose, examine } from '../doctor/diagnose.js'
+import { redactedReport } from '../doctor/redaction/report.js'
 import { subjectText } from '../doctor/subject.js'
 import { youngObjects } from '../doctor/too-young.js'
 
@@ -12,7 +13,7 @@ import { youngObjects } from '../doctor/too-young.js'
 export async function findingLines(client: Client, clock: Clock): Promise<string[]> {
   const cluster = viewCluster(client, { nowMs: clock.now() })
   const [examination, young] = await Promise.all([examine(checks, cluster), youngObjects(cluster)])
-  const { causes, tooYoung } = diagnose([{ ...examination, young }])
+  const { causes, tooYoung } = redactedReport(diagnose([{ ...examination, young }]), cluster)
   return [
     ...causes
       .filter(({ isRisk }) => !isRisk)

@@ -37,7 +37,7 @@ export function addDoctor(program: Command): void {
     .addOption(
       new Option(
         '--show-values',
-        'Print all old and new values of changed fields, except in Secrets. They can include passwords',
+        'Print the values of commands, variables, URLs and changed fields, except in Secrets. They can include passwords',
       ).conflicts('fromBundle'),
     )
     .addOption(new Option('--bundle <file>', 'File in which to save the redacted data of this run').conflicts('probe'))

@@ -62,7 +62,7 @@ function inconclusiveText(notChecked: Diagnosis['notChecked']): string {
 }
 
 const hiddenValuesText =
-  'Changed values that could be credentials are hidden. To print them, run the doctor on the cluster with --show-values.'
+  'Values that could be credentials are hidden. To print them, run the doctor on the cluster or its export with --show-values.'
 
 const noTrafficText = 'No traffic was tried. With --probe, the doctor tests DNS, Services and the pod network from temporary pods.'
 

@@ -2,9 +2,10 @@
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { ConnectionError } from '../../client/client.js'
 import type { Diagnosis } from '../diagnose.js'
-import { type ExamineOptions, examineCluster, examineHosts, type DoctorTarget } from '../doctor.js'
+import { type ExamineOptions, examineHosts, examineUnredacted, type DoctorTarget, type Unredacted } from '../doctor.js'
 import { type HostView, isFailedRead } from '../host/view.js'
 import { pingPath } from '../reads/reader.js'
+import { redactedReport } from '../redaction/report.js'
 import { type Bundle, bundleKind, bundleVersion, callKey, type Outcome, recordedFunction, sampleScript, type ViewFacts } from './format.js'
 import { redactRun } from './redaction/calls.js'
 import { replayCalls } from './replay.js'
@@ -19,13 +20,15 @@ export async function collectBundle(
 ): Promise<{ readonly diagnosis: Diagnosis; readonly bundle: Bundle }> {
   const tape = new Tape()
   const machines = recordedMachines(patient.machines, tape)
-  const diagnosis = await ('client' in patient
-    ? examineCluster({ ...recordedApi(patient, tape), machines }, options)
-    : examineHosts(machines, options))
+  const { diagnosis, api }: Unredacted =
+    'client' in patient
+      ? await examineUnredacted({ ...recordedApi(patient, tape), machines }, options)
+      : { diagnosis: await examineHosts(machines, options) }
   const redacted = redactRun({
     server: 'client' in patient ? patient.access.server : undefined,
     machines: machineFacts(patient.machines),
     calls: tape.outcomes,
+    objects: api?.objectsRead() ?? [],
     causes: diagnosis.causes,
   })
   const { nowMs, namespace, target, isComplete } = options
@@ -39,7 +42,10 @@ export async function collectBundle(
     return outcome
   }
   const gaps = await gapsOf(diagnosis, redacted, (gaps) => replayCalls({ ...run, gaps }, outcomeOf))
-  return { diagnosis, bundle: { kind: bundleKind, version: bundleVersion, ...run, verdict: diagnosis.verdict, gaps, calls } }
+  return {
+    diagnosis: redactedReport(diagnosis, api),
+    bundle: { kind: bundleKind, version: bundleVersion, ...run, verdict: diagnosis.verdict, gaps, calls },
+  }
 }
 
 function recordedApi({ access, client }: DoctorTarget, tape: Tape): Omit<DoctorTarget, 'machines'> {

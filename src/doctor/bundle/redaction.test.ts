@@ -41,7 +41,7 @@ const credentials = [
 
 describe('a credential in every place that the doctor reads', () => {
   test('the doctor reads all those places', async () => {
-    const { unread, diagnosis } = await collectScene(leakyCluster('hunter2'))
+    const { unread, diagnosis } = await collectScene(leakyCluster('hunter2'), { showsValues: true })
     expect(unread).toEqual([])
     expect(diagnosis.notChecked.filter(({ why }) => why.includes('unexpectedly'))).toEqual([])
     expect(JSON.stringify(diagnosis)).toContain('hunter2')
@@ -118,10 +118,11 @@ describe('a value that looks harmless', () => {
     ['HUNTER2', 'it has no variable HUNTER2, but it sets another'],
     ['hunter2', 'the unknown flag --hunter2'],
     ['hunter2', 'cannot use Secret shop/hunter2'],
+    ['hunter2', 'secrets "hunter2" is forbidden: User "system:serviceaccount:shop:a" cannot get resource "secrets" in API group ""'],
   ])('%s is removed although a cause repeats it from the log line %j', async (value, line) => {
     const pods = [crashingPod('web', { env: [{ name: 'CLIENT_SECRET', value }] })]
-    const { bundle, diagnosis } = await collectScene({ objects: { services, pods }, log: `error: ${line}` })
-    expect(diagnosis.causes.map(({ cause }) => cause).join()).toContain(value)
+    const { bundle, diagnosis } = await collectScene({ objects: { services, pods }, log: `error: ${line}` }, { showsValues: true })
+    expect(JSON.stringify(diagnosis.causes)).toContain(value)
     expect(copiesIn(bundle, value)).toEqual([])
   })
 
@@ -131,6 +132,21 @@ describe('a value that looks harmless', () => {
     [{ args: ['$(zebrafish)'] }, 'invalid value $(zebrafish)'],
   ])('a missing name stays if the container refers to it with %j', async (container, line) => {
     expect(copiesIn(await bundleOf(container, `error: ${line}`), 'zebrafish')).not.toEqual([])
+  })
+
+  test('a denied request vouches for nothing outside its line', async () => {
+    const denial = 'User "system:serviceaccount:shop:a" cannot get resource "zebrafish" in API group ""'
+
+    const bundle = await bundleOf({}, `${denial}\nlogin with zebrafish`)
+
+    expect(copiesIn(bundle, 'resource "zebrafish"')).not.toEqual([])
+    expect(copiesIn(bundle, 'with zebrafish')).toEqual([])
+  })
+
+  test('a log cannot declare an argument to be a program', async () => {
+    const bundle = await bundleOf({ args: ['admin'] }, 'exec: "admin": not found')
+
+    expect(copiesIn(bundle, '["admin"]')).toEqual([])
   })
 
   test('the ID of a bootstrap token is removed from names and messages', async () => {

@@ -8,7 +8,7 @@ import { quotedWord, sh } from '../../base/shell-word.js'
 import { ConnectionError } from '../../client/client.js'
 import type { Found } from '../check.js'
 import type { Diagnosis, Examination } from '../diagnose.js'
-import { examineCluster, examineHosts, type DoctorTarget } from '../doctor.js'
+import { examineHosts, examineUnredacted, type DoctorTarget } from '../doctor.js'
 import { withSudo } from '../host/scripts.js'
 import { failedRead, type HostView, unreadable } from '../host/view.js'
 import { notRecordedStatus } from '../out-of-reach.js'
@@ -54,14 +54,15 @@ type Run = Omit<Bundle, 'kind' | 'version' | 'calls'>
 type OutcomeOf = (key: string) => Outcome | undefined
 
 /** Runs the checks on recorded reads. It leaves out the findings that `gaps` withholds. */
-export function replayCalls(run: Run, outcomeOf: OutcomeOf): Promise<Diagnosis> {
+export async function replayCalls(run: Run, outcomeOf: OutcomeOf): Promise<Diagnosis> {
   const { nowMs, namespace, name, isSelected, isComplete, server, gaps = [] } = run
   // A kubeconfig can run programs, so a bundle may choose a context but never a file.
   const target = isSelected ? { context: name } : {}
   const review = (found: readonly Found[]) => found.filter((finding) => !isWithheld(finding, gaps)).map(withoutRedactedCommands)
   const options = { nowMs, target, review, isComplete, ...(namespace === undefined ? {} : { namespace }) }
   const machines = machinesOf(run, player(outcomeOf))
-  return server === undefined ? examineHosts(machines, options) : examineCluster({ ...apiOf(server, outcomeOf), machines }, options)
+  if (server === undefined) return examineHosts(machines, options)
+  return (await examineUnredacted({ ...apiOf(server, outcomeOf), machines }, options)).diagnosis
 }
 
 function isWithheld(finding: Found, gaps: readonly Gap[]): boolean {

@@ -14,7 +14,7 @@ export interface Disclosure {
 export const fullDisclosure: Disclosure = { showsValue: () => true, showsItem: () => true }
 
 /** Stands for a value that could be a credential. */
-const hiddenText = '(hidden)'
+export const hiddenText = '(hidden)'
 
 const valueMax = 120
 

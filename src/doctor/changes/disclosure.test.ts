@@ -36,6 +36,7 @@ const places = [
   ['a connection string', 'Deployment', (it) => variable('DB', `Server=db;Uid=sa;Pwd=${it}`)],
   ['Java options', 'Deployment', (it) => variable('JAVA_OPTS', `-Xmx1g -Dpin=${it}`)],
   ['an argument', 'Deployment', (it) => container({ args: ['--requirepass', it] })],
+  ['a word of a command', 'Deployment', (it) => container({ command: ['redis-cli', '-a', it] })],
   ['a short flag', 'Deployment', (it) => container({ command: ['mysql', `-p${it}`] })],
   ['a container named after a component', 'StatefulSet', (it) => container({ name: 'etcd', args: ['--user', it] })],
   ['a hook', 'DaemonSet', (it) => container({ lifecycle: { preStop: { exec: { command: ['sh', '-c', `curl -u bob:${it} db`] } } } })],

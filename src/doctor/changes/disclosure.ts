@@ -65,6 +65,8 @@ function schemaOfStep(parent: Schema | undefined, step: Step): Schema | undefine
 function objectWith(path: readonly Step[], value: unknown): unknown {
   return path.reduceRight<unknown>((inner, step, at) => {
     if (typeof step === 'string') return { [step]: inner }
+    // Only the first word of a command is a program.
+    if (path[at - 1] === 'command' && step.item !== '0') return ['', inner]
     return [path[at - 1] === 'env' ? { name: step.item, ...fieldsOf(inner) } : inner]
   }, value)
 }

@@ -3,13 +3,17 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { collectBundle } from '../../../src/doctor/bundle/record.js'
 import { diagnoseBundle } from '../../../src/doctor/bundle/replay.js'
 import type { Diagnosis } from '../../../src/doctor/diagnose.js'
+import { examineCluster } from '../../../src/doctor/doctor.js'
 import { startPatient } from '../../../src/doctor/testdata/patient.js'
 import { withScriptedLogs } from '../../../src/doctor/testdata/scripted-logs.js'
+import { canary, withCanaries } from './canaries.js'
 import { buildCases, type Case, expectCause, readCases, settleMs } from './cases.js'
 
 interface Diagnoses {
   readonly live: Diagnosis
   readonly fromBundle: Diagnosis
+  /** Absent for a healthy case, whose report quotes nothing. */
+  readonly planted: Diagnosis | undefined
 }
 
 /** The doctor reads all namespaces for each case, so a larger cluster costs more than it saves. */
@@ -25,7 +29,11 @@ async function diagnoseTogether(cases: readonly Case[], nodes?: Case['nodes']): 
     for (const each of cases) {
       const scope = nodes ? {} : { namespace: each.namespace }
       const { diagnosis, bundle } = await collectBundle(each.name, withScriptedLogs(client), { nowMs: clock.now(), ...scope })
-      diagnoses.set(each, { live: diagnosis, fromBundle: await diagnoseBundle(JSON.parse(JSON.stringify(bundle)), each.name) })
+      const planted =
+        each.expect === 'healthy'
+          ? undefined
+          : await examineCluster(withCanaries(withScriptedLogs(client)), { nowMs: clock.now(), ...scope })
+      diagnoses.set(each, { live: diagnosis, planted, fromBundle: await diagnoseBundle(JSON.parse(JSON.stringify(bundle)), each.name) })
     }
     return diagnoses
   } finally {
@@ -66,4 +74,12 @@ describe('failures from public reports', () => {
       expectCause(each, fromBundle?.causes)
     })
   }
+
+  for (const each of cases.filter((fault) => fault.expect !== 'healthy'))
+    it(`${each.name}, with passwords in its specs`, () => {
+      const { live, planted } = found.get(each) ?? {}
+
+      expect(JSON.stringify(planted)).not.toMatch(new RegExp(canary, 'i'))
+      expect(planted?.verdict).toBe(live?.verdict)
+    })
 })

@@ -1,4 +1,5 @@
 /** Redacts the reads of one run. */
+import type { ReadObjects } from '../../cluster-view.js'
 import type { Cause } from '../../diagnose.js'
 import type { HostEntry, ProgramResult } from '../../host/view.js'
 import { callKey, type Outcome, type Reply } from '../format.js'
@@ -6,7 +7,9 @@ import { treatEntries, treatFacts, treatFile, treatResult } from './hosts.js'
 import { Names } from './names.js'
 import { treatReply } from './objects.js'
 import { Placeholders } from './placeholders.js'
+import { privateParts } from './private-parts.js'
 import { Redactor } from './redactor.js'
+import { SpecValues } from './spec-values.js'
 import type { Treatment } from './treatment.js'
 
 /** The reads and causes of a run, before redaction. */
@@ -14,6 +17,7 @@ export interface LiveRun {
   readonly server: string | undefined
   readonly machines: Readonly<Record<string, unknown>>
   readonly calls: ReadonlyMap<string, Outcome>
+  readonly objects: readonly ReadObjects[]
   readonly causes: readonly Cause[]
 }
 
@@ -27,14 +31,15 @@ export interface RedactedRun {
   restore(text: string): string
 }
 
-export function redactRun({ server, machines, calls, causes }: LiveRun): RedactedRun {
+export function redactRun({ server, machines, calls, objects, causes }: LiveRun): RedactedRun {
   const names = new Names()
   if (server !== undefined) names.name(new URL(server).host)
   treatFacts(machines, names)
   for (const [key, outcome] of calls) treatOutcome(key, outcome, names)
-  names.learnMistakes(causes)
+  const withheld = privateParts(new SpecValues(objects), names)
+  names.learnMistakes(causes, withheld)
   const placeholders = new Placeholders()
-  const redactor = new Redactor(names, placeholders)
+  const redactor = new Redactor(names, placeholders, withheld)
   return {
     server: server && redactor.url(server),
     machines: treatFacts(machines, redactor) as LiveRun['machines'],

@@ -8,6 +8,8 @@ const hostForms = [
   /(?<![^\s"'=,])([\w.-]+):\d{2,5}(?![^\s"',;/])/g,
   /(?:\b(?:nslookup|getent hosts|dig|ping|nc)(?: -\w+| \d+)* | -h |--host[= ])([\w.-]+)/g,
 ]
+const variableReference = /\$\((\w+)\)/g
+const longFlag = /(?<![\w-])--([\w.-]+)/g
 
 const captured = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, name = '']) => name)
 
@@ -29,10 +31,16 @@ export class Mentions {
       names.some((each) => isSlip(each, name) || each.toUpperCase().replace(/[.-]/g, '_') === name)
     return [
       ...services.filter((label) => hostLabels.has(label)),
-      ...captured(text, /\$\((\w+)\) is not expanded/g).filter((name) => this.#matches(/\$\((\w+)\)/g).includes(name)),
+      ...captured(text, /\$\((\w+)\) is not expanded/g).filter((name) => this.#matches(variableReference).includes(name)),
       ...captured(text, /has no variable ([A-Z][A-Z\d_]+), but it sets/g).filter(isNearMiss),
-      ...captured(text, /the unknown flag --([\w.-]+)/g).filter((name) => this.#matches(/(?<![\w-])--([\w.-]+)/g).includes(name)),
+      ...captured(text, /the unknown flag --([\w.-]+)/g).filter((name) => this.#matches(longFlag).includes(name)),
     ]
+  }
+
+  /** Returns every host with its labels, every variable and every flag. */
+  all(aliases: ReadonlyMap<string, ReadonlySet<string>>): string[] {
+    const hosts = this.#hosts(aliases).flatMap((host) => [host, ...host.split('.')])
+    return [...hosts, ...this.#matches(variableReference), ...this.#matches(longFlag)]
   }
 
   #matches(pattern: RegExp): string[] {

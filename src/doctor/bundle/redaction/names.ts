@@ -1,10 +1,9 @@
 /** Learns the words that a cluster vouches for. They are in the bundle anyway, so free text can keep them. */
-import { denialsIn } from '../../checks/application/access-denial.js'
 import type { Cause } from '../../diagnose.js'
 import { editDistance } from '../../typos.js'
 import { Mentions } from './mentions.js'
 import { settingWords } from './settings.js'
-import type { Treatment } from './treatment.js'
+import type { CommandOptions, Treatment } from './treatment.js'
 import { vocabulary } from './vocabulary.js'
 import { wordsIn } from './words.js'
 
@@ -19,6 +18,8 @@ export class Names implements Treatment {
   readonly aliases = new Map<string, Set<string>>()
   /** The values of variables and arguments that have several words. A log can repeat one, and each of its words can be known. */
   readonly phrases = new Set<string>()
+  /** The commands of several words, by their words in one line. The kubelet repeats those of probes and hooks. */
+  readonly commands = new Map<string, { readonly words: readonly string[]; readonly options: CommandOptions }>()
   /** The programs that a container runtime could not start. */
   readonly programs = new Set<string>()
   /** The Secrets and ConfigMaps that both the diagnosis and an object name. */
@@ -43,12 +44,13 @@ export class Names implements Treatment {
   }
 
   hidden = (value: string): string => value
+  annotation = (_: string, value: string): string => value
+  /** A program can write anything to its log, so free text vouches for nothing. */
+  text = (value: string): string => value
 
-  text(value: string): string {
-    for (const { verb, resource, group, namespace, objectName } of denialsIn(value.split('\n')))
-      this.name(`${verb} ${resource} ${group} ${namespace} ${objectName}`)
-    for (const [, program = ''] of value.matchAll(/exec: "([^"]+)"/g)) this.programs.add(program)
-    return value
+  startError(message: string): string {
+    for (const [, program = ''] of message.matchAll(/exec: "([^"]+)"/g)) this.programs.add(program)
+    return message
   }
 
   configuration(value: string): string {
@@ -78,8 +80,11 @@ export class Names implements Treatment {
     this.aliases.set(key, (this.aliases.get(key) ?? new Set<string>()).add(name))
   }
 
-  command(words: readonly string[]): readonly string[] {
-    this.#mentions.add(words.join(' '))
+  command(words: readonly string[], options: CommandOptions): readonly string[] {
+    const line = words.join(' ')
+    if (options.program) this.name(options.program)
+    if (/\s/.test(line)) this.commands.set(line, { words, options })
+    this.#mentions.add(line)
     for (const word of words) this.#notePhrase(word.replace(/^--[\w-]+=/, ''))
     return words
   }
@@ -88,14 +93,26 @@ export class Names implements Treatment {
     if (/^\w+(?: \w+){2,}$/.test(value.trim())) this.phrases.add(value.trim())
   }
 
-  /** Learns the names that a diagnosis is about although no object has them. After a colon, a cause can quote a log, which proves nothing. */
-  learnMistakes(causes: readonly Cause[]): void {
+  /** Returns the hosts, variables and flags that settings refer to, whether or not they exist. */
+  mentioned(): ReadonlySet<string> {
+    return new Set(this.#mentions.all(this.aliases))
+  }
+
+  /**
+   * Learns the names that a diagnosis is about although no object has them. A cause can quote a log or a spec, so it never vouches for one
+   * of the `privateParts` of a spec.
+   */
+  learnMistakes(causes: readonly Cause[], privateParts: ReadonlySet<string>): void {
+    const withheld = new Set([...privateParts].map((part) => part.toLowerCase()))
+    const learn = (name: string): void => {
+      if (!withheld.has(name.toLowerCase())) this.name(name)
+    }
     const text = causes.map(({ cause }) => cause).join('\n')
-    for (const name of this.#mentions.confirmed(text, [...this.#seen], this.aliases)) this.name(name)
+    for (const name of this.#mentions.confirmed(text, [...this.#seen], this.aliases)) learn(name)
     for (const [, name = ''] of text.matchAll(/(?:Secret|ConfigMap) [\w-]+\/([\w.-]+)/g)) if (this.has(name)) this.reported.add(name)
     const known = [...vocabulary, ...this.#words]
     const words = new Set(wordsIn(text.replace(/: .*/g, '').toLowerCase()).flatMap((word) => word.split('/')))
-    for (const word of words) if (!this.has(word) && !vocabulary.has(word) && isMisspelling(word, known)) this.name(word)
+    for (const word of words) if (!this.has(word) && !vocabulary.has(word) && isMisspelling(word, known)) learn(word)
   }
 }
 

@@ -28,6 +28,7 @@ const nameFields = fieldSet(`accessModes acquireTime action add address addressT
   unhealthyPodEvictionPolicy updateRevision username values verbs version versions volumeBindingMode volumeMode volumeName volumesInUse
   whenUnsatisfiable`)
 const textFields = fieldSet('message note path url nonResourceURLs')
+const startFailures = fieldSet('StartError RunContainerError CreateContainerError ContainerCannotRun')
 const portFields = fieldSet('port targetPort containerPort hostPort nodePort')
 const quantityMaps = fieldSet(
   'allocatable allocatedResources capacity default defaultRequest hard limits max maxLimitRequestRatio min overhead requests',
@@ -57,7 +58,12 @@ export function treatReply([, path = '', form]: readonly string[], reply: Reply,
   // A server may ignore the request for metadata and return whole objects.
   const isMetadata = form === 'metadata' || /^\/api\/v1\/(?:namespaces\/[^/]+\/)?secrets\b/.test(path)
   if (isMetadata) return { status, json: treatObject(metadataOf(json), treatment) }
-  return { status, json: isCustomList(path) ? treatCustomList(reducedList(json), treatment) : treatObject(json, treatment) }
+  return { status, json: treatList(json, isCustomList(path), treatment) }
+}
+
+/** Treats a list of custom resources, or any response of a built-in API. */
+export function treatList(list: Fields, isCustom: boolean, treatment: Treatment): unknown {
+  return isCustom ? treatCustomList(reducedList(list), treatment) : treatObject(list, treatment)
 }
 
 function treatCustomList({ metadata, items }: Fields, treatment: Treatment): unknown {
@@ -130,7 +136,7 @@ function mapTreatment(
   field: string,
 ): ((key: string, value: string) => string) | undefined {
   if (field === 'labels') return (key, value) => treatment.label(key, value)
-  if (field === 'annotations') return (key, value) => (annotationsRead.test(key) ? treatment.name(value) : treatment.hidden(value))
+  if (field === 'annotations') return (key, value) => (annotationsRead.test(key) ? treatment.name(value) : treatment.annotation(key, value))
   if (quantityMaps.has(field)) return (_, value) => treatment.name(value)
   if (freeFormMaps.has(field) && !('kind' in map && 'apiGroup' in map)) return (_, value) => treatment.hidden(value)
   if (!isSelector(map, field)) return undefined
@@ -140,9 +146,13 @@ function mapTreatment(
   }
 }
 
+/** Runtimes report the exit code 128 for a program that did not start. Any other message of a container can be the end of its log. */
+const isStartFailure = ({ reason, exitCode }: Fields): boolean => exitCode === 128 || startFailures.has(String(reason))
+
 /** Treats the fields whose meaning depends on their neighbors. Returns undefined for any other field. */
 function treatInContext(object: Record<string, unknown>, key: string, treatment: Treatment, field: string): unknown {
   const { name, image, metadata, [key]: item } = object
+  if (key === 'message' && typeof item === 'string' && isStartFailure(object)) return treatment.startError(item)
   if (field === 'env' && key === 'value') return treatAll(item, (value) => treatment.variable(String(name), value))
   if (key === 'valueFrom' && isRecord(item) && isRecord(item.configMapKeyRef))
     treatment.alias(String(name), String(item.configMapKeyRef.key))
@@ -155,7 +165,9 @@ function treatInContext(object: Record<string, unknown>, key: string, treatment:
   if ((key !== 'command' && key !== 'args') || !Array.isArray(item)) return undefined
   const words = item.map(String)
   const isComponent = components.test(String(name)) || String(image).startsWith('quorate/')
-  return isComponent ? words.map((word) => treatment.configuration(word)) : treatment.command(words, { isInit: field === 'initContainers' })
+  if (isComponent) return words.map((word) => treatment.configuration(word))
+  const program = key === 'command' ? words[0]?.match(/^[a-z./][a-z\d_./-]*$/)?.[0] : undefined
+  return treatment.command(words, { isInit: field === 'initContainers', program })
 }
 
 /** Returns the part of a Secret's managed fields that names its keys, or of a CRD's that shows a webhook. The rest can repeat values. */

@@ -1,16 +1,19 @@
 /** Removes every value that nothing vouches for. It keeps variables and commands only in the forms that checks read. */
+import { denialsIn } from '../../checks/application/access-denial.js'
 import { targetsOf } from '../../checks/network/client-targets.js'
 import { redact } from '../../host/redact.js'
 import { bootstrapTokenId, type Names } from './names.js'
 import type { Placeholders } from './placeholders.js'
 import { exceptPublicKeys } from './public-keys.js'
-import type { Treatment } from './treatment.js'
+import type { CommandOptions, Treatment } from './treatment.js'
 import { shellWords, vocabulary } from './vocabulary.js'
 import { isKnownHost, knownSchemeOf, redactWords, type WordPolicy, wordsIn } from './words.js'
 
 const javaHeap = /(-Xmx\d{1,6}[mMgG]\b)/
 /** A host has already replaced this key with its size and a salted fingerprint, by which checks compare encryption keys. */
 const encryptionKey = /((?<=\bsecret"?: *["']?)redacted-\d+-[\da-f]{12}(?:-\d+bytes)?)/
+/** The places where the kubelet's messages repeat the command of a probe or hook. */
+const quotedCommand = /(?<=(?:command|timed out:) ["']).+?(?=["'] (?:timed out|exited))|(?<=hook \(\[).+?(?=\]\) for )/g
 const wellKnownLabel =
   /(?:^|\.)(?:kubernetes|k8s)\.io\/|^(?:component|tier|k8s-app|app|job-name|controller-revision-hash|pod-template-hash)$/
 const helmStatus = /^(?:deployed|failed|superseded|unknown|uninstall(?:ed|ing)|pending-(?:install|upgrade|rollback))$/
@@ -19,10 +22,13 @@ export class Redactor implements Treatment {
   readonly #names: Names
   readonly #policy: WordPolicy
   readonly #phrases: readonly string[]
+  readonly #privateParts: ReadonlySet<string>
   /** Most messages of a large cluster repeat. */
   readonly #texts = new Map<string, string>()
 
-  constructor(names: Names, placeholders: Placeholders) {
+  /** `privateParts` are the strings from specs that no message can vouch for. */
+  constructor(names: Names, placeholders: Pick<Placeholders, 'hide'>, privateParts: ReadonlySet<string> = new Set()) {
+    this.#privateParts = new Set([...privateParts].map((part) => part.toLowerCase()))
     this.#names = names
     const isName = names.has
     this.#policy = {
@@ -37,6 +43,8 @@ export class Redactor implements Treatment {
   name = (value: string): string => value.replace(bootstrapTokenId, this.hidden)
   hidden = (value: string): string => this.#policy.hide(value)
   selectorKey = (key: string): string => key
+  annotation = (_: string, value: string): string => this.hidden(value)
+  startError = (message: string): string => this.text(message)
   port(): void {}
   alias(): void {}
 
@@ -46,12 +54,15 @@ export class Redactor implements Treatment {
     // A password that is a known word would stay, so the patterns of the live report run first.
     const rest = this.#phrases.reduce(
       (text, phrase) => (text.includes(phrase) ? text.replaceAll(phrase, this.hidden(phrase)) : text),
-      redact(value),
+      redact(value.replace(quotedCommand, (line) => this.#commandLine(line))),
     )
-    const result = this.#words(rest)
+    const result = rest.replace(/.+/g, (line) => this.#words(line, this.#policyFor(line)))
     this.#texts.set(value, result)
     return result
   }
+
+  /** Returns whether every word of a text is on the allowlist. */
+  keeps = (value: string): boolean => this.#words(value) === value
 
   /** Redacts a server's URL, so that `Placeholders.restore` gives the same URL again. */
   url = (value: string): string => this.#words(value)
@@ -85,7 +96,7 @@ export class Redactor implements Treatment {
     return forms.join(' ') === value ? value : [this.hidden(value), ...forms].join(' ')
   }
 
-  command(words: readonly string[], { isInit }: { readonly isInit: boolean }): readonly string[] {
+  command(words: readonly string[], { isInit, program }: CommandOptions): readonly string[] {
     const line = words.join(' ')
     // An init container that waits for a Service names it, and a Job that creates a Secret names that.
     const isWaiting = isInit && /wait|until|while/i.test(line)
@@ -97,20 +108,37 @@ export class Redactor implements Treatment {
       isName: (word) => isWaiting && this.#policy.isName(word),
       isKnown: (word) =>
         shellWords.has(word) ||
+        /^-[a-z]$/.test(word) ||
         this.#isPort(word) ||
         named.includes(word) ||
         reported.includes(word) ||
         (reported.length > 0 && /^(?:secret|configmap)$/.test(word)),
     }
-    return words.map((word) => {
+    return words.map((word, at) => {
+      if (at === 0 && program) return program
       // The runtime's error quotes the program, and checks compare the two.
-      if (this.#names.programs.has(word)) return this.text(word)
+      if (at === 0 && this.#names.programs.has(word)) return this.text(word)
       return word === '--leader-elect=false' ? word : except(word, javaHeap, (rest) => redactWords(rest, policy))
     })
   }
 
-  #words(text: string): string {
-    return except(text, /(\bredacted-[a-z]+\b)/, (rest) => redactWords(rest, this.#policy))
+  #commandLine(line: string): string {
+    const known = this.#names.commands.get(line)
+    return known ? this.command(known.words, known.options).join(' ') : this.hidden(line)
+  }
+
+  /** The request that the API server denied stays in the line that reports it, and nowhere else. */
+  #policyFor(line: string): WordPolicy {
+    const [denial] = denialsIn([line])
+    if (!denial) return this.#policy
+    const { verb, resource, group, namespace, objectName } = denial
+    const words = wordsIn(`${verb} ${resource} ${group} ${namespace} ${objectName}`.replace(bootstrapTokenId, '').toLowerCase())
+    const kept = words.flatMap((word) => word.split('/')).filter((word) => !this.#privateParts.has(word))
+    return { ...this.#policy, isKnown: (word) => kept.includes(word) || this.#policy.isKnown(word) }
+  }
+
+  #words(text: string, policy: WordPolicy = this.#policy): string {
+    return except(text, /(\bredacted-[a-z]+\b)/, (rest) => redactWords(rest, policy))
   }
 
   /** Returns the references to known variables, such as "$(DB_HOST)". */

@@ -11,6 +11,10 @@ export interface Treatment {
   hidden(value: string): string
   /** A log, a message or a path. */
   text(value: string): string
+  /** The message of a container runtime that could not start a program. */
+  startError(message: string): string
+  /** An annotation that no check reads. */
+  annotation(key: string, value: string): string
   /** A configuration file or command line of a Kubernetes component. */
   configuration(value: string): string
   /** The key of a label that selects objects. */
@@ -21,5 +25,11 @@ export interface Treatment {
   /** An environment variable that takes its value from a key of a ConfigMap. */
   alias(name: string, key: string): void
   /** The command or arguments of an application, a probe or a hook. */
-  command(words: readonly string[], options: { readonly isInit: boolean }): readonly string[]
+  command(words: readonly string[], options: CommandOptions): readonly string[]
+}
+
+export interface CommandOptions {
+  readonly isInit: boolean
+  /** The first word of a `command`, if it is the name or path of a program. */
+  readonly program: string | undefined
 }

@@ -26,5 +26,6 @@ export const numericFlags: ReadonlySet<string> = new Set(flags.flatMap(({ name, 
 /** The words of an application's command line that checks read, and the programs that probes and scripts often run. */
 export const shellWords: ReadonlySet<string> = new Set(
   `bin usr sbin local dev null tmp sh bash ash cat curl wget nc nslookup ping grep echo java node python python3 pg_isready kubectl sleep inf
-  infinity tail while until wait for do done if then else fi true false break exit c e f z http https`.split(/\s+/),
+  infinity tail while until wait for do done if then else fi true false break exit c e f z http https
+  exec test redis-cli mysqladmin mariadb-admin mongosh psql`.split(/\s+/),
 )

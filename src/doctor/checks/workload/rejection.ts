@@ -100,4 +100,4 @@ function quotaText(asked: string, used: string, hard: string): string {
 }
 
 const charactersMax = 200
-const shortened = (text = '') => (text.length > charactersMax ? `${text.slice(0, charactersMax)}...` : text)
+const shortened = (text = '') => (text.length > charactersMax ? `${text.slice(0, charactersMax)} ...` : text)

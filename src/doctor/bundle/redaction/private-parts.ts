@@ -1,0 +1,90 @@
+/**
+ * Finds the parts of spec values that must not appear in any text. The allowlist decides which parts are public. This file decides which
+ * of the others can be recognized outside their value: the plain words of a script or a file cannot, because any sentence may have them.
+ */
+import { redact } from '../../host/redact.js'
+import { isSlip } from '../../typos.js'
+import type { Names } from './names.js'
+import { Placeholders } from './placeholders.js'
+import { Redactor } from './redactor.js'
+import type { SpecValues } from './spec-values.js'
+
+/** A shorter string occurs in unrelated text by chance. */
+export const partLengthMin = 4
+
+const plainWord = /^(?:k8s|[A-Z]*|[A-Z]?[a-z]+(?:[A-Z][a-z]{2,})*)$/
+const separators = /[,;=:()[\]{}<>|\\&?@/]+/
+const filePath = /^\.{0,2}\/[a-z\d_./*-]*;?$/
+const flag = /^--?[a-zA-Z][a-z.-]*$/
+const assignedName = /^[\w.-]+=(?=[^=])/
+const portOrSize = /^(?:\d{1,5}|-Xm[sx]\d{1,6}[mMgG])$/
+const probePaths = ['health', 'healthz', 'healthcheck', 'ready', 'readyz', 'readiness', 'livez', 'liveness', 'status', 'metrics']
+
+/** Returns whether a text has only words as they are in prose and identifiers, without digits and symbols. */
+export const isPlain = (text: string): boolean => text.split(/[\s_.,;:!?$/=(){}[\]-]/).every((word) => plainWord.test(word))
+
+type IsPrivate = (part: string) => boolean
+
+export function privateParts({ settings, addresses, configurations }: SpecValues, names: Names): ReadonlySet<string> {
+  const redactor = new Redactor(names, new Placeholders())
+  const mentioned = names.mentioned()
+  // Most words of scripts and files repeat.
+  const answers = new Map<string, boolean>()
+  const isPrivate: IsPrivate = (part) => {
+    const answer = answers.get(part) ?? (!portOrSize.test(part) && !mentioned.has(part) && !redactor.keeps(part))
+    answers.set(part, answer)
+    return answer
+  }
+  const parts = [
+    ...[...settings].flatMap((value) => partsOfSetting(value, isPrivate)),
+    ...[...addresses].flatMap((value) => partsOfAddress(value, isPrivate)),
+    ...[...settings, ...configurations].flatMap(labeledCredentials).filter(isPrivate),
+  ]
+  return new Set(parts.filter((part) => part.length >= partLengthMin))
+}
+
+const termsOf = (value: string): readonly string[] => value.match(/[^\s"'`]+/g) ?? []
+
+function partsOfSetting(value: string, isPrivate: IsPrivate): readonly string[] {
+  const terms = termsOf(value)
+  const parts = terms.flatMap((term, at) => {
+    const isValue = terms.length === 1 || flag.test(terms[at - 1] ?? '') || assignedName.test(term)
+    return partsOfTerm(term.replace(assignedName, ''), isValue, isPrivate)
+  })
+  const phrase = value.trim().replace(assignedName, '')
+  const isPassphrase = terms.length > 1 && !phrase.includes('\n') && terms.some(isPrivate)
+  return isPassphrase ? [phrase, ...parts] : parts
+}
+
+/** `isValue` is true if the term is all of a value, so that even a plain word can be a password. */
+function partsOfTerm(term: string, isValue: boolean, isPrivate: IsPrivate): readonly string[] {
+  if (term.includes('://')) return partsOfAddress(term, isPrivate)
+  if (filePath.test(term) || (term.startsWith('--') && flag.test(term)) || !isPrivate(term)) return []
+  const words = term.split(separators).filter((word) => (isValue || !isPlain(word)) && isPrivate(word))
+  // The value of a short flag can follow it directly, as in "mysql -pPASSWORD".
+  const attached = /^-[a-z]/i.test(term) ? [term.slice(2)].filter(isPrivate) : []
+  if (words.length === 0) return attached
+  // A password with separators in it is also searched for whole, as in "user:PASSWORD" or "Uid=sa;Pwd=PASSWORD".
+  const fields = [term.slice(term.indexOf(':') + 1), ...term.split(';').map((field) => field.replace(assignedName, ''))]
+  return [term, ...fields.filter(isPrivate), ...words, ...attached]
+}
+
+/** The host stays, because errors about it are of no use without it. */
+function partsOfAddress(address: string, isPrivate: IsPrivate): readonly string[] {
+  const [, user = '', path = '', query = ''] = /^(?:.*?:\/\/)?(?:(.*)@)?[^/?#;]*([^?#;]*).?(.*)$/s.exec(address) ?? []
+  const password = user.slice(user.indexOf(':') + 1)
+  const parameters = query.split(/[&;]/).map((parameter) => parameter.replace(assignedName, ''))
+  // A misspelled path is a common reason for a probe to fail.
+  const segments = path.split(separators).filter((segment) => isPrivate(segment) && !probePaths.some((each) => isSlip(each, segment)))
+  return [...[user, password, ...parameters].filter(isPrivate), ...segments.map((segment) => (isPlain(segment) ? `/${segment}` : segment))]
+}
+
+/** Returns the words that follow a label such as "password:". */
+function labeledCredentials(value: string): readonly string[] {
+  const rest = redact(value)
+  if (rest === value) return []
+  const wordsOf = (text: string): readonly string[] =>
+    termsOf(text).flatMap((term) => [term.replace(assignedName, ''), ...term.split(separators)])
+  const kept = new Set(wordsOf(rest))
+  return wordsOf(value).filter((word) => !kept.has(word))
+}

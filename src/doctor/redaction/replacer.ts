@@ -1,0 +1,94 @@
+/** Replaces known strings in a text, also where a program has escaped them or the doctor has shortened them. */
+import querystring from 'node:querystring'
+import { isPlain, partLengthMin } from '../bundle/redaction/private-parts.js'
+
+/** Stands for a hidden value until the text is complete. It is one character, so that shortening cannot split it. */
+export const hiddenMark = '\uE000'
+
+type Replacement = readonly [original: string, shown: string]
+
+const ellipsis = ' ...'
+const distinctiveLength = 8
+
+export class Replacer {
+  /** The replacements by their first characters, longest first. */
+  readonly #byStart = new Map<string, Replacement[]>()
+  readonly #all: readonly Replacement[]
+  readonly #isPublic: (word: string) => boolean
+
+  /** A string stays if it is only a part of a public word, such as the name of an object. */
+  constructor(replacements: readonly Replacement[], isPublic: (word: string) => boolean) {
+    this.#isPublic = isPublic
+    const forms = new Map(replacements.flatMap(([original, shown]) => formsOf(original.trim()).map((form): Replacement => [form, shown])))
+    this.#all = [...forms].sort(([a], [b]) => b.length - a.length)
+    for (const replacement of this.#all) {
+      const start = replacement[0].slice(0, partLengthMin)
+      const others = this.#byStart.get(start)
+      if (others) others.push(replacement)
+      else this.#byStart.set(start, [replacement])
+    }
+  }
+
+  replace(text: string): string {
+    let result = ''
+    for (let at = 0; at < text.length; ) {
+      const [original, shown] = this.#endAt(text, at) ?? this.#startAt(text, at) ?? [text.charAt(at), text.charAt(at)]
+      result += shown
+      at += original.length
+    }
+    return result
+  }
+
+  /** Finds a string that starts here, and is whole or ends in an ellipsis. */
+  #startAt(text: string, at: number): Replacement | undefined {
+    for (const [original, shown] of this.#byStart.get(text.slice(at, at + partLengthMin)) ?? []) {
+      const length = commonLength(text, at, original)
+      const isWhole = length === original.length
+      // The string itself can continue with the space with which the ellipsis starts.
+      const cut = isWhole ? length : [length, length - 1].find((each) => text.startsWith(ellipsis, at + each))
+      if (cut && this.#standsAlone(text, at, at + cut)) return [original.slice(0, cut), shown.slice(0, shareOf([original, shown], cut))]
+    }
+    return undefined
+  }
+
+  /** Finds the longest end of a string that follows an ellipsis. */
+  #endAt(text: string, at: number): Replacement | undefined {
+    if (!text.endsWith(`${ellipsis} `, at)) return undefined
+    const start = text.slice(at, at + partLengthMin)
+    let longest: Replacement | undefined
+    for (const [original, shown] of this.#all)
+      for (let from = original.indexOf(start, original.length - (text.length - at)); from >= 0; from = original.indexOf(start, from + 1)) {
+        const end = original.slice(from)
+        if (end.length > (longest?.[0].length ?? 0) && text.startsWith(end, at))
+          longest = [end, shown.slice(-shareOf([original, shown], end.length))]
+      }
+    return longest
+  }
+
+  #standsAlone(text: string, from: number, to: number): boolean {
+    const found = text.slice(from, to)
+    const before = /[\w.-]*$/.exec(text.slice(0, from).replace(/\\[nrt]$|%[\dA-F]{2}$/, ' '))?.[0] ?? ''
+    const after = /^[\w.-]*\w/.exec(text.slice(to))?.[0] ?? ''
+    if ((before || after) && !found.includes(' ') && this.#isPublic(before + found + after)) return false
+    if (found.length >= distinctiveLength && !isPlain(found)) return true
+    const isJoined = (left: string, right: string): boolean => /[a-z\d][._-]?$/i.test(left) && /^[._-]?[a-z\d]/i.test(right)
+    return !isJoined(before, found) && !isJoined(found, after)
+  }
+}
+
+/** Returns how much of the replacement stands for `length` characters of the original. */
+const shareOf = ([original, shown]: Replacement, length: number): number => Math.ceil((shown.length * length) / original.length)
+
+function commonLength(text: string, at: number, original: string): number {
+  let length = 0
+  while (length < original.length && text[at + length] === original[length]) length++
+  return length
+}
+
+/** Returns a string as it is, in one line, in the quotes of JSON and Go, and with and without the escapes of a URL. */
+function formsOf(value: string): readonly string[] {
+  const quoted = JSON.stringify(value).slice(1, -1)
+  const encoded = new URLSearchParams({ '': value }).toString().slice(1)
+  const oneLine = value.replace(/\s*\n\s*/g, ' ')
+  return [value, oneLine, quoted, encoded, encoded.replaceAll('+', '%20'), querystring.unescape(value)]
+}

@@ -1,0 +1,113 @@
+import { describe, expect, test } from 'vitest'
+import { collectScene, copiesIn, crashingPod, created, named, type Scene } from '../bundle/testdata/planted.js'
+import type { ClusterView } from '../cluster-view.js'
+import { type Cause, diagnose } from '../diagnose.js'
+import { clipped } from '../text.js'
+import { redactedReport } from './report.js'
+
+const pod = (container: object): object => crashingPod('web', container)
+const variable = (value: string): object => pod({ env: [{ name: 'A', value }] })
+const request = (httpGet: object): object => pod({ livenessProbe: { httpGet } })
+
+/** Returns the cause of a finding with this text, in a cluster that has one object. */
+function reported(object: object, text: string, { group = '', commands = [] as string[] } = {}): Cause | undefined {
+  const found = [{ check: 'a', area: 'application' as const, cause: text, about: [], evidence: [text], remedy: text, commands }]
+  const view: Partial<ClusterView> = { objectsRead: () => [{ group, items: [object] }] }
+  return redactedReport(diagnose([{ found, notChecked: [], checked: 1, isIncomplete: false }]), view as ClusterView).causes[0]
+}
+
+function unready(readinessProbe: object, message = ''): Scene {
+  const { status, ...web } = crashingPod('web', { readinessProbe })
+  const containerStatuses = [{ name: 'main', ready: false, started: true, restartCount: 0, state: { running: { startedAt: created } } }]
+  const involvedObject = { kind: 'Pod', namespace: 'shop', name: 'web', fieldPath: 'spec.containers{main}' }
+  const events = [named('a', { involvedObject, reason: 'Unhealthy', message: `Readiness probe failed: ${message}` })]
+  const pods = [{ ...web, status: { ...status, containerStatuses } }]
+  return { objects: { pods, events } }
+}
+
+describe('a message that repeats a password', () => {
+  const passwords = ['hunter2', 'swordfish', 'blue-falcon', 'Tr0ub4dor&3', 'p@ss:w0rd!', '99887766', 'aB3/dE6+gH9==', 'пароль123']
+  const inUrl = encodeURIComponent
+
+  test.each<[place: string, objectWith: (password: string) => object, group?: string]>([
+    ['a variable', variable],
+    ['a URL in a variable', (it) => variable(`postgres://bob:${inUrl(it)}@db/shop`)],
+    ['a connection string', (it) => variable(`Server=db;Pwd=${it};Uid=sa`)],
+    ['an argument', (it) => pod({ args: ['--login', it] })],
+    ['a long flag', (it) => pod({ args: [`--login=${it}`] })],
+    ['a short flag', (it) => pod({ command: ['mysql', `-p${it}`] })],
+    ['a hook', (it) => pod({ lifecycle: { preStop: { exec: { command: ['sh', '-c', `redis-cli -a '${it}' save`] } } } })],
+    ['a login in a script', (it) => pod({ command: ['sh', '-c', `curl -u bob:${it} db`] })],
+    ['a query', (it) => request({ path: `/ready?a=1&k=${inUrl(it)}` })],
+    ['a header', (it) => request({ httpHeaders: [{ name: 'X-Check', value: it }] })],
+    ['an annotation', (it) => named('a', {}, { annotations: { note: it } })],
+    ['a file', (it) => named('a', { data: { 'app.yaml': `user: bob\npassword: ${it}\n` } })],
+    ["a component's flag", (it) => pod({ name: 'etcd', args: [`--password=${it}`] })],
+    ['a webhook', (it) => named('a', { webhooks: [{ clientConfig: { url: `https://hooks.example.com/?k=${inUrl(it)}` } }] })],
+    ['a custom resource', (it) => named('a', { spec: { auth: { key: it } } }), 'example.com'],
+  ])('from %s is shown without it', (_, objectWith, group) => {
+    const shown = passwords.map((password) => reported(objectWith(password), `login with ${password} failed`, { group }))
+
+    expect(shown.map((cause) => cause?.cause)).toEqual(passwords.map(() => 'login with (hidden) failed'))
+    expect(passwords.filter((password) => JSON.stringify(shown).includes(password))).toEqual([])
+  })
+
+  test('is shown without it, wherever the doctor shortens the message', () => {
+    const password = 'Z9'.repeat(20)
+
+    for (let at = 0; at < 200; at++) {
+      const text = clipped(`${'a '.repeat(at)}${password}${' a'.repeat(200 - at)}`)
+      expect(reported(variable(password), text)?.cause).not.toMatch(/Z9Z9/)
+    }
+  })
+})
+
+test.each([
+  ['a URL from a Secret', pod({}), 'Get "https://bob:admin@db/a?k=admin": EOF', 'Get "https://(hidden)@db/a?(hidden)": EOF'],
+  ['a token in a path', request({ path: '/hook/swordfish' }), 'GET /hook/swordfish', 'GET /hook/(hidden)'],
+  ['a passphrase', variable('purple monkey dishwasher'), 'bad: purple monkey dishwasher', 'bad: (hidden)'],
+  ['a quoted script', pod({ command: ['sh', '-c', 'cat "admin"\ntrue'] }), 'sh -c cat \\"admin\\"\\ntrue', 'sh -c cat "(hidden)" true'],
+])('%s is hidden', (_, object, text, expected) => {
+  expect(reported(object, text)?.cause).toBe(expected)
+})
+
+test.each([
+  ['a host', variable('https://pay.zebra.example/'), 'lookup pay.zebra.example: no such host'],
+  ['a port', variable('18081'), 'it listens on 18081'],
+  ['an IPv6 address', variable('fd00:10::5'), 'no route to fd00:10::5'],
+  ['a file', pod({ args: ['--config=/etc/zebra/app.yaml'] }), 'open /etc/zebra/app.yaml: no such file'],
+  ['a program', pod({ command: ['zebra'] }), 'exec: "zebra": not found'],
+  ['a flag', pod({ args: ['--zebra=1'] }), 'unknown flag --zebra'],
+  ['a misspelled probe', request({ path: '/helthz' }), 'GET /helthz fails'],
+  ['the output of a script', pod({ command: ['sh', '-c', 'echo "the zebra escaped"; exit 1'] }), 'log: the zebra escaped'],
+  ['a longer name', variable('zebra'), 'Service shop/zebra-db does not exist'],
+])('%s stays in the report', (_, object, text) => {
+  expect(reported(object, text)?.cause).toBe(text)
+})
+
+test('a command with a password is left out', () => {
+  const cause = reported(variable('hunter2'), 'Fix it.', { commands: ['kubectl set env pod/web B=hunter2'] })
+
+  expect(cause).toMatchObject({ commands: [], advice: expect.stringContaining('--show-values') })
+  expect(JSON.stringify(cause)).not.toContain('hunter2')
+})
+
+test('a command stays if a script in the cluster has the same words', () => {
+  const command = 'kubectl patch ingress.networking.k8s.io web --type=merge -o jsonpath={.spec} | base64 -d'
+
+  expect(reported(pod({ command: ['sh', '-c', command] }), 'Fix it.', { commands: [command] })?.commands).toEqual([command])
+})
+
+test.each(['Vk3plumOtter', 'admin', '123'])('the password %s of a probe is shown only on request', async (password) => {
+  const command = ['redis-cli', '-a', password, 'ping']
+  const scene = unready({ exec: { command } }, `command "${command.join(' ')}" timed out`)
+
+  const { diagnosis } = await collectScene(scene)
+  const shown = await collectScene(scene, { showsValues: true })
+
+  expect(JSON.stringify(diagnosis)).toContain('redis-cli -a (hidden) ping')
+  expect(JSON.stringify(diagnosis)).not.toContain(password)
+  expect(diagnosis.hidesValues).toBe(true)
+  expect(JSON.stringify(shown.diagnosis)).toContain(command.join(' '))
+  expect(copiesIn(shown.bundle, `-a ${password}`)).toEqual([])
+})
