@@ -261,7 +261,7 @@ test('an address in a mounted file is compared with its Service', async () => {
 })
 
 test('a manifest that cannot be evaluated costs only the changes', async () => {
-  const deep = `{"data":{"a":${'['.repeat(50_000)}${']'.repeat(50_000)}}}`
+  const deep = `{"data":{"a":${'['.repeat(125_000)}${']'.repeat(125_000)}}}`
   await create(resources.configMaps, { metadata: { name: 'settings', annotations: { [lastAppliedAnnotation]: deep } }, data: { b: 'c' } })
   await create(resources.deployments, web({ image: 'web:1+2', envFrom: [{ configMapRef: { name: 'settings' } }] }))
   await wait(1)

@@ -4,7 +4,7 @@ import { simulationPrefix } from '../../../api/well-known.js'
 import { isCustomGroup } from '../../checks/resources/custom-objects.js'
 import { type Fields, fieldsOf } from '../../checks/resources/fields.js'
 import type { ReadObjects } from '../../cluster-view.js'
-import { treatAll, treatObject } from './objects.js'
+import { treatObject } from './objects.js'
 import type { Treatment } from './treatment.js'
 
 /** A treatment that changes nothing, and keeps each distinct value. */
@@ -27,7 +27,16 @@ export class SpecValues implements Treatment {
     if (!isCustom && 'involvedObject' in content) return
     const { name, namespace, annotations } = fieldsOf(metadata)
     treatObject({ metadata: { name, namespace, annotations }, ...(isCustom ? {} : content) }, this)
-    if (isCustom) treatAll(content, (value, field) => (field === 'kind' || field === 'apiVersion' ? value : this.hidden(value)))
+    if (isCustom) this.#addStrings(content)
+  }
+
+  /** A custom resource can be nested too deeply for recursion. */
+  #addStrings(content: Fields): void {
+    const pending: unknown[] = [content]
+    for (const value of pending) {
+      if (typeof value === 'string') this.settings.add(value)
+      else for (const [field, item] of Object.entries(value ?? {})) if (field !== 'kind' && field !== 'apiVersion') pending.push(item)
+    }
   }
 
   name = (value: string): string => value
