@@ -5,6 +5,7 @@ import { type LocalContext, clusterUnknown, saveTimeoutScale, withClusterLock } 
 import { checkClusterName } from './home/cluster-state.js'
 import { removeDiscarded } from './home/discard.js'
 import { clusterPaths } from './home/paths.js'
+import { isAbandonedCopy, rejectIncompleteCopy } from './incomplete-copy.js'
 import { hostsProvider } from './providers/hosts/provider.js'
 import { processesProvider } from './providers/processes/provider.js'
 import type { UpOutcome, Provider } from './providers/provider.js'
@@ -17,8 +18,10 @@ export function providerOf({ home }: LocalContext, name: string): Provider | und
   return providers.find((provider) => provider.owns(clusterPaths(home, name)))
 }
 
+/** Throws QuorateError if the cluster is an incomplete copy. */
 export function findCluster(context: LocalContext, name: string): LocalCluster | undefined {
   checkClusterName(name)
+  rejectIncompleteCopy(context, name)
   return providerOf(context, name)?.open(context, name)
 }
 
@@ -27,6 +30,12 @@ export function openCluster(context: LocalContext, name: string): LocalCluster {
   const cluster = findCluster(context, name)
   if (!cluster) throw clusterUnknown(context, name)
   return cluster
+}
+
+/** Works as `openCluster` does, but also opens an incomplete copy, so that the user can stop it and read its logs. */
+export function openEvenIfIncomplete(context: LocalContext, name: string): LocalCluster {
+  checkClusterName(name)
+  return providerOf(context, name)?.open(context, name) ?? openCluster(context, name)
 }
 
 /** The provider of an existing cluster rejects options that do not match it, including another runtime. */
@@ -44,4 +53,9 @@ export function removeCluster(context: LocalContext, name: string): Promise<bool
     removeDiscarded(context.home)
     return (providerOf(context, name) ?? processesProvider).delete(context, name)
   })
+}
+
+/** Deletes the cluster only if it is a copy that no command will finish, and returns whether it was one. */
+export function removeAbandonedCopy(context: LocalContext, name: string): Promise<boolean> {
+  return withClusterLock(context, name, async () => isAbandonedCopy(context, name) && processesProvider.delete(context, name))
 }

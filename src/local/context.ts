@@ -80,11 +80,16 @@ export async function withClusterLock<T>({ home, platform, clock }: LocalContext
 
 /** Takes a lock file for this process unless a running process holds it. Removing the file releases the lock. */
 export function tryLock(file: string, platform: Platform): boolean {
-  const me = JSON.stringify({ pid: process.pid, start: platform.startOf(process.pid) ?? '' })
-  return tryLockFile(file, me, (held) => !isAlive(held, platform))
+  return tryLockFile(file, holderRecord(platform), (held) => !isHolderAlive(held, platform))
 }
 
-function isAlive(held: string, platform: Platform): boolean {
+/** Returns the text that identifies this process, even after its PID is reused. */
+export function holderRecord(platform: Platform): string {
+  return JSON.stringify({ pid: process.pid, start: platform.startOf(process.pid) ?? '' })
+}
+
+/** Returns whether the process of a `holderRecord` is running. */
+export function isHolderAlive(held: string, platform: Platform): boolean {
   try {
     const { pid, start } = JSON.parse(held) as { pid: number; start: string }
     return platform.startOf(pid) === start

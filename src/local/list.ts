@@ -3,6 +3,7 @@ import { QuorateError } from '../base/errors.js'
 import { providerOf } from './clusters.js'
 import type { LocalContext } from './context.js'
 import { listClusterNames, apiUrl, type StoreKind } from './home/cluster-state.js'
+import { isIncompleteCopy } from './incomplete-copy.js'
 import type { ClusterSummary } from './providers/provider.js'
 import { type DistributionStatus, distributionOf } from './status/distribution.js'
 
@@ -13,7 +14,7 @@ export type ListedCluster = ReadableCluster | { readonly name: string; readonly 
 
 interface ReadableCluster extends DistributionStatus {
   readonly name: string
-  readonly state: 'Running' | 'Degraded' | 'Down'
+  readonly state: 'Running' | 'Degraded' | 'Down' | 'Incomplete'
   readonly controlPlanes: number
   readonly workers: number
   readonly store: StoreKind
@@ -39,7 +40,7 @@ async function listedCluster(context: LocalContext, name: string): Promise<Liste
   const { state, parts, controlPlanes, workers } = summary
   return {
     name,
-    state: overallState(parts),
+    state: isIncompleteCopy(context, name) ? 'Incomplete' : overallState(parts),
     controlPlanes,
     workers,
     store: state.store,

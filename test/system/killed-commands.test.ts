@@ -1,5 +1,5 @@
 /** Kills local commands at the points that need the most care. `make suite NAME=interrupted` tries every point. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
 import {
@@ -7,7 +7,9 @@ import {
   expectDeleted,
   expectNodes,
   expectProcesses,
+  expectWholeCopy,
   killAfter,
+  saveSource,
   soon,
   upSmallest,
 } from '../lab/interrupted/local-cluster.js'
@@ -39,6 +41,29 @@ describe.skipIf(process.platform !== 'linux' || !isOnPath('kubectl'))('a local c
     await cluster.quorate('delete')
     expectDeleted(cluster)
     expect(readFileSync(other, 'utf8')).not.toContain('quorate-dev')
+  })
+
+  it('is not usable as a copy until up --from has finished', async () => {
+    const cluster = clusterForTest()
+    const upFrom = saveSource(cluster)
+    const rejected = { code: 1, stderr: expect.stringContaining('is an incomplete copy') }
+    await killAfter(cluster, /write store\/create/, ...upSmallest)
+
+    await killAfter(cluster, /write store\/data\.mdb/, ...upFrom)
+    expect(await cluster.tryQuorate(...upSmallest)).toMatchObject(rejected)
+
+    await killAfter(cluster, /write kubeconfig$/, ...upFrom)
+    for (const args of [upSmallest, ['status'], ['start', 'cp-1']]) expect(await cluster.tryQuorate(...args)).toMatchObject(rejected)
+    expect(await cluster.quorate('list')).toContain('Incomplete')
+    await cluster.quorate('logs', 'store')
+
+    await cluster.quorate(...upFrom)
+    await expectWholeCopy(cluster)
+    await expectProcesses(cluster, ['cp-1', 'fleet', 'lb', 'store'])
+
+    await cluster.quorate('down')
+    rmSync(join(cluster.home, 'clusters/dev/cluster.json'))
+    expect((await cluster.tryQuorate(...upFrom)).stderr).toContain('already exists')
   })
 
   it('can be deleted before it has a cluster.json', async () => {

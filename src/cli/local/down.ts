@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { withExamples } from '../../component-base/help-examples.js'
-import { openCluster, removeCluster } from '../../local/clusters.js'
+import { openEvenIfIncomplete, removeCluster } from '../../local/clusters.js'
 import { listClusterNames } from '../../local/home/cluster-state.js'
 import { existingText } from '../foreign-commands.js'
 import { clusterArgument, clusterOf } from './cluster-option.js'
@@ -14,7 +14,7 @@ export function addDown(program: Command): void {
     .action(async (given: string | undefined) => {
       const context = localContext()
       const name = clusterOf(context, given)
-      const stopped = await openCluster(context, name).down()
+      const stopped = await openEvenIfIncomplete(context, name).down()
       console.log(
         stopped.length > 0
           ? `Stopped cluster "${name}". Run \`quorate up ${name}\` to start it again.`

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { escapeText } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
-import { openCluster } from '../../local/clusters.js'
+import { openEvenIfIncomplete } from '../../local/clusters.js'
 import { clusterOf, clusterOption } from './cluster-option.js'
 import { localContext } from './context.js'
 import { wholeNumber } from './values.js'
@@ -26,7 +26,7 @@ export function addLogs(program: Command): void {
       const ending = new AbortController()
       process.on('SIGINT', () => ending.abort())
       const name = clusterOf(context, cluster)
-      await openCluster(context, name).logs({
+      await openEvenIfIncomplete(context, name).logs({
         target,
         follow: follow ?? false,
         tail,

@@ -1,4 +1,4 @@
-/** Reads the source of `quorate up --from`, and plans the cluster that holds its copy. It creates nothing. */
+/** Reads the source of `quorate up --from`, and plans the cluster that holds its copy. It creates no cluster. */
 import { existsSync } from 'node:fs'
 import { counted } from '../../base/counted.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
@@ -8,10 +8,11 @@ import { readFileCopy } from '../../copy/read/files.js'
 import { readLiveCopy } from '../../copy/read/live.js'
 import { seedOf } from '../../copy/seed/seed.js'
 import { settingsOf } from '../../copy/seed/settings.js'
-import { findCluster } from '../../local/clusters.js'
+import { findCluster, removeAbandonedCopy } from '../../local/clusters.js'
 import { copyNeedsNewCluster } from '../../local/config/layout/differences.js'
 import type { UpOptions } from '../../local/config/options.js'
 import { defaultClusterName, type LocalContext } from '../../local/context.js'
+import { isAbandonedCopy } from '../../local/incomplete-copy.js'
 import { accessOf, clientOf } from '../doctor/target.js'
 import { type UpFlags, type UpRequest, upRequest } from './up-request.js'
 
@@ -20,7 +21,8 @@ type Work = Pick<UpOptions, 'progress' | 'signal'>
 export async function copyRequest(context: LocalContext, given: string | undefined, flags: UpFlags, work: Work): Promise<UpRequest> {
   const name = given ?? defaultClusterName
   checkFlags(flags)
-  if (findCluster(context, name)) throw copyNeedsNewCluster(name)
+  const startsOver = isAbandonedCopy(context, name)
+  if (!startsOver && findCluster(context, name)) throw copyNeedsNewCluster(name)
   const copy = await readSource(context, flags, work)
   work.signal.throwIfAborted()
   const seed = seedOf(copy)
@@ -28,6 +30,7 @@ export async function copyRequest(context: LocalContext, given: string | undefin
   if (hasNodes && flags.zones && !flags.workers) throw conflict('--zones', 'the copied nodes keep their own zones')
   work.progress.done(escapeLine(`Read ${counted(copy.objects.length + copy.manifests.length, 'object')} from ${copy.source}`))
   for (const { message } of seed.gaps) work.progress.done(escapeLine(`Warning: ${message}`))
+  if (startsOver && (await removeAbandonedCopy(context, name))) work.progress.done('Deleted the incomplete copy of an earlier command')
   const workers = flags.workers ?? (hasNodes ? 0 : undefined)
   // The explicit runtime and distribution override the defaults from environment variables.
   const request = await upRequest(context, name, { ...flags, runtime: 'sim', distribution: 'quorate', workers, ipFamily }, undefined, work)

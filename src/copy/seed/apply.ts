@@ -17,12 +17,13 @@ const options = { fieldManager: 'quorate', fieldValidation: 'Strict' } as const
 const crdTimeoutMs = 10_000
 
 /** Returns a Gap for each manifest that the API server rejects. It applies the others, and creates their Namespaces if necessary. */
-export async function applyManifests(client: Client, manifests: readonly UnknownObject[]): Promise<Gap[]> {
+export async function applyManifests(client: Client, manifests: readonly UnknownObject[], signal?: AbortSignal): Promise<Gap[]> {
   if (manifests.length === 0) return []
   const gaps: Gap[] = []
   const namespaces = new Set<string>()
   let served = await servedTypes(client, [])
   for (const manifest of manifests.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+    signal?.throwIfAborted()
     const resource = served.get(typeOf(manifest))
     if (!resource) {
       gaps.push(gapOf(manifest, `the cluster has no such kind in ${manifest.apiVersion}. Check the apiVersion, or add the CRD`))
@@ -38,11 +39,17 @@ export async function applyManifests(client: Client, manifests: readonly Unknown
       await write(client.resource<UnknownObject>(resource), object, builtinKind(resource) !== undefined)
       if (resource.resource === 'customresourcedefinitions') served = await servedTypes(client, typesOf(manifest))
     } catch (error) {
-      if (!(error instanceof StatusError)) throw error
+      if (!(error instanceof StatusError) || isOutage(error)) throw error
       gaps.push(gapOf(object, error.message))
     }
   }
   return gaps
+}
+
+/** Returns whether the cluster failed, rather than the manifest. A webhook that rejects a manifest can respond with any code. */
+function isOutage({ code, message }: StatusError): boolean {
+  if (/(?:admission|calling) webhook "/.test(message)) return false
+  return code === 429 || code > 500 || message.includes('database space exceeded')
 }
 
 /** Returns the position of a manifest in the order of writes. A fail-closed webhook comes last, because it can block its own pods. */

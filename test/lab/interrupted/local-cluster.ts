@@ -1,5 +1,5 @@
 /** A local cluster whose commands a test can kill. It reads /proc, so it needs Linux. */
-import { mkdtempSync, readdirSync, readFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -101,4 +101,17 @@ export async function saveNote(cluster: TestCluster): Promise<string[]> {
   await writeNote(cluster, 'saved')
   await cluster.quorate('etcd', 'snapshot', 'save', file, '-c', 'dev')
   return ['etcd', 'snapshot', 'restore', file, '-c', 'dev', '--force']
+}
+
+/** Saves a source with an exported object and a manifest, and returns the arguments that copy it. */
+export function saveSource({ home }: TestCluster): string[] {
+  const file = join(home, 'source.json')
+  const items = [{ name: 'exported', uid: 'uid-1' }, { name: 'manifest' }].map((metadata) => ({ metadata }))
+  writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'NamespaceList', items }))
+  return [...upSmallest, `--from=${file}`]
+}
+
+export async function expectWholeCopy(cluster: TestCluster): Promise<void> {
+  await cluster.kubectl('get', 'namespace/exported', 'namespace/manifest')
+  expect(await cluster.quorate('list')).toContain('Running')
 }

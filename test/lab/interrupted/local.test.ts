@@ -9,10 +9,12 @@ import {
   expectDeleted,
   expectNodes,
   expectProcesses,
+  expectWholeCopy,
   killAfter,
   readNote,
   runUntil,
   saveNote,
+  saveSource,
   upSmallest,
   writeNote,
 } from './local-cluster.js'
@@ -60,6 +62,16 @@ const long = { timeout: 1_800_000 }
 const canRun = process.platform === 'linux' && isOnPath('kubectl')
 const hasEtcd = isOnPath('etcd') && (isOnPath('etcdutl') || isOnPath('etcdctl'))
 const smallest = ['cp-1', 'fleet', 'lb', 'store']
+
+it.skipIf(!canRun)('finishes a copy', long, async () => {
+  const cluster = clusterForTest()
+  const check = async (): Promise<void> => {
+    await expectWholeCopy(cluster)
+    await cluster.quorate('delete', 'dev')
+  }
+
+  await sweep(cluster, { args: saveSource(cluster), finished: /already exists/, check })
+})
 
 // With etcd, only the effects that differ from those with the embedded store are repeated.
 for (const { store, at } of [

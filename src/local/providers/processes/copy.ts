@@ -2,7 +2,7 @@
 import type { UnknownObject } from '../../../api/object.js'
 import type { Client } from '../../../client/client.js'
 import type { Seed } from '../../../copy/seed/seed.js'
-import type { Progress } from '../../config/options.js'
+import type { UpOptions } from '../../config/options.js'
 import type { LocalContext } from '../../context.js'
 import type { ClusterPaths } from '../../home/paths.js'
 import { escapeLine } from '../../../base/terminal-text.js'
@@ -20,11 +20,11 @@ export async function fillStore({ clock }: LocalContext, paths: ClusterPaths, ob
 }
 
 /** Applies the seed's manifests, reports the rejected ones, and closes the client. */
-export async function finishCopy(client: Client, { manifests }: Seed, progress: Progress): Promise<void> {
+export async function applySeed(client: Client, { manifests }: Seed, { progress, signal }: UpOptions): Promise<void> {
   const { applyManifests } = await import('../../../copy/seed/apply.js')
   if (manifests.length > 0) progress.working('Applying the manifests')
   try {
-    for (const { message } of await applyManifests(client, manifests)) progress.done(escapeLine(`Warning: ${message}`))
+    for (const { message } of await applyManifests(client, manifests, signal)) progress.done(escapeLine(`Warning: ${message}`))
   } finally {
     await client.close()
   }

@@ -17,6 +17,7 @@ import { type LocalContext, processesOf } from '../../context.js'
 import { type RuntimeKind, type StoreKind, writeState } from '../../home/cluster-state.js'
 import { clusterPaths } from '../../home/paths.js'
 import { controlPlanePorts, etcdMemberPorts, fleetPort, loadBalancerPort } from '../../home/port-allotment.js'
+import { markCopyIncomplete } from '../../incomplete-copy.js'
 import {
   type AdminConfigs,
   createAdminConfigs,
@@ -65,6 +66,7 @@ export async function createCluster(context: LocalContext, shape: ClusterShape):
   const paths = clusterPaths(home, shape.name)
   const etcd = releaseEtcd(context, shape.layout?.settings)
   const etcdVersion = shape.store === 'embedded' ? undefined : installedEtcd(context.platform, etcdVersionText, etcd)
+  if (shape.objects) markCopyIncomplete(context, shape.name)
   makeDirectory(paths.dir)
   const nowMs = clock.now()
   const state = plan(context, { ...shape, etcdVersion }, nowMs)

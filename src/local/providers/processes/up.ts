@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { progressLimit } from '../../../base/progress-limit.js'
+import type { Seed } from '../../../copy/seed/seed.js'
 import { selectContext } from '../../api/kubeconfig-merge.js'
 import { type WrittenContext, writeContext } from '../../api/user-kubeconfig.js'
 import { layoutDifferences, clusterDiffers, copyNeedsNewCluster, flagDifferences } from '../../config/layout/differences.js'
@@ -13,6 +14,7 @@ import { reservedBlocks, apiUrl, runtimeKinds } from '../../home/cluster-state.j
 import { clusterPaths } from '../../home/paths.js'
 import { portInUse, type BlockClaim, claimFreeBlock, isPortFree } from '../../home/port-allotment.js'
 import type { StartedProcess } from '../../home/process-table.js'
+import { copyIncomplete, markCopyComplete, rejectIncompleteCopy } from '../../incomplete-copy.js'
 import { checkContainerNeeds, containerWarnings, thisContainerMachine } from '../../linux/container-needs.js'
 import { killOutdatedBalancer } from './balancer-backends.js'
 import { giveAdminRsaKey, restrictKubeletClients } from './certificates/outdated.js'
@@ -38,7 +40,8 @@ import {
 import { failure, untilCandidatesStarted, watchStaticPods, withLoggedProblems } from './started.js'
 import { type ControlPlane, nodeNames } from './state.js'
 import { finishRestore } from './store/restore.js'
-import { finishCopy } from './copy.js'
+import { mayHoldData } from './store/store-access.js'
+import { applySeed } from './copy.js'
 
 export interface UpReport {
   readonly cluster: ProcessCluster
@@ -60,7 +63,7 @@ export async function up(context: LocalContext, options: UpOptions): Promise<UpR
     const launched = await withClusterLock(context, name, async () => launch(context, await prepare(context, options, claims), options))
     await settle(context, launched, options)
     const { cluster, created, started, renewed } = launched
-    if (options.seed) await finishCopy(connectAsSuperAdmin(context, cluster), options.seed, options.progress)
+    if (options.seed) await finishCopy(context, launched, options.seed, options)
     return { cluster, created, started: started.map((each) => each.name), renewed }
   } finally {
     for (const claim of claims) await claim.release()
@@ -87,9 +90,9 @@ interface Launched extends Prepared {
 
 async function prepare(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<Prepared> {
   const { progress } = options
+  rejectIncompleteCopy(context, options.name)
   const existing = (options.mustExist ? openProcessCluster : findProcessCluster)(context, options.name)
-  // A directory without a cluster.json can still hold data.
-  if (options.seed && existsSync(clusterPaths(context.home, options.name).store)) throw copyNeedsNewCluster(options.name)
+  if (options.seed && (existing || mayHoldData(clusterPaths(context.home, options.name)))) throw copyNeedsNewCluster(options.name)
   if (existing) checkUnchanged(existing, options)
   if ((existing ? existing.state.realNode?.runtime : options.runtime) === 'cri') {
     const machine = thisContainerMachine(context.platform)
@@ -196,13 +199,34 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
         checkNotTakenOver(launched)
         if (signal.aborted || launched.created) await undo(context, launched, progress)
       })
-    if (signal.aborted) throw new QuorateError('Interrupted', 'interrupted: the processes that this command started have been stopped')
+    if (signal.aborted) throw interrupted()
     throw timedOut && error instanceof QuorateError ? withLoggedProblems(error, started) : error
   } finally {
     cancel()
     late.abort()
     await client.close()
   }
+}
+
+/** Adds the rest of a copy's objects. As in `settle`, a failure leaves the processes running, and an interruption stops them. */
+async function finishCopy(context: LocalContext, launched: Launched, seed: Seed, options: UpOptions): Promise<void> {
+  const { name, progress, signal } = options
+  try {
+    await applySeed(connectAsSuperAdmin(context, launched.cluster), seed, options)
+    signal.throwIfAborted()
+  } catch (error) {
+    if (!signal.aborted) throw copyIncomplete(name, `cannot apply the manifests: ${messageOf(error)}`)
+    await withClusterLock(context, name, async () => {
+      checkNotTakenOver(launched)
+      await undo(context, launched, progress)
+    })
+    throw interrupted()
+  }
+  markCopyComplete(context, name)
+}
+
+function interrupted(): QuorateError {
+  return new QuorateError('Interrupted', 'interrupted: the processes that this command started have been stopped')
 }
 
 /** A process that another command has stopped is not a failed start, so the cluster must stay as that command left it. */
