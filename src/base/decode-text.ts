@@ -28,7 +28,11 @@ export function decodeText(bytes: Uint8Array, source: string): string {
 
 /** Removes byte order marks and converts CRLF and CR line ends to "\n". Concatenated files have a mark at the start of each part. */
 export function normalizeText(text: string): string {
-  return text.replace(/\r\n?/g, '\n').replace(/^\ufeff+/gm, '')
+  // A literal pattern needs no memory for its matches. With a general one, a large file takes several times its size.
+  return text
+    .replace(/\r\n/g, '\n')
+    .replace(/\r/g, '\n')
+    .replace(/^\ufeff+/gm, '')
 }
 
 /**

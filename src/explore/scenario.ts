@@ -4,6 +4,7 @@ import { type Shape, validateShape } from '../api/codec/config-shape.js'
 import { parseYamlFile } from '../api/codec/yaml/yaml-file.js'
 import type { UnknownObject } from '../api/object.js'
 import { messageOf, QuorateError } from '../base/errors.js'
+import { inputBudget } from '../base/node/heap.js'
 import { readTextFile } from '../base/node/text-file.js'
 import { isRecord } from '../base/record.js'
 import { readManifests } from '../sdk/objects/manifests.js'
@@ -83,7 +84,7 @@ const shape: Shape = {
 
 /** Throws QuorateError if the file, or a manifest that it names, cannot be used. */
 export function readScenario(file: string): Scenario {
-  const document = parseYamlFile(readTextFile(file), file)
+  const document = parseYamlFile(readTextFile(file), file, inputBudget(file))
   try {
     return scenarioOf(document, dirname(file))
   } catch (error) {

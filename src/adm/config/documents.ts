@@ -12,6 +12,7 @@ import { endpointApiVersion, endpointKind, endpointShape } from '../endpoint/con
 import { kubeletFields } from '../../kubelet/configuration/kubelet-fields.js'
 import { isStringField, knownPart, readFields } from '../../kubelet/configuration/read.js'
 import { isRecord } from '../../base/record.js'
+import { inputBudget } from '../../base/node/heap.js'
 import { fromV1beta3, oldStartTimeout } from './migrate.js'
 import { networkApiVersion, networkKind, networkShape } from './network.js'
 import { type DocumentKind, schemas } from './schemas.js'
@@ -97,6 +98,7 @@ function parsed(text: string, source: string, strictErrors: string[]): Record<st
   let values: unknown[]
   try {
     values = parseYamlDocuments(text, source, {
+      ...inputBudget(source),
       onDuplicateKey: (message) => strictErrors.push(`${message}. Map keys must be unique.`),
       isString: isStringInDocument,
     })

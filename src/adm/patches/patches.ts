@@ -12,6 +12,8 @@ import type { StructSchema } from '../../api/schema/schema.js'
 import { kindCodec } from '../../api/scheme.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { isRecord } from '../../base/record.js'
+import { type InputBudget, InputTooLargeError } from '../../base/input-budget.js'
+import { inputBudget } from '../../base/node/heap.js'
 import { isStringInKind } from '../config/documents.js'
 import type { NodeFiles } from '../machine/node-files.js'
 
@@ -48,10 +50,11 @@ const filePattern = new RegExp(`^(${patchTargets.join('|')})([^.+]*)(?:\\+(strat
 /** Throws QuorateError BadPatch if a file has an invalid name or cannot be parsed. */
 export function readPatches(files: NodeFiles, directory: string): PatchSet {
   if (files.kind(directory) !== 'directory') throw bad(directory, 'is not a directory')
+  const budget = inputBudget(directory)
   const all = files
     .list(directory)
     .toSorted()
-    .map((name) => readPatch(files, `${directory}/${name}`, name))
+    .map((name) => readPatch(files, `${directory}/${name}`, name, budget))
   return {
     targets: new Set(all.map(({ target }) => target)),
     apply<T extends object>(target: PatchTarget, object: T): T {
@@ -62,7 +65,7 @@ export function readPatches(files: NodeFiles, directory: string): PatchSet {
   }
 }
 
-function readPatch(files: NodeFiles, path: string, name: string): FilePatch {
+function readPatch(files: NodeFiles, path: string, name: string, budget: InputBudget): FilePatch {
   const [, target, , type = 'strategic'] = filePattern.exec(name) ?? []
   if (target === undefined)
     throw bad(
@@ -71,8 +74,12 @@ function readPatch(files: NodeFiles, path: string, name: string): FilePatch {
     )
   const patch = { file: path, target: target as PatchTarget, type: type as PatchType }
   try {
-    return { ...patch, patches: parseYamlDocuments(files.read(path) ?? '', path, { isString: (word) => patchesString(patch, word) }) }
+    return {
+      ...patch,
+      patches: parseYamlDocuments(files.read(path) ?? '', path, { ...budget, isString: (word) => patchesString(patch, word) }),
+    }
   } catch (error) {
+    if (error instanceof InputTooLargeError) throw error
     throw bad(path, `cannot be parsed: ${messageOf(error).replace(`${path}: `, '')}`)
   }
 }

@@ -36,11 +36,16 @@ export function parseJsonBody(text: string): JsonValue {
   const isLong = text.length > charactersMax
   const value = isLong && isTextTooDeep(text) ? undefined : (JSON.parse(text) as JsonValue)
   if (value === undefined || (!isLong && isTooDeep(value))) throw new SyntaxError(`exceeded max depth of ${depthMax}`)
-  if (!floatText.test(text) && !hasLongNumber(text)) return value
+  if (!isParsedTwice(text)) return value
   const reader = new ExactReader(text)
   const exact = reader.read()
   if (reader.wholeFloats.size > 0 && typeof exact === 'object' && exact !== null) wholeFloats.set(exact, reader.wholeFloats)
   return exact
+}
+
+/** Returns whether `parseJsonBody` needs a second pass, for floats or long numbers. */
+export function isParsedTwice(text: string): boolean {
+  return floatText.test(text) || hasLongNumber(text)
 }
 
 /** Returns the whole numbers written as floats in a result of `parseJsonBody`. Go does not decode them into integers. */

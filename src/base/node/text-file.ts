@@ -1,7 +1,9 @@
 /** Reads the text files that users write: configuration, manifests, tokens, certificates and keys. */
+import { isAscii } from 'node:buffer'
 import { closeSync, openSync, readSync } from 'node:fs'
-import { decodeText } from '../decode-text.js'
+import { decodeText, encodingOf } from '../decode-text.js'
 import { messageOf, QuorateError } from '../errors.js'
+import type { MemoryBudget } from '../input-budget.js'
 
 const defaultMaxBytes = 64 * 2 ** 20
 const chunkBytes = 2 ** 16
@@ -34,6 +36,23 @@ export function readTextFileIfPresent(path: string): string | undefined {
 /** Works as `readTextFile` does, on standard input. */
 export function readStandardInput(maxBytes = defaultMaxBytes, decode = decodeText): string {
   return readText(0, 'standard input', maxBytes, decode)
+}
+
+/** Returns a function that reserves the memory for a text, and then decodes it. */
+export function decodeWithin(memory: MemoryBudget, decode = decodeText): typeof decodeText {
+  return (bytes, source) => {
+    memory.reserve(decodingBytes(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)))
+    return decode(bytes, source)
+  }
+}
+
+/** V8 needs two bytes for every character of a text that has one beyond Latin-1. Converting line ends makes a second copy. */
+function decodingBytes(bytes: Buffer): number {
+  const byteOrderMarkBytes = 3
+  const lastLatin1Lead = 0xc3
+  const rest = bytes.subarray(byteOrderMarkBytes)
+  const isWidened = encodingOf(bytes) === 'utf-8' && !isAscii(rest) && rest.some((byte) => byte > lastLatin1Lead)
+  return bytes.length * (isWidened ? 2 : 1) * (bytes.includes('\r') ? 2 : 1)
 }
 
 /** Counts bytes while it reads, because a pipe or a device has no size. */

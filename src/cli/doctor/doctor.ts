@@ -4,6 +4,7 @@ import { withExamples } from '../../component-base/help-examples.js'
 import { checkSummaries, explain } from '../../doctor/explain.js'
 import { localContext } from '../local/context.js'
 import { outputOption } from '../local/output.js'
+import { inOwnProcess } from '../own-process.js'
 import { repeated } from '../repeated-flag.js'
 import { type ExamineFlags, examineBundle, examineTarget } from './examine.js'
 import { examineFiles } from './files/examine-files.js'
@@ -91,10 +92,19 @@ export function addDoctor(program: Command): void {
 }
 
 async function examine(flags: Flags): ReturnType<typeof examineTarget> {
-  if (flags.fromBundle !== undefined) return examineBundle(flags.fromBundle)
-  if (flags.from === undefined) return examineTarget(localContext(), flags)
-  const { nowMs, ...result } = await examineFiles(flags.from, flags)
-  console.error(`This is the state at ${new Date(nowMs).toISOString()}. Run the commands against the cluster that was exported.`)
+  const { from, fromBundle } = flags
+  if (fromBundle !== undefined) return examineSaved([fromBundle], () => examineBundle(fromBundle), 'where the bundle was collected')
+  if (from !== undefined) return examineSaved(from, () => examineFiles(from, flags), 'against the cluster that was exported')
+  return examineTarget(localContext(), flags)
+}
+
+async function examineSaved(
+  paths: readonly string[],
+  work: () => ReturnType<typeof examineFiles>,
+  place: string,
+): ReturnType<typeof examineTarget> {
+  const { nowMs, ...result } = await inOwnProcess(paths, work)
+  console.error(`This is the state at ${new Date(nowMs).toISOString()}. Run the commands ${place}.`)
   return result
 }
 

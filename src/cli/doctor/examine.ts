@@ -110,11 +110,10 @@ async function collect(
 }
 
 /** Diagnoses the file of an earlier run instead of a cluster. */
-export async function examineBundle(path: string): Promise<{ name: string; diagnosis: Diagnosis }> {
+export async function examineBundle(path: string): Promise<{ name: string; diagnosis: Diagnosis; nowMs: number }> {
   const bundle = readBundle(path)
   const diagnosis = await diagnoseBundle(bundle, path)
-  console.error(`This is the state at ${new Date(bundle.nowMs).toISOString()}. Run the commands where the bundle was collected.`)
-  return { name: bundle.name, diagnosis }
+  return { name: bundle.name, diagnosis, nowMs: bundle.nowMs }
 }
 
 /** Returns whether the doctor can run without a kubeconfig. Flags that refer to a context, a namespace, Secrets or test pods require one. */

@@ -12,6 +12,7 @@ import { accessOf, clientOf, type TargetFlags, withTargetOptions } from '../doct
 import { localContext } from '../local/context.js'
 import { outputOption } from '../local/output.js'
 import { withStatusLine } from '../local/status-line.js'
+import { inOwnProcess } from '../own-process.js'
 import { repeated } from '../repeated-flag.js'
 
 interface Flags extends TargetFlags {
@@ -77,9 +78,14 @@ async function run(flags: Flags): Promise<void> {
   if (flags.surge !== undefined && flags.lose && !flags.drain)
     throw new QuorateError('BadUsage', '--surge applies only to a drain', { remedy: 'Add --drain, or remove --surge.' })
   const context = localContext()
-  const changes = flags.apply ? readChanges(flags.apply) : []
-  const rehearsal = await withStatusLine(context.clock, process.stderr, 'Reading the cluster', async (onProgress) =>
-    rehearse(await readCopy(context, flags, onProgress), { ...flags, changes, onProgress }),
+  const { from, apply = [] } = flags
+  const work = async (onProgress: (text: string) => void): Promise<Rehearsal> => {
+    const changes = apply.length > 0 ? readChanges(apply) : []
+    return rehearse(await readCopy(context, flags, onProgress), { ...flags, changes, onProgress })
+  }
+  // The credential plugin of a live cluster may need this process's terminal.
+  const rehearsal = await withStatusLine(context.clock, process.stderr, 'Reading the cluster', (onProgress) =>
+    from ? inOwnProcess([...from, ...apply], work, onProgress) : work(onProgress),
   )
   console.log(flags.output === 'json' ? JSON.stringify(rehearsal) : reportText(rehearsal, flags.all === true))
   process.exitCode = fails(rehearsal, flags) ? 1 : 0

@@ -3,6 +3,8 @@ import { type Dialect, type Shape, shaped } from '../../api/codec/config-shape.j
 import { parseYamlDocuments, type TypedWord } from '../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../base/errors.js'
 import { isRecord } from '../../base/record.js'
+import { InputTooLargeError } from '../../base/input-budget.js'
+import { inputBudget } from '../../base/node/heap.js'
 
 function unquotedBoolean(value: unknown): 'must be true or false, without quotes' | undefined {
   return typeof value === 'boolean' ? undefined : 'must be true or false, without quotes'
@@ -116,8 +118,9 @@ const isVerbatim = ({ path }: TypedWord): boolean => !booleanFields.has(path.at(
 export function kubeconfigData(content: Uint8Array | string, source: string): Record<string, unknown> {
   let data: unknown
   try {
-    data = parseYamlDocuments(content, source, { onDuplicateKey: () => undefined, isVerbatim })[0] ?? {}
+    data = parseYamlDocuments(content, source, { ...inputBudget(source), onDuplicateKey: () => undefined, isVerbatim })[0] ?? {}
   } catch (error) {
+    if (error instanceof InputTooLargeError) throw error
     throw error instanceof QuorateError ? new QuorateError('BadKubeconfig', error.message, { remedy: error.remedy }) : error
   }
   if (!isRecord(data)) throw badKubeconfig(source, 'the top level is not a mapping')

@@ -3,8 +3,21 @@
  * anchors, quoting, indentation and line ends stay everywhere else. The result is parsed again before it is returned.
  */
 import { isDeepStrictEqual } from 'node:util'
-import { isAlias, isMap, isScalar, isSeq, type ParsedNode, parseAllDocuments, stringify, visit, type YAMLMap, type YAMLSeq } from 'yaml'
+import {
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  Lexer,
+  type ParsedNode,
+  parseAllDocuments,
+  stringify,
+  visit,
+  type YAMLMap,
+  type YAMLSeq,
+} from 'yaml'
 import { QuorateError } from '../../base/errors.js'
+import { inputBudget } from '../../base/node/heap.js'
 import { isRecord } from '../../base/record.js'
 import { kubeconfigData } from './config.js'
 
@@ -15,10 +28,11 @@ export interface EditOptions {
   readonly aliasesFollow?: boolean
 }
 
-/** Throws QuorateError KubeconfigDamaged if the change cannot be made without affecting other data. */
+/** Throws QuorateError KubeconfigDamaged if the change cannot be made without affecting other data, or FileTooLarge. */
 export function editKubeconfig(text: string, wanted: object, { source, aliasesFollow = false }: EditOptions): string {
   const before = kubeconfigData(text, source)
   if (isDeepStrictEqual(before, wanted)) return text
+  inputBudget(source).memory.reserve(syntaxTreeBytes(text))
   try {
     const edited = new Editor(text, aliasesFollow).edit(before, wanted)
     const after = kubeconfigData(edited, source)
@@ -29,6 +43,17 @@ export function editKubeconfig(text: string, wanted: object, { source, aliasesFo
   throw new QuorateError('KubeconfigDamaged', `${source} uses YAML features that prevent a safe edit, so it was left unchanged`, {
     remedy: 'Simplify it (see "kubectl config view --raw"), or choose another file with --kubeconfig or KUBECONFIG.',
   })
+}
+
+/** Returns the approximate memory that the `yaml` library needs for a text. It builds a quoted string one character at a time. */
+function syntaxTreeBytes(text: string): number {
+  const bytesPer = { blank: 100, token: 380, quotedCharacter: 32 }
+  let bytes = 0
+  for (const token of new Lexer().lex(text)) {
+    bytes += token.charAt(0) <= ' ' ? bytesPer.blank : bytesPer.token
+    if (token.startsWith('"')) bytes += token.length * bytesPer.quotedCharacter
+  }
+  return bytes
 }
 
 /** Returns whether `actual` has every value in which `wanted` differs from `before`. */

@@ -1,12 +1,23 @@
 /** Brings objects into the form that Quorate stores or accepts. An object that does not fit becomes a gap. */
+import { deepCopyBytes } from '../../api/codec/heap-size.js'
 import { conversionOf, storedVersionOf } from '../../api/conversion/conversion.js'
 import { apiVersionOf, type JsonValue, keyOf, type UnknownObject } from '../../api/object.js'
 import { kindCodec } from '../../api/scheme.js'
 import { messageOf } from '../../base/errors.js'
+import type { MemoryBudget } from '../../base/input-budget.js'
 import { isRecord } from '../../base/record.js'
 import type { Gaps } from './gaps.js'
 import { builtinOf } from './kinds.js'
 import { convertToStable } from './older-versions.js'
+
+/** Yields the objects in order, each with the memory to convert it. It empties the list, so that the input is never in memory twice. */
+export function* takeEach(objects: UnknownObject[], memory: MemoryBudget): Generator<UnknownObject> {
+  objects.reverse()
+  for (let object = objects.pop(); object; object = objects.pop()) {
+    memory.reserve(deepCopyBytes(object))
+    yield object
+  }
+}
 
 /** Returns an exported object decoded and defaulted, in its storage version. Other kinds than the built-in ones stay as they are. */
 export function asStored(object: UnknownObject, gaps: Gaps): UnknownObject | undefined {

@@ -1,8 +1,13 @@
-/** Handles the container logs that `kubectl cluster-info dump` prints between its lists. */
+/** Handles the text that kubectl prints between objects: its own messages, and the container logs of `kubectl cluster-info dump`. */
 import { decodeText, encodingOf, lineAt, normalizeText } from '../../base/decode-text.js'
 import { QuorateError } from '../../base/errors.js'
+import type { MemoryBudget } from '../../base/input-budget.js'
 
 const startMark = '==== START logs for container '
+/** The lines of kubectl's standard error, which `2>&1` puts into an export. */
+const kubectlMessages = /^(?:Warning: |No resources found|Cluster info dumped to |[IWE]\d{4} \d\d:|(Error from server|error: )).*/gm
+/** The memory for one piece of a text that is split. */
+const bytesPerPart = 512
 
 /** Receives a log, with a key of the form NAMESPACE/POD/CONTAINER. */
 export type OnLog = (key: string, log: string) => void
@@ -19,7 +24,7 @@ export function decodeDump(bytes: Uint8Array, source: string): string {
 }
 
 /** Returns the text with empty lines in place of its logs, so that errors still name the right line. */
-export function withoutLogs(text: string, source: string, onLog: OnLog | undefined): string {
+export function withoutLogs(text: string, source: string, onLog: OnLog | undefined, memory?: MemoryBudget): string {
   if (!text.includes(startMark)) return text
   const starts = new RegExp(`^${startMark}(\\S+) of pod (\\S+) ====`, 'gm')
   const parts: string[] = []
@@ -31,10 +36,31 @@ export function withoutLogs(text: string, source: string, onLog: OnLog | undefin
     if (end < 0) throw cutOff(source, `it ends in the log of Pod ${pod}`)
     const log = text.slice(starts.lastIndex + 1, end)
     if (!/^(?:Create log request|Request log) error: /.test(log)) onLog?.(`${pod}/${container}`, log)
+    memory?.reserve(bytesPerPart)
     parts.push(text.slice(from, start.index), '\n'.repeat(lineAt(log, log.length)))
     from = starts.lastIndex = end + endMark.length
   }
-  return parts.join('') + text.slice(from)
+  return joined([...parts, text.slice(from)], memory)
+}
+
+/** Returns the text with empty lines in place of kubectl's messages. `onError` receives those that report an error. */
+export function withoutMessages(text: string, onError: (line: string) => void, memory: MemoryBudget): string {
+  const parts: string[] = []
+  let from = 0
+  for (const match of text.matchAll(kubectlMessages)) {
+    const [line, error] = match
+    if (error) onError(line)
+    memory.reserve(bytesPerPart)
+    parts.push(text.slice(from, match.index))
+    from = match.index + line.length
+  }
+  return from === 0 ? text : joined([...parts, text.slice(from)], memory)
+}
+
+function joined(parts: readonly string[], memory: MemoryBudget | undefined): string {
+  const bytesPerCharacter = parts.some((part) => /[\u0100-\uffff]/.test(part)) ? 2 : 1
+  memory?.reserve(parts.reduce((sum, { length }) => sum + length, 0) * bytesPerCharacter)
+  return parts.join('')
 }
 
 /** Returns the error for an export that was interrupted. */

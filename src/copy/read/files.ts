@@ -3,7 +3,7 @@ import type { UnknownObject } from '../../api/object.js'
 import { QuorateError } from '../../base/errors.js'
 import { compactObjects } from '../../client/informers/compact.js'
 import type { ClusterCopy } from '../copy.js'
-import { asManifest, asStored } from './decode.js'
+import { asManifest, asStored, takeEach } from './decode.js'
 import { Gaps } from './gaps.js'
 import { latestTimeOf, withoutDuplicates } from './history.js'
 import { builtinOf, copiedResources } from './kinds.js'
@@ -20,16 +20,20 @@ const regeneratedKinds = new Set(['Event', 'Lease', 'Endpoints', 'IPAddress', 'C
 /** Returns the copy that the files describe. Throws QuorateError if a path cannot be read or parsed, or if no object is usable. */
 export function readFileCopy(paths: readonly string[]): ClusterCopy {
   const gaps = new Gaps()
-  const { source, objects: saved, listedKinds } = readSavedFiles(paths, gaps)
+  const { source, objects: saved, listedKinds, budget } = readSavedFiles(paths, gaps)
   const isStored = ({ metadata }: UnknownObject): boolean => Boolean(metadata.uid && metadata.name)
+  const takenAtMs = latestTimeOf(saved)
+  const stored = saved.filter(isStored)
   const declared = saved.filter((object) => !isStored(object))
-  const objects = load(saved.filter(isStored), asStored, gaps)
-  const manifests = load(declared, asManifest, gaps)
+  // This list would keep the objects that `takeEach` releases.
+  saved.length = 0
+  const objects = load(takeEach(stored, budget.memory), asStored, gaps)
+  const manifests = load(takeEach(declared, budget.memory), asManifest, gaps)
   objects.forEach(compactObjects())
   if (objects.length + manifests.length === 0) throw noObjects(source, gaps)
   return {
     source,
-    takenAtMs: latestTimeOf(saved),
+    takenAtMs,
     objects,
     manifests: asNewObjects(manifests, objects, gaps),
     gaps: [...gaps.list(), ...missingFrom([...objects, ...manifests], listedKinds)],
@@ -42,8 +46,8 @@ export function readFileCopy(paths: readonly string[]): ClusterCopy {
  */
 export function readChanges(paths: readonly string[]): UnknownObject[] {
   const gaps = new Gaps()
-  const { source, objects } = readSavedFiles(paths, gaps)
-  const manifests = load(objects, asManifest, gaps)
+  const { source, objects, budget } = readSavedFiles(paths, gaps)
+  const manifests = load(takeEach(objects, budget.memory), asManifest, gaps)
   const problems = gaps.list().map(({ message }) => message)
   if (problems.length === 0) return manifests
   throw new QuorateError('BadSource', [`cannot apply ${source}`, ...problems].join('\n'), {
@@ -51,9 +55,9 @@ export function readChanges(paths: readonly string[]): UnknownObject[] {
   })
 }
 
-function load(saved: readonly UnknownObject[], convert: typeof asStored, gaps: Gaps): UnknownObject[] {
+function load(saved: Iterable<UnknownObject>, convert: typeof asStored, gaps: Gaps): UnknownObject[] {
   const kinds = new Set([...kindsOnlyInFiles, ...copiedResources().flatMap((stage) => stage.map(({ kind }) => kind))])
-  const loaded = saved.flatMap((each) => {
+  const loaded = Array.from(saved, (each) => {
     const { apiVersion, kind = '' } = each
     const object = regeneratedKinds.has(kind) && builtinOf(each) ? undefined : convert(each, gaps)
     if (!object) return []
@@ -62,5 +66,5 @@ function load(saved: readonly UnknownObject[], convert: typeof asStored, gaps: G
     gaps.add(kind, 'A copy does not hold these kinds', `${kind} (${apiVersion})`, remedy)
     return []
   })
-  return withoutDuplicates(loaded)
+  return withoutDuplicates(loaded.flat())
 }

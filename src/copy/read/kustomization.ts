@@ -8,6 +8,7 @@ import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import { spawnSync } from '../../base/node/child-process.js'
 import { readTextFile } from '../../base/node/text-file.js'
 import { isRecord } from '../../base/record.js'
+import { inputBudget } from '../../base/node/heap.js'
 
 export const kustomizationNames = ['kustomization.yaml', 'kustomization.yml', 'Kustomization']
 
@@ -32,7 +33,7 @@ export function kustomizationIn(directory: string): string | undefined {
 }
 
 function parseKustomization(file: string): Readonly<Record<string, unknown>> {
-  const kustomization = parseYamlFile(readTextFile(file), file) ?? {}
+  const kustomization = parseYamlFile(readTextFile(file), file, inputBudget(file)) ?? {}
   if (!isRecord(kustomization)) throw new TypeError(`${file} is not a kustomization: it must be a map with fields such as resources`)
   return kustomization
 }

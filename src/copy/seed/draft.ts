@@ -1,13 +1,19 @@
 import { keyOf, type KubeObject, type UnknownObject } from '../../api/object.js'
 import { timestamp } from '../../base/clock.js'
+import type { MemoryBudget } from '../../base/input-budget.js'
 import { inferred } from './inferred.js'
+
+/** The memory for a changed object, which shares most of its parts with the original. */
+const objectBytes = 2048
 
 /** A Draft holds the objects of a seed while it is built. A step replaces an object and never changes it. Types look like `apps/v1/Deployment`. */
 export class Draft {
   readonly takenAtMs: number
+  readonly #memory: MemoryBudget
   readonly #types = new Map<string, Map<string, KubeObject>>()
 
-  constructor(objects: readonly KubeObject[], takenAtMs: number) {
+  constructor(objects: readonly KubeObject[], takenAtMs: number, memory: MemoryBudget) {
+    this.#memory = memory
     this.takenAtMs = takenAtMs
     for (const object of objects) this.put(object)
   }
@@ -25,6 +31,7 @@ export class Draft {
   }
 
   put<T extends KubeObject>(object: T): void {
+    this.#memory.reserve(objectBytes)
     const objects = this.#types.get(typeOf(object)) ?? new Map<string, KubeObject>()
     this.#types.set(typeOf(object), objects.set(keyOf(object), object))
   }

@@ -4,6 +4,7 @@
  */
 import type { UnknownObject } from '../../api/object.js'
 import { uncopiedOwnersAnnotation } from '../../api/well-known.js'
+import { inputBudget } from '../../base/node/heap.js'
 import type { ClusterCopy, Gap } from '../copy.js'
 import { withStandIns } from '../stand-ins/stand-ins.js'
 import { Draft, typeOf } from './draft.js'
@@ -25,17 +26,23 @@ export interface Seed {
   readonly gaps: readonly Gap[]
 }
 
+/** The heap for an object's key and for the handle of its encoded bytes. */
+const writingBytesPerObject = 400
+
 export function seedOf(copy: ClusterCopy): Seed {
+  const { memory } = inputBudget(copy.source)
   const { objects, manifests, gaps } = selectObjects(copy)
-  const draft = new Draft(objects, copy.takenAtMs)
+  const draft = new Draft(objects, copy.takenAtMs, memory)
   seedVolumes(draft, manifests)
   seedNodes(draft)
   seedReplicaSets(draft)
   seedRevisions(draft)
   seedPods(draft)
   seedPrerequisites(draft, manifests)
+  const drafted = draft.all()
+  memory.reserve(drafted.length * writingBytesPerObject)
   return {
-    objects: withStandIns(withUncopiedOwners(draft.all())),
+    objects: withStandIns(withUncopiedOwners(drafted)),
     manifests: withStandIns(manifests).map((object) => (typeOf(object) === 'v1/Node' ? simulatedNode(object) : object)),
     gaps,
   }

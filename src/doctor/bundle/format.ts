@@ -1,8 +1,10 @@
 /** The file format of `quorate doctor --bundle`. A bundle holds what one run read, so that a later run can read the same. */
 import { statSync } from 'node:fs'
+import { reserveForJson } from '../../api/codec/heap-size.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { writeFileAtomically } from '../../base/node/files.js'
-import { readTextFile } from '../../base/node/text-file.js'
+import { inputBudget } from '../../base/node/heap.js'
+import { decodeWithin, readTextFile } from '../../base/node/text-file.js'
 import { isRecord } from '../../base/record.js'
 import type { Finding } from '../check.js'
 import type { Diagnosis } from '../diagnose.js'
@@ -99,7 +101,10 @@ export function readBundle(path: string): Bundle {
 
 function parse(path: string): unknown {
   try {
-    return JSON.parse(readTextFile(path, bytesMax))
+    const { memory } = inputBudget(path)
+    const text = readTextFile(path, bytesMax, decodeWithin(memory))
+    reserveForJson(memory, text)
+    return JSON.parse(text)
   } catch (error) {
     if (error instanceof SyntaxError || (error instanceof QuorateError && error.code === 'BadEncoding'))
       throw invalid(path, 'is damaged or is not a bundle of the doctor: it is not valid JSON')

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '../../base/clock.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { InputTooLargeError } from '../../base/input-budget.js'
 import { splitPathList } from '../../base/path-list.js'
 import { isRecord } from '../../base/record.js'
 import { kubeconfigData } from '../../client/kubeconfig/config.js'
@@ -61,6 +62,7 @@ function parse(text: string, file: string): Data {
   try {
     data = kubeconfigData(text, file)
   } catch (error) {
+    if (error instanceof InputTooLargeError) throw error
     throw damaged(messageOf(error).replace(`${file}: `, ''))
   }
   for (const list of lists) if (!Array.isArray(data[list] ?? [])) throw damaged(`${list} is not a list`)

@@ -4,7 +4,9 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseYamlDocuments } from '../../api/codec/yaml/yaml-file.js'
 import type { UnknownObject } from '../../api/object.js'
-import { readTextFile } from '../../base/node/text-file.js'
+import { type InputBudget, InputTooLargeError } from '../../base/input-budget.js'
+import { inputBudget } from '../../base/node/heap.js'
+import { decodeWithin, readTextFile } from '../../base/node/text-file.js'
 import { jsonTextsAt, objectsIn } from '../../copy/read/documents.js'
 import {
   KustomizeMissingError,
@@ -20,11 +22,15 @@ export type Manifests = string | URL | object | readonly (string | URL | object)
 
 /** Throws an error that names the source of an object without a kind or a name. */
 export function readManifests(manifests: Manifests): UnknownObject[] {
-  if (Array.isArray(manifests)) return manifests.flatMap(readManifests)
+  return readWithin(manifests, inputBudget('the manifests'))
+}
+
+function readWithin(manifests: Manifests, budget: InputBudget): UnknownObject[] {
+  if (Array.isArray(manifests)) return manifests.flatMap((each) => readWithin(each, budget))
   if (typeof manifests !== 'string' && !(manifests instanceof URL)) return objectsIn(manifests, 'the object', reject)
   const text = manifests instanceof URL ? fileURLToPath(manifests) : manifests
   const isInline = /\n|^\s*\{/.test(text)
-  const objects = isInline ? parse(text, 'the YAML string') : readPath(text, [])
+  const objects = isInline ? parse(text, 'the YAML string', budget) : readPath(text, [], budget)
   if (objects.length === 0) throw new Error(`${isInline ? 'the YAML string' : text} contains no object`)
   return objects
 }
@@ -32,15 +38,15 @@ export function readManifests(manifests: Manifests): UnknownObject[] {
 const isDirectory = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
 
 /** `parents` are the kustomization files that have led to this path. */
-function readPath(path: string, parents: readonly string[]): UnknownObject[] {
-  if (kustomizationNames.includes(basename(path))) return readKustomized(path, parents)
-  if (!isDirectory(path)) return parse(readTextFile(path), path)
+function readPath(path: string, parents: readonly string[], budget: InputBudget): UnknownObject[] {
+  if (kustomizationNames.includes(basename(path))) return readKustomized(path, parents, budget)
+  if (!isDirectory(path)) return parse(readTextFile(path, undefined, decodeWithin(budget.memory)), path, budget)
   const kustomization = kustomizationIn(path)
-  if (!kustomization) return filesIn(path).flatMap((file) => readPath(file, parents))
+  if (!kustomization) return filesIn(path).flatMap((file) => readPath(file, parents, budget))
   try {
-    return readKustomized(kustomization, parents)
+    return readKustomized(kustomization, parents, budget)
   } catch (error) {
-    if (error instanceof KustomizeMissingError && parents.length === 0) return readWithoutKustomize(kustomization, error)
+    if (error instanceof KustomizeMissingError && parents.length === 0) return readWithoutKustomize(kustomization, error, budget)
     throw error
   }
 }
@@ -49,16 +55,17 @@ function readPath(path: string, parents: readonly string[]): UnknownObject[] {
  * Returns the objects in the files next to a kustomization, on which programs for earlier releases rely. Throws `missing` if those files
  * cannot stand alone, because all of them are patches or one is not a manifest.
  */
-function readWithoutKustomize(kustomization: string, missing: KustomizeMissingError): UnknownObject[] {
+function readWithoutKustomize(kustomization: string, missing: KustomizeMissingError, budget: InputBudget): UnknownObject[] {
   const directory = resolve(dirname(kustomization))
   const files = filesIn(directory)
   const patches = patchFilesOf(kustomization)
   if (files.every((file) => patches.includes(file))) throw missing
   try {
-    const objects = files.flatMap((file) => readPath(file, []))
+    const objects = files.flatMap((file) => readPath(file, [], budget))
     warn(`apply: the files in ${directory} are applied as they are, without their kustomization. ${missing.message}`)
     return objects
   } catch (cause) {
+    if (cause instanceof InputTooLargeError) throw cause
     throw new KustomizeMissingError(missing.message, { cause })
   }
 }
@@ -71,13 +78,13 @@ function filesIn(directory: string): string[] {
     .filter((file) => !isDirectory(file))
 }
 
-function readKustomized(file: string, parents: readonly string[]): UnknownObject[] {
+function readKustomized(file: string, parents: readonly string[], budget: InputBudget): UnknownObject[] {
   const identity = realpathSync(file)
   if (parents.includes(identity)) throw new Error(`${file} includes itself. Remove the cycle from its resources.`)
   const kustomized = readKustomization(file)
-  if ('yaml' in kustomized) return parse(kustomized.yaml, `the output of ${file}`)
+  if ('yaml' in kustomized) return parse(kustomized.yaml, `the output of ${file}`, budget)
   const paths = parents.length === 0 ? withUnlistedFiles(file, kustomized.paths) : kustomized.paths
-  return paths.flatMap((path) => readPath(path, [...parents, identity]))
+  return paths.flatMap((path) => readPath(path, [...parents, identity], budget))
 }
 
 /** If a kustomization lists only files of its own directory, programs for earlier releases rely on getting all files of that directory. */
@@ -89,16 +96,19 @@ function withUnlistedFiles(kustomization: string, listed: readonly string[]): re
   return files
 }
 
-function parse(text: string, source: string): UnknownObject[] {
+function parse(text: string, source: string, budget: InputBudget): UnknownObject[] {
   const onDuplicateKey = (message: string): void => warn(`apply: ${message}. As in kubectl, the last value is used.`)
-  const documents = splitJsonStream(text).flatMap((part) => parseYamlDocuments(part, source, { onDuplicateKey }))
-  return documents.flatMap((document, at) => objectsIn(document, documents.length > 1 ? `document ${at + 1} of ${source}` : source, reject))
+  const documents = Array.from(splitJsonStream(text), (part) => parseYamlDocuments(part, source, { ...budget, onDuplicateKey })).flat()
+  return documents.flatMap((document, at) =>
+    objectsIn(document, documents.length > 1 ? `document ${at + 1} of ${source}` : source, reject, budget.memory),
+  )
 }
 
 /** Splits JSON objects that follow each other, as jq prints them. Any other text stays in one piece. */
-function splitJsonStream(text: string): string[] {
-  const parts = [...jsonTextsAt(text, 0)]
-  return parts.join('') === text.trimEnd() ? parts : [text]
+function splitJsonStream(text: string): Iterable<string> {
+  let length = 0
+  for (const part of jsonTextsAt(text, 0)) length += part.length
+  return length === text.trimEnd().length ? jsonTextsAt(text, 0) : [text]
 }
 
 function reject(message: string): never {

@@ -1,4 +1,6 @@
 /** A position in YAML text, with helpers that scan forward over spaces, comments, lines and indicators. */
+import type { MemoryBudget } from '../../../base/input-budget.js'
+
 export const sign = {
   tab: 0x09,
   newline: 0x0a,
@@ -31,6 +33,9 @@ export function isFlowSign(code: number): boolean {
   )
 }
 
+/** The memory for one small value, or for one line of a string. */
+const entryBytes = 80
+
 export class Cursor {
   at = 0
   /** The offset at which the current line starts. */
@@ -38,7 +43,23 @@ export class Cursor {
   #counted = 0
   #line = 1
 
-  constructor(readonly text: string) {}
+  constructor(
+    readonly text: string,
+    readonly memory?: MemoryBudget,
+  ) {}
+
+  /** Reserves memory for another entry of a collection that has `count`. V8 copies a collection to enlarge it, at `bytesEach`. */
+  reserveEntry(count: number, bytesEach = 16): void {
+    this.memory?.reserve(count % 1024 === 1023 ? count * bytesEach : entryBytes)
+  }
+
+  /** Reserves memory for splitting a string at every `separator` and joining it again. */
+  reserveParts(raw: string, separator: string): void {
+    if (!this.memory) return
+    let parts = 0
+    for (let at = raw.indexOf(separator); at >= 0; at = raw.indexOf(separator, at + 1)) parts++
+    if (parts > 0) this.memory.reserve(raw.length + parts * entryBytes)
+  }
 
   /** The current character code, or NaN at the end. */
   get code(): number {

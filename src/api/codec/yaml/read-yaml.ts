@@ -3,6 +3,7 @@
  * expansion. The `yaml` library takes minutes on a line of question marks.
  */
 import { hasInvalidBytes, lineAt } from '../../../base/decode-text.js'
+import { expandedMax, type MemoryBudget } from '../../../base/input-budget.js'
 import type { JsonObject, JsonValue } from '../../object.js'
 import { setMember } from '../../patch/json.js'
 import { depthMax, isTooDeep } from '../nesting.js'
@@ -10,8 +11,8 @@ import { Cursor, sign } from './cursor.js'
 import { type Scalar, scalarOf, taggedScalar } from './scalars.js'
 import { blockText, doubleQuoted, plainLine, plainText, singleQuoted } from './strings.js'
 
-/** The limit on alias expansion, in characters. It equals the request body limit. */
-const expandedMax = 3 * 2 ** 20
+/** The memory for each member of a large object when its hash table grows. */
+const rehashBytes = 72
 /** The expansion cost of a merged key, which is copied rather than shared. */
 const mergedMemberCost = 64
 /** The maximum number of duplicate keys to report, as upstream. */
@@ -31,20 +32,28 @@ export interface YamlDocument {
   readonly value: JsonValue
   /** The line on which the document starts. */
   readonly line: number
+  /** The number of characters that its aliases expand to. */
+  readonly expanded: number
 }
 
 /**
  * Returns every document of a decoded file. It works as `readYaml` does, except that every error names its line and keys keep their
  * spelling. `resolve` gives an unquoted word its value.
  */
-export function readYamlDocuments(text: string, twice: string[], resolve: (word: string) => Scalar = scalarOf): YamlDocument[] {
+export function readYamlDocuments(
+  text: string,
+  twice: string[],
+  resolve: (word: string) => Scalar = scalarOf,
+  memory?: MemoryBudget,
+): YamlDocument[] {
   const control = text.search(controls)
   if (control >= 0) throw new SyntaxError(`yaml: line ${lineAt(text, control)}: control characters are not allowed`)
-  return new YamlReader(text, twice, { resolve, hasInvalidBytes: hasInvalidBytes(text) }).readAll()
+  return new YamlReader(text, twice, { resolve, memory, hasInvalidBytes: hasInvalidBytes(text) }).readAll()
 }
 
 interface FileRules {
   readonly resolve: (word: string) => Scalar
+  readonly memory: MemoryBudget | undefined
   readonly hasInvalidBytes: boolean
 }
 
@@ -93,7 +102,7 @@ class YamlReader {
   #depth = 0
 
   constructor(text: string, twice: string[], file?: FileRules) {
-    this.#cursor = new Cursor(text)
+    this.#cursor = new Cursor(text, file?.memory)
     this.#file = file
     this.#twice = twice
   }
@@ -103,8 +112,10 @@ class YamlReader {
     const documents: YamlDocument[] = []
     try {
       for (cursor.skip(); cursor.at < cursor.text.length; cursor.skip()) {
+        const before = this.#expanded
+        cursor.reserveEntry(documents.length)
         if (cursor.column === 0 && cursor.isMarker('...')) cursor.at += 3
-        else documents.push({ line: cursor.line(), value: this.read() })
+        else documents.push({ line: cursor.line(), value: this.read(), expanded: this.#expanded - before })
         this.#anchors.clear()
       }
     } catch (error) {
@@ -187,12 +198,13 @@ class YamlReader {
     const list: JsonValue[] = []
     while (cursor.isSign(sign.dash)) {
       cursor.at++
+      cursor.reserveEntry(list.length)
       list.push(this.#block(column, true))
       cursor.skip()
       if (cursor.isEnd() || cursor.column < column) break
       if (cursor.column > column) throw cursor.syntaxError("did not find expected '-' indicator")
     }
-    return list
+    return withoutSpareRoom(list)
   }
 
   /** The cursor must be just after the first key. */
@@ -238,9 +250,10 @@ class YamlReader {
     while (this.#hasNext(start, sign.closeBracket, "did not find expected ',' or ']'")) {
       const isPair = cursor.isSign(sign.question)
       const key = this.#flowItem()
+      cursor.reserveEntry(list.length)
       list.push(isPair || cursor.code === sign.colon ? this.#flowMember(new Members(cursor, this.#twice), key).object : key.value)
     }
-    return list
+    return withoutSpareRoom(list)
   }
 
   #flowMap(): JsonObject {
@@ -343,6 +356,7 @@ class YamlReader {
       if (cursor.code === sign.ampersand) {
         cursor.at++
         const anchor = this.#match(anchorName)
+        cursor.reserveEntry(this.#anchors.size, rehashBytes)
         this.#anchors.set(anchor, { size: cursor.at + this.#expanded })
         properties = { ...properties, anchor }
       } else if (cursor.code === sign.exclamation) properties = { ...properties, tag: this.#match(tagName).replace(longTag, '!!$1') }
@@ -386,6 +400,11 @@ class YamlReader {
   }
 }
 
+/** V8 gives a list room for 17 items at its first push, and most lists have one or two. */
+function withoutSpareRoom(list: JsonValue[]): JsonValue[] {
+  return list.slice()
+}
+
 const noPlainStart = '&!|>%@`#,]}'
 
 /** An object that is being read. */
@@ -395,6 +414,7 @@ class Members {
   readonly #twice: string[]
   /** Keys that came from a merge. An explicit key overrides one without counting as a duplicate. */
   #mergedKeys: Set<string> | undefined
+  #count = 0
 
   constructor(cursor: Cursor, twice: string[]) {
     this.#cursor = cursor
@@ -412,6 +432,7 @@ class Members {
   }
 
   set(name: string, value: JsonValue): void {
+    this.#cursor.reserveEntry(this.#count++, rehashBytes)
     setMember(this.object, name, value)
   }
 

@@ -7,6 +7,7 @@ export function doubleQuoted(cursor: Cursor): string {
   const end = endOfString(cursor.text, cursor.at)
   if (end < 0) throw cursor.syntaxError('found unexpected end of stream')
   const raw = cursor.text.slice(cursor.at + 1, end)
+  cursor.reserveParts(raw, '\n')
   const text = raw.includes('\n') ? folded(raw.split('\n'), true) : raw
   const value = text.includes('\\') ? unescaped(cursor, text) : text
   cursor.moveTo(end + 1, raw)
@@ -20,6 +21,8 @@ export function singleQuoted(cursor: Cursor): string {
   if (end < 0) throw cursor.syntaxError('found unexpected end of stream')
   const raw = text.slice(cursor.at + 1, end)
   cursor.moveTo(end + 1, raw)
+  cursor.reserveParts(raw, '\n')
+  cursor.reserveParts(raw, "''")
   return (raw.includes('\n') ? folded(raw.split('\n'), false) : raw).replaceAll("''", "'")
 }
 
@@ -48,6 +51,7 @@ const escapes: Readonly<Record<string, string>> = {
 const digitCounts: Readonly<Record<string, number>> = { x: 2, u: 4, U: 8 }
 
 function unescaped(cursor: Cursor, text: string): string {
+  cursor.reserveParts(text, '\\')
   let result = ''
   let from = 0
   for (let at = text.indexOf('\\'); at >= 0; at = text.indexOf('\\', from)) {
@@ -137,10 +141,12 @@ export function plainText(cursor: Cursor, first: string, indent: number, isFlow:
       cursor.lineStart = lineStart
       return lines.length === 1 ? first : lines.join('')
     }
+    cursor.reserveEntry(lines.length)
     lines.push(breaks === 1 ? ' ' : '\n'.repeat(breaks - 1), line)
   }
 }
 
+const joinBytesPerLine = 48
 const blockHeader = /[|>](?:([+-])?([1-9])?|([1-9])([+-]))[ \t]*(?:#.*)?(?=\n|$)/y
 
 /** Reads a "|" or ">" block scalar and leaves the cursor at the start of the next line. */
@@ -155,7 +161,9 @@ export function blockText(cursor: Cursor, indent: number): string {
   cursor.at += header[0].length
   if (cursor.at < text.length) cursor.newLine()
   const width = given > 0 ? Math.max(indent, 0) + given : Math.max(firstColumn(cursor), indent + 1, 1)
+  const start = cursor.at
   const lines = blockLines(cursor, width)
+  cursor.memory?.reserve(cursor.at - start + lines.length * joinBytesPerLine)
   let last = lines.length
   while (last > 0 && lines[last - 1] === '') last--
   const kept = lines.slice(0, last)
@@ -189,6 +197,7 @@ function blockLines(cursor: Cursor, width: number): string[] {
     const isEmpty = text.charCodeAt(at) === sign.newline || at === text.length
     if (!isEmpty && at - cursor.at < width) break
     const end = cursor.lineEnd(at)
+    cursor.reserveEntry(lines.length)
     if (at < text.length) lines.push(text.slice(at, end))
     cursor.at = end
     if (end < text.length) cursor.newLine()

@@ -1,9 +1,11 @@
 /** The one reader of YAML and JSON files. It applies Kubernetes' rules, so a file means here what it means to the API server. */
 import { decodeText, hasInvalidBytes, normalizeText } from '../../../base/decode-text.js'
 import { QuorateError } from '../../../base/errors.js'
+import type { InputBudget, MemoryBudget } from '../../../base/input-budget.js'
 import type { JsonValue } from '../../object.js'
 import { duplicateKeys } from '../duplicate-keys.js'
-import { parseJsonBody } from '../exact-json.js'
+import { isParsedTwice, parseJsonBody } from '../exact-json.js'
+import { reserveForJson, shallowCopyBytes } from '../heap-size.js'
 import { readYamlDocuments, type YamlDocument } from './read-yaml.js'
 
 /** The largest YAML or JSON file; the upstream kubelet has the same limit for manifests. */
@@ -19,7 +21,8 @@ export interface TypedWord {
   readonly value: boolean | number | bigint
 }
 
-export interface YamlFileOptions {
+/** Pass the same `memory` and `aliases` for all texts of one input. */
+export interface YamlFileOptions extends Partial<InputBudget> {
   /** Defaults to `yamlFileMaxBytes`. */
   readonly maxBytes?: number
   /** Accepts duplicate keys, of which the last wins, and receives a message for each. Without it, a duplicate key is an error. */
@@ -52,24 +55,31 @@ export function parseYamlDocuments(content: Uint8Array | string, source: string,
 }
 
 function documentsOf(content: Uint8Array | string, source: string, options: YamlFileOptions): YamlDocument[] {
-  const { maxBytes = yamlFileMaxBytes } = options
+  const { maxBytes = yamlFileMaxBytes, memory, aliases } = options
   if (content.length > maxBytes)
     throw new QuorateError('FileTooLarge', `${source}: the file is larger than ${maxBytes / 2 ** 20} MiB`, {
       remedy: 'Check that the path points to the right file.',
     })
   const text = typeof content === 'string' ? normalizeText(content) : decodeText(content, source)
-  const json = parseJson(text)
-  if (json !== undefined) return [{ value: json, line: 1 }]
+  const json = parseJson(text, memory)
+  if (json !== undefined) return [{ value: json, line: 1, expanded: 0 }]
   const documents = parseYaml(text, source, options)
-  const spellings = options.isString || options.isVerbatim ? readYamlDocuments(text, [], (word) => word) : []
-  return documents
-    .map(({ value, line }, index) => ({ line, value: withStrings(value, spellings[index]?.value, options) }))
-    .filter(({ value }) => value !== null)
+  const expanded = documents.reduce((sum, document) => sum + document.expanded, 0)
+  aliases?.spend(source, text.length, expanded)
+  const spellings = options.isString || options.isVerbatim ? readYamlDocuments(text, [], (word) => word, memory) : undefined
+  memory?.reserve(shallowCopyBytes(documents))
+  return documents.flatMap((document, index) => {
+    if (document.value === null) return []
+    if (!spellings && document.expanded === 0) return document
+    memory?.reserve(shallowCopyBytes(document))
+    return { ...document, value: withStrings(document.value, spellings?.[index]?.value, options) }
+  })
 }
 
 /** JSON allows a few characters that YAML does not. Returns undefined for anything else, whose errors the YAML reader locates. */
-function parseJson(text: string): JsonValue | undefined {
+function parseJson(text: string, memory: MemoryBudget | undefined): JsonValue | undefined {
   if (!/^\s*[{[]/.test(text) || hasInvalidBytes(text)) return undefined
+  if (memory) reserveForJson(memory, text, isParsedTwice(text) ? 2 : 1)
   try {
     const value = parseJsonBody(text)
     return duplicateKeys(text, value).length > 0 ? undefined : value
@@ -78,12 +88,12 @@ function parseJson(text: string): JsonValue | undefined {
   }
 }
 
-function parseYaml(text: string, source: string, { onDuplicateKey }: YamlFileOptions): YamlDocument[] {
+function parseYaml(text: string, source: string, { onDuplicateKey, memory }: YamlFileOptions): YamlDocument[] {
   const badYaml = (cause: string) => new QuorateError('BadYaml', `${source}: ${cause}`, { remedy: 'Correct that line and try again.' })
   const duplicates: string[] = []
   let documents: YamlDocument[]
   try {
-    documents = readYamlDocuments(text, duplicates)
+    documents = readYamlDocuments(text, duplicates, undefined, memory)
   } catch (error) {
     throw error instanceof SyntaxError ? badYaml(withHint(error.message.replace(/^yaml: /, ''), text)) : error
   }
@@ -95,11 +105,18 @@ function parseYaml(text: string, source: string, { onDuplicateKey }: YamlFileOpt
 /** Adds the likely cause of a syntax error where it is a character that an editor does not show. */
 function withHint(message: string, text: string): string {
   const line = Number(/^line (\d+)/.exec(message)?.[1])
-  const lines = text.split('\n', line).slice(-2)
+  const lines = linesUpTo(text, line)
   if (/^ *\t/.test(lines.at(-1) ?? '')) return `${message} (the line is indented with a tab; use spaces)`
   if (lines.some((each) => each.includes('\u00a0')))
     return `${message} (this line or the one before has a no-break space; use a plain space)`
   return message
+}
+
+/** Returns a line and the one before it, without splitting the whole text. */
+function linesUpTo(text: string, line: number): string[] {
+  let start = 0
+  for (let skipped = 0; skipped < line - 2; skipped++) start = text.indexOf('\n', start) + 1
+  return text.slice(start).split('\n', Math.min(line, 2))
 }
 
 const yaml12Typed = /^(?:true|True|TRUE|false|False|FALSE|0o[0-7]+|0x[\da-fA-F]+|[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?)$/
@@ -108,7 +125,7 @@ const yaml12Typed = /^(?:true|True|TRUE|false|False|FALSE|0o[0-7]+|0x[\da-fA-F]+
  * Returns a copy of a document whose string fields come from `spellings`, the same document with every word read as a string.
  * In the copy, an alias shares no object with its anchor, so a caller can change one without the other.
  */
-function withStrings(document: JsonValue, spellings: JsonValue | undefined, { isString, isVerbatim }: YamlFileOptions): JsonValue {
+function withStrings(document: JsonValue, spellings: JsonValue | undefined, { isString, isVerbatim, memory }: YamlFileOptions): JsonValue {
   const path: (string | number)[] = []
   const child = (key: string | number, value: JsonValue, parent: unknown): JsonValue => {
     path.push(key)
@@ -118,6 +135,7 @@ function withStrings(document: JsonValue, spellings: JsonValue | undefined, { is
   }
   const copy = (value: JsonValue, spelling: unknown): JsonValue => {
     if (value === null || typeof value === 'string') return value
+    if (typeof value === 'object') memory?.reserve(shallowCopyBytes(value))
     if (Array.isArray(value)) return value.map((item, index) => child(index, item, spelling))
     if (typeof value === 'object')
       return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, child(key, member as JsonValue, spelling)]))

@@ -4,7 +4,7 @@ import { keyOf, type UnknownObject } from '../../../api/object.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { QuorateError } from '../../../base/errors.js'
 import { objectsOfKind } from '../../../copy/copy.js'
-import { asStored } from '../../../copy/read/decode.js'
+import { asStored, takeEach } from '../../../copy/read/decode.js'
 import { Gaps } from '../../../copy/read/gaps.js'
 import { latestTimeOf, withoutDuplicates } from '../../../copy/read/history.js'
 import { readSavedFiles } from '../../../copy/read/saved-files.js'
@@ -33,7 +33,7 @@ export async function examineFiles(
 ): Promise<{ name: string; diagnosis: Diagnosis; nowMs: number }> {
   const gaps = new Gaps()
   const logs = new Map<string, string>()
-  const { source, objects: saved, listedKinds } = readSavedFiles(paths, gaps, (key, log) => logs.set(key, log))
+  const { source, objects: saved, listedKinds, budget } = readSavedFiles(paths, gaps, (key, log) => logs.set(key, log))
   const exported = saved.filter(({ kind = '', metadata, status }) => {
     const isExported = Boolean(metadata.uid || metadata.creationTimestamp) || Object.keys(status ?? {}).length > 0
     if (!isExported)
@@ -42,7 +42,9 @@ export async function examineFiles(
   })
   if (exported.length === 0)
     throw new QuorateError('BadSource', `${source} has only manifests, which have no state to diagnose`, { remedy })
-  const objects = withoutDuplicates(exported.flatMap((object) => asStored(object, gaps) ?? []))
+  // This list would keep the objects that `takeEach` releases.
+  saved.length = 0
+  const objects = withoutDuplicates(Array.from(takeEach(exported, budget.memory), (object) => asStored(object, gaps) ?? []).flat())
   if (namespace !== undefined && !namespacesOf(objects).has(namespace))
     throw new QuorateError('TargetUnknown', `${source} has no object in namespace ${namespace}`, { remedy })
   const absent = contextKinds.filter((kind) => !listedKinds.has(kind) && !objects.some((object) => object.kind === kind))

@@ -4,6 +4,7 @@ import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../../base/errors.js'
 import { isRecord } from '../../../base/record.js'
 import { escapeLine } from '../../../base/terminal-text.js'
+import { inputBudget } from '../../../base/node/heap.js'
 
 export interface KindConfig extends Patched {
   readonly name?: string
@@ -102,7 +103,7 @@ const shape: Shape = {
 /** Throws QuorateError BadConfig, or an error of `parseYamlFile`. */
 export function parseKindConfig(text: string, source: string): KindConfig {
   // kind reads `true` and `1.10` as strings where it expects one, such as in a label.
-  const document = parseYamlFile(text, source, { isVerbatim: ({ path }) => isStringInShape(shape, path) })
+  const document = parseYamlFile(text, source, { ...inputBudget(source), isVerbatim: ({ path }) => isStringInShape(shape, path) })
   if (!isRecord(document) || document.kind !== 'Cluster' || document.apiVersion !== apiVersion)
     throw new QuorateError('BadConfig', `${source} is not a kind configuration file`, {
       remedy: `The file must have \`kind: Cluster\` and \`apiVersion: ${apiVersion}\`. Pass a kubeadm configuration to \`quorate init --config\`.`,

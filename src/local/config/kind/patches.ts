@@ -4,6 +4,7 @@ import type { JsonValue } from '../../../api/object.js'
 import { mergePatch } from '../../../api/patch/merge-patch.js'
 import { messageOf } from '../../../base/errors.js'
 import { isRecord } from '../../../base/record.js'
+import { InputTooLargeError } from '../../../base/input-budget.js'
 import type { Arg } from '../layout/settings.js'
 import type { Patched } from './config-file.js'
 import type { Review } from './review.js'
@@ -46,10 +47,12 @@ export function patchFields(
 function parsePatch(text: string, place: string, review: Review): Readonly<Record<string, unknown>>[] {
   try {
     const documents = parseYamlDocuments(text, place, {
+      ...review.patchBudget,
       isVerbatim: ({ path }) => path.some((key) => key === 'extraArgs' || key === 'kubeletExtraArgs'),
     })
     return documents.flatMap((document: unknown) => (isRecord(document) ? [document] : review.reject(place, 'must be a YAML object')))
   } catch (error) {
+    if (error instanceof InputTooLargeError) throw error
     review.errors.push(messageOf(error))
     return []
   }

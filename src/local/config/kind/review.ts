@@ -1,3 +1,5 @@
+import type { InputBudget } from '../../../base/input-budget.js'
+import { inputBudget } from '../../../base/node/heap.js'
 import { type Capabilities, type Runtime, capabilitiesOf } from '../../capabilities.js'
 import type { PatchRules } from './legacy-rules.js'
 
@@ -24,6 +26,8 @@ export class Review {
   readonly rules: PatchRules
   /** Whether the nodes are containers of Docker or Podman, which then publishes their ports and binds their mounts. */
   readonly hasEngine: boolean
+  /** Each patch is a YAML text of its own, and all of them share these limits. */
+  readonly patchBudget: InputBudget = inputBudget('the kubeadmConfigPatches')
   readonly errors: string[] = []
   readonly ignored: IgnoredField[] = []
   /** The flags, feature gates, APIs and kubelet fields that a component acts on. */

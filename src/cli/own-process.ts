@@ -1,0 +1,68 @@
+/**
+ * Runs the work of a command in a process of its own. The memory that a diagnosis or a rehearsal needs cannot be derived from its input,
+ * and when V8 runs out of heap, only another process can turn that into an error.
+ */
+import type { StdioOptions } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync } from 'node:fs'
+import type { Readable } from 'node:stream'
+import { text } from 'node:stream/consumers'
+import { QuorateError } from '../base/errors.js'
+import { outOfMemory } from '../base/input-budget.js'
+import { spawn } from '../base/node/child-process.js'
+import { heapLimitBytes } from '../base/node/heap.js'
+import { sourceName } from '../copy/read/saved-files.js'
+import { errorText } from './safe-output.js'
+
+type OnProgress = (text: string) => void
+type Work<T> = (onProgress: OnProgress) => Promise<T>
+type Outcome<T> = { readonly result: T } | Pick<QuorateError, 'code' | 'message' | 'remedy'>
+type Message<T> = Outcome<T> | { readonly progress: string }
+
+/**
+ * Returns the result of `work` on the files at `paths`, which must be plain data. The child runs the same command line up to this call,
+ * so the command must have no effect before it. The child's output is discarded.
+ */
+export async function inOwnProcess<T>(paths: readonly string[], work: Work<T>, onProgress?: OnProgress): Promise<T> {
+  if (process.env.QUORATE_WORK_PROCESS && process.send) return workForParent(work)
+  const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
+    env: { ...process.env, QUORATE_WORK_PROCESS: '1' },
+    stdio: stdioFor(paths),
+    serialization: 'advanced',
+  })
+  let outcome: Outcome<T> | undefined
+  child.on('message', (message: Message<T>) => {
+    if ('progress' in message) onProgress?.(message.progress)
+    else outcome = message
+  })
+  const [stderr] = await Promise.all([text(child.stderr as Readable), once(child, 'close')])
+  if (!outcome) throw crashed(sourceName(paths), child.signalCode ?? `exit code ${child.exitCode}`, stderr)
+  if ('result' in outcome) return outcome.result
+  throw new QuorateError(outcome.code, outcome.message, { remedy: outcome.remedy })
+}
+
+/** Passes on standard input, and the descriptors behind paths such as /dev/fd/63, which a shell creates for `<(COMMAND)`. */
+function stdioFor(paths: readonly string[]): StdioOptions {
+  const named = paths.filter((path) => existsSync(path)).map((path) => Number(/^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(path)?.[1] ?? 0))
+  const descriptors = Array.from({ length: Math.max(...named, 0) + 1 }, (_, each) => (named.includes(each) ? each : 'ignore'))
+  return ['inherit', 'ignore', 'pipe', ...descriptors.slice(3), 'ipc']
+}
+
+async function workForParent<T>(work: Work<T>): Promise<never> {
+  const send = (message: Message<T>): Promise<unknown> => new Promise((resolve) => process.send?.(message, resolve))
+  process.on('disconnect', () => process.exit(1))
+  try {
+    if (process.connected) await send({ result: await work((progress) => void send({ progress })) })
+  } catch (error) {
+    const { code, remedy } = error instanceof QuorateError ? error : { code: 'Failed', remedy: undefined }
+    await send({ code, message: errorText(error), remedy })
+  }
+  process.exit(0)
+}
+
+function crashed(source: string, ending: string, stderr: string): QuorateError {
+  if (/out of memory|Fatal JavaScript (?:OOM|invalid size)/i.test(stderr)) return outOfMemory(source, heapLimitBytes())
+  return new QuorateError('ProcessEnded', `the process that worked on ${source} ended with ${ending}\n${stderr}`.trim(), {
+    remedy: 'If the machine ran out of memory, pass less input.',
+  })
+}
