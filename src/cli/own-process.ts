@@ -2,7 +2,7 @@
  * Runs the work of a command in a process of its own. The memory that a diagnosis or a rehearsal needs cannot be derived from its input,
  * and when V8 runs out of heap, only another process can turn that into an error.
  */
-import type { StdioOptions } from 'node:child_process'
+import type { ChildProcess, StdioOptions } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import type { Readable } from 'node:stream'
@@ -30,6 +30,7 @@ export async function inOwnProcess<T>(paths: readonly string[], work: Work<T>, o
     stdio: stdioFor(paths),
     serialization: 'advanced',
   })
+  endWithThisProcess(child)
   let outcome: Outcome<T> | undefined
   child.on('message', (message: Message<T>) => {
     if ('progress' in message) onProgress?.(message.progress)
@@ -39,6 +40,18 @@ export async function inOwnProcess<T>(paths: readonly string[], work: Work<T>, o
   if (!outcome) throw crashed(sourceName(paths), child.signalCode ?? `exit code ${child.exitCode}`, stderr)
   if ('result' in outcome) return outcome.result
   throw new QuorateError(outcome.code, outcome.message, { remedy: outcome.remedy })
+}
+
+/** The child also exits when its channel closes, but it does not notice that while it computes. */
+function endWithThisProcess(child: ChildProcess): void {
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+    const end = (): void => {
+      child.kill('SIGKILL')
+      process.kill(process.pid, signal)
+    }
+    process.once(signal, end)
+    child.once('close', () => process.off(signal, end))
+  }
 }
 
 /** Passes on standard input, and the descriptors behind paths such as /dev/fd/63, which a shell creates for `<(COMMAND)`. */

@@ -1,6 +1,7 @@
 /** Reads a copy, or changes to one, from files. A path is a file, a directory, a kustomization, or `-` for standard input. */
 import type { UnknownObject } from '../../api/object.js'
 import { QuorateError } from '../../base/errors.js'
+import type { InputBudget } from '../../base/input-budget.js'
 import { compactObjects } from '../../client/informers/compact.js'
 import type { ClusterCopy } from '../copy.js'
 import { asManifest, asStored, takeEach } from './decode.js'
@@ -16,6 +17,8 @@ import { removeValues } from './values.js'
 const kindsOnlyInFiles = ['ConfigMap', 'Secret', 'Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding']
 /** A cluster writes these kinds itself, so a copy does not miss them. */
 const regeneratedKinds = new Set(['Event', 'Lease', 'Endpoints', 'IPAddress', 'ComponentStatus'])
+/** The memory for the maps and lists in which later steps look up an object. */
+const indexBytesPerObject = 300
 
 /** Returns the copy that the files describe. Throws QuorateError if a path cannot be read or parsed, or if no object is usable. */
 export function readFileCopy(paths: readonly string[]): ClusterCopy {
@@ -25,10 +28,10 @@ export function readFileCopy(paths: readonly string[]): ClusterCopy {
   const takenAtMs = latestTimeOf(saved)
   const stored = saved.filter(isStored)
   const declared = saved.filter((object) => !isStored(object))
-  // This list would keep the objects that `takeEach` releases.
+  // This list would keep the objects that `load` releases.
   saved.length = 0
-  const objects = load(takeEach(stored, budget.memory), asStored, gaps)
-  const manifests = load(takeEach(declared, budget.memory), asManifest, gaps)
+  const objects = load(stored, asStored, gaps, budget)
+  const manifests = load(declared, asManifest, gaps, budget)
   objects.forEach(compactObjects())
   if (objects.length + manifests.length === 0) throw noObjects(source, gaps)
   return {
@@ -47,7 +50,7 @@ export function readFileCopy(paths: readonly string[]): ClusterCopy {
 export function readChanges(paths: readonly string[]): UnknownObject[] {
   const gaps = new Gaps()
   const { source, objects, budget } = readSavedFiles(paths, gaps)
-  const manifests = load(takeEach(objects, budget.memory), asManifest, gaps)
+  const manifests = load(objects, asManifest, gaps, budget)
   const problems = gaps.list().map(({ message }) => message)
   if (problems.length === 0) return manifests
   throw new QuorateError('BadSource', [`cannot apply ${source}`, ...problems].join('\n'), {
@@ -55,9 +58,10 @@ export function readChanges(paths: readonly string[]): UnknownObject[] {
   })
 }
 
-function load(saved: Iterable<UnknownObject>, convert: typeof asStored, gaps: Gaps): UnknownObject[] {
+/** Returns the converted objects, and empties `saved`. */
+function load(saved: UnknownObject[], convert: typeof asStored, gaps: Gaps, { memory }: InputBudget): UnknownObject[] {
   const kinds = new Set([...kindsOnlyInFiles, ...copiedResources().flatMap((stage) => stage.map(({ kind }) => kind))])
-  const loaded = Array.from(saved, (each) => {
+  const loaded = Array.from(takeEach(saved, memory), (each) => {
     const { apiVersion, kind = '' } = each
     const object = regeneratedKinds.has(kind) && builtinOf(each) ? undefined : convert(each, gaps)
     if (!object) return []
@@ -65,6 +69,7 @@ function load(saved: Iterable<UnknownObject>, convert: typeof asStored, gaps: Ga
     const remedy = 'It has only the built-in kinds that affect pods, in the API versions of v1.31 and later.'
     gaps.add(kind, 'A copy does not hold these kinds', `${kind} (${apiVersion})`, remedy)
     return []
-  })
-  return withoutDuplicates(loaded.flat())
+  }).flat()
+  memory.reserve(loaded.length * indexBytesPerObject)
+  return withoutDuplicates(loaded)
 }

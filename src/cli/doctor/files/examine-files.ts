@@ -1,4 +1,5 @@
 /** Diagnoses exported objects as of the time of the export. Unlike a copy, it keeps their values, Events, custom resources and logs. */
+import { deepCopyBytes } from '../../../api/codec/heap-size.js'
 import { isReady } from '../../../api/conditions.js'
 import { keyOf, type UnknownObject } from '../../../api/object.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
@@ -44,6 +45,8 @@ export async function examineFiles(
     throw new QuorateError('BadSource', `${source} has only manifests, which have no state to diagnose`, { remedy })
   // This list would keep the objects that `takeEach` releases.
   saved.length = 0
+  // The checks get their own copy of every pod. If that cannot fit, the user need not wait for them.
+  budget.memory.reserve(deepCopyBytes(objectsOfKind(exported, 'v1', 'Pod')))
   const objects = withoutDuplicates(Array.from(takeEach(exported, budget.memory), (object) => asStored(object, gaps) ?? []).flat())
   if (namespace !== undefined && !namespacesOf(objects).has(namespace))
     throw new QuorateError('TargetUnknown', `${source} has no object in namespace ${namespace}`, { remedy })
