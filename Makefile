@@ -18,7 +18,7 @@ setup: node_modules/.installed
 
 node_modules/.installed: package.json package-lock.json .npmrc
 	@node scripts/check-node.mjs
-	npm ci --no-fund --no-audit --no-update-notifier --loglevel=error
+	npm ci --ignore-scripts --no-fund --no-audit --no-update-notifier --loglevel=error
 	@touch $@
 
 packages: ## Install or list the system packages that the tests use
@@ -61,7 +61,7 @@ screenshot: build packages ## Take the README's screenshot of the dashboard
 	@node node_modules/.cache/quorate/screenshot.cjs
 
 package: setup ## Create the npm tarball quorate-VERSION.tgz
-	@node scripts/build.mjs --types && npm pack --loglevel=error
+	@node scripts/build.mjs --types && npm pack --ignore-scripts --loglevel=error
 
 bench: build ## Run the benchmarks that guard a release (BENCH=names or all; ROUNDS=3; RELEASE=commit to compare with)
 	@node scripts/bench.mjs $(BENCH)

@@ -35,10 +35,10 @@ runs:
     - name: Build Quorate
       shell: bash
       working-directory: ${{ github.action_path }}
-      # .npmrc turns off install scripts, so `npm ci` does not build. It also includes the build tools whatever NODE_ENV is.
+      # .npmrc includes the build tools whatever NODE_ENV is.
       run: |
         node scripts/check-node.mjs
-        npm ci --no-fund --no-audit
+        npm ci --ignore-scripts --no-fund --no-audit
         node scripts/build.mjs
         npm install --global --ignore-scripts .
     - name: Prepare the runner for containers

@@ -8,7 +8,7 @@ const changedAt = (/** @type {string} */ file) => statSync(file, { throwIfNoEntr
 
 if (['package.json', 'package-lock.json', '.npmrc'].some((file) => changedAt(file) > changedAt(stamp))) {
   // On Windows, npm is a batch file, which needs a shell.
-  const { status } = spawnSync('npm ci --no-update-notifier --loglevel=error', { shell: true, stdio: 'inherit' })
+  const { status } = spawnSync('npm ci --ignore-scripts --no-update-notifier --loglevel=error', { shell: true, stdio: 'inherit' })
   if (status !== 0) process.exit(status ?? 1)
   mkdirSync('node_modules', { recursive: true })
   writeFileSync(stamp, '')

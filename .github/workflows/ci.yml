@@ -57,7 +57,7 @@ jobs:
           node-version: ${{ matrix.node }}
       - name: Install and build
         run: |
-          npm ci
+          npm ci --ignore-scripts
           node scripts/build.mjs
       - name: Test the SDK
         run: npx vitest run src/sdk

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
@@ -19,4 +19,21 @@ test('`npm start` and `npm test` install the packages once, and again after the 
   utimesSync(stamp, 1, 1)
   writeFileSync(join(cwd, 'package-lock.json'), 'damaged')
   expect(await setUp()).toMatchObject({ code: 1 })
+})
+
+test('`npm pack` fails without the build tools, and builds dist/ with them', async () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'quorate-pack-'))
+  onTestFinished(() => rmSync(cwd, { recursive: true }))
+  for (const name of ['.npmrc', 'package.json', 'scripts/check-node.mjs', 'scripts/check-build-tools.mjs'])
+    cpSync(join(import.meta.dirname, '../..', name), join(cwd, name))
+  writeFileSync(join(cwd, 'scripts/build.mjs'), "import { cpSync } from 'node:fs'\ncpSync('package.json', 'dist/built')")
+  // Only the repository's settings count. npm ignores a variable that is empty.
+  const env = { ...process.env, npm_config_ignore_scripts: '', npm_config_userconfig: join(cwd, 'none') }
+  const pack = () => run('npm', ['pack', '--offline', '--no-update-notifier', '--json'], { cwd, env })
+
+  expect(await pack()).toMatchObject({ code: 1, stderr: expect.stringContaining('build tools are not installed') })
+  expect(readdirSync(cwd).filter((name) => name.endsWith('.tgz'))).toEqual([])
+
+  mkdirSync(join(cwd, 'node_modules/esbuild'), { recursive: true })
+  expect(await pack()).toMatchObject({ code: 0, stdout: expect.stringContaining('dist/built') })
 })

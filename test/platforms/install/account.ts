@@ -21,7 +21,7 @@ export async function createAccount(): Promise<Account> {
   const prefix = join(home, '.prefix')
   const bin = join(prefix, 'bin')
   mkdirSync(join(prefix, 'lib'), { recursive: true })
-  // npx exports the settings of this repository, such as ignore-scripts. npm ignores a variable that is empty.
+  // npx exports the settings of this repository, such as include=dev. npm ignores a variable that is empty.
   const inherited = Object.keys(process.env).filter((name) => /^npm_/i.test(name))
   const env: Record<string, string> = {
     ...Object.fromEntries(inherited.map((name) => [name, ''])),
