@@ -17,7 +17,7 @@ describe('the providers', () => {
   const withoutPrograms = { ...process.env, PATH: dir }
 
   it('ship the running copy by default', { timeout: 60_000 }, () => {
-    expect(quorate(['provider', 'vagrant', '--dir=lab'])).toMatchObject({ status: 0, stderr: '' })
+    expect(quorate(['provider', 'vagrant', '--dir=lab', '--box=mine'])).toMatchObject({ status: 0, stderr: '' })
     const [, name = ''] = /^npm install .* '\/vagrant\/(.*)'$/m.exec(readFileSync(join(dir, 'lab/provision.sh'), 'utf8')) ?? []
     execFileSync('tar', ['-xzf', join(dir, 'lab', name), '-C', dir])
     const shipped = execFileSync(process.execPath, [join(dir, 'package/bin/quorate.js'), 'version'], { encoding: 'utf8' })
@@ -41,6 +41,13 @@ describe('the providers', () => {
       return readFileSync(join(dir, 'box/Vagrantfile'), 'utf8').includes('override.vm.box')
     }
     expect([hasOverride(), hasOverride('--box=bento/debian-12'), hasOverride('--box-url=a.box')]).toEqual([true, false, false])
+  })
+
+  it('ask for a box if none is specified', () => {
+    const vagrant = ['provider', 'vagrant', '--dir=box', '--force', '--package=example']
+
+    expect(quorate(vagrant)).toMatchObject({ status: 0, stderr: expect.stringMatching(/no box was specified.*--box-url/) })
+    expect(quorate([...vagrant, '--box-url=a.box'])).toMatchObject({ status: 0, stderr: '' })
   })
 
   it('write nothing if npm is missing', () => {

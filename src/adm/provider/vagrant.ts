@@ -29,8 +29,11 @@ export interface VagrantMachine {
   readonly address: string
 }
 
-/** Bento builds its Debian boxes for x86-64 and arm64, but not for libvirt. */
+/** Their makers publish them only in HashiCorp's registry, so they serve users who already have them. Bento has none for libvirt. */
 export const defaultBoxes = { box: 'bento/debian-12', libvirtBox: 'debian/bookworm64' }
+export const boxRequest =
+  `no box was specified, and HashiCorp announced the end of its box registry for 2026-12-31. Unless "vagrant box list" shows ${defaultBoxes.box} ` +
+  `(for libvirt, ${defaultBoxes.libvirtBox}), run this command again with --force, and pass the URL or path of a Debian or Ubuntu box with --box-url.`
 export const podSubnet = '10.244.0.0/16'
 
 const virtualIpHost = 10

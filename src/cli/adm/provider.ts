@@ -10,7 +10,7 @@ import { sshRemote } from '../../adm/provider/ssh/remote.js'
 import { isTarballPath, packInstallation, readTarball } from '../../adm/provider/tarball.js'
 import { checkLayout } from '../../adm/provider/vagrant-checks.js'
 import { shippedPackage, specifiedPackage } from '../../adm/provider/vagrant-package.js'
-import { boxNameFor, defaultBoxes, provisionScript, vagrantfile, type VagrantOptions, vagrantSteps } from '../../adm/provider/vagrant.js'
+import { boxNameFor, boxRequest, defaultBoxes, provisionScript, vagrantfile, type VagrantOptions, vagrantSteps } from '../../adm/provider/vagrant.js'
 import { packageVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 import { writeFileAtomically } from '../../base/node/files.js'
@@ -37,13 +37,13 @@ export function addProvider(program: Command): void {
     .option('--workers <count>', 'Number of worker VMs', count, 2)
     .option(
       '--box <name>',
-      `Vagrant box, which must be based on Debian or Ubuntu. With libvirt, the default is ${defaultBoxes.libvirtBox}`,
+      `Name of a Debian or Ubuntu box from "vagrant box list". With libvirt, the default is ${defaultBoxes.libvirtBox}`,
       oneLine,
       defaultBoxes.box,
     )
     .option(
       '--box-url <url>',
-      "URL of a .box file or of box metadata, to use instead of HashiCorp's registry. For metadata, also pass its box name with --box",
+      'URL or path of a .box file or of box metadata. Required unless Vagrant already has the box. For metadata, also pass its box name with --box',
       oneLine,
     )
     .option('--network <prefix>', "First three octets of the VMs' private network", '192.168.56')
@@ -58,9 +58,8 @@ export function addProvider(program: Command): void {
     .addHelpText('after', installHelp('--package'))
     .action(runVagrant)
   withExamples(vagrant, [
-    ['quorate provider vagrant', 'Define three control plane VMs and two workers'],
-    ['quorate provider vagrant --control-planes 1 --workers 1 --dir lab', 'Define two VMs in the directory "lab"'],
-    ['quorate provider vagrant --box-url https://example.com/debian-12.box', 'Download the box from your own server'],
+    ['quorate provider vagrant --box-url https://example.com/debian-12.box', 'Define three control plane VMs and two workers'],
+    ['quorate provider vagrant --box my-debian --control-planes 1 --workers 1 --dir lab', 'Define two VMs in "lab" from an installed box'],
   ])
   const ssh = provider
     .command('ssh')
@@ -98,6 +97,7 @@ function runVagrant({ memory, package: specified, dir, force, ...flags }: Vagran
     : shippedPackage(`quorate-${packageVersion}.tgz`, packRunningCopy())
   const impliedBoxes = flags.boxUrl ? { box: boxNameFor(flags.boxUrl) } : defaultBoxes
   const boxes = command.getOptionValueSource('box') === 'default' ? impliedBoxes : { box: flags.box }
+  if (boxes === defaultBoxes) warnings.push(boxRequest)
   const options: VagrantOptions = { ...flags, ...boxes, memoryMiB: memory, packageSpec: spec, nodeVersion: process.version }
   const files = { Vagrantfile: vagrantfile(options), 'provision.sh': provisionScript(options), ...(file && { [file.name]: file.content }) }
   const there = Object.keys(files).filter((name) => existsSync(join(dir, name)))
