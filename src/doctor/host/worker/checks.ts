@@ -2,6 +2,7 @@ import type { Check } from '../../check.js'
 import type { Hosts } from '../host.js'
 import { clock } from './clock.js'
 import { containerRuntime } from './container-runtime.js'
+import { inotify } from './inotify.js'
 import { kubeletConnection } from './kubelet-connection.js'
 import { kubeletService } from './kubelet-service.js'
 import { kubeletSettings } from './kubelet-settings.js'
@@ -15,5 +16,6 @@ export const workerChecks: readonly Check<Hosts>[] = [
   containerRuntime,
   disk,
   memory,
+  inotify,
   clock,
 ]
