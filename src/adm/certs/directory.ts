@@ -8,6 +8,7 @@ import { dayMs, parseDurationMs } from '../../base/duration.js'
 import { QuorateError } from '../../base/errors.js'
 import { createCa, createLeaf, createSigningKey, type KeyPair, type KeySource, type LeafOptions } from '../../pki/certificates.js'
 import type { ClusterConfiguration } from '../config/types.js'
+import { backUp } from '../machine/backup.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { repairPair, writePair } from './pair-files.js'
 import { type CaSpec, caSpecs, type CertificateOwner, type LeafSpec } from './specs.js'
@@ -50,6 +51,8 @@ export class CertificateDirectory {
       this.#assertValid(spec, owner)
       return 'kept'
     }
+    // A key without a certificate may be waiting for another CA's signature. Without the CA's key, `makeLeaf` fails and changes nothing.
+    if (!this.isExternal(spec.authority)) backUp(this.#files, this.path(`${spec.file}.key`))
     await this.makeLeaf(spec, owner)
     return 'made'
   }

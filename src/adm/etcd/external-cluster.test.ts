@@ -83,3 +83,31 @@ it("sets a member's flags in a manifest and in an environment file", () => {
     'ETCD_ARGS="--initial-cluster-state=existing --initial-cluster=a=1,b=2 --name=b"',
   )
 })
+
+it.each(['etcd-1/pki/etcd/ca.key', 'control-planes/pki/etcd/ca.crt'])('another CA in %s stops the generation', async (path) => {
+  const files = nodeFiles(root)
+  files.write(`/out/${path}`, 'mine')
+
+  await expect(createExternalCluster(members, { files, directory: '/out', nowMs })).rejects.toMatchObject({ code: 'FileExists' })
+  expect(files.read(`/out/${path}`)).toBe('mine')
+})
+
+it("a member cannot have the name of the CA's directory", async () => {
+  const created = createExternalCluster([{ name: 'authority', address: '10.0.0.24' }], { files: nodeFiles(root), directory: '/out', nowMs })
+
+  await expect(created).rejects.toMatchObject({ code: 'BadUsage' })
+})
+
+it.each([
+  { name: 'a key without a certificate', directory: '/out/etcd-1/pki/etcd', file: 'peer.key' },
+  { name: "the host's key", directory: '/etc/kubernetes/pki/etcd', file: 'server.key' },
+  { name: "the host's flags", directory: '/etc/etcd', file: 'etcd.env' },
+])('setting up a member saves $name', async ({ directory, file }) => {
+  const files = nodeFiles(root)
+  files.write(`${directory}/${file}`, 'mine')
+
+  await createExternalCluster(members, { files, directory: '/out', nowMs })
+  installMember('/out/etcd-2', { files, version })
+
+  expect(files.read(`${directory}/.${file}.before-quorate.1`)).toBe('mine')
+})

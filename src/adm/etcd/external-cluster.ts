@@ -13,6 +13,7 @@ import { leaves } from '../certs/specs.js'
 import { defaultCluster } from '../config/defaults.js'
 import { readDocuments } from '../config/documents.js'
 import { kubeadmApiVersion } from '../config/types.js'
+import { writeWithBackup } from '../machine/backup.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { peerUrlOf } from '../manifests/manifests.js'
 import { serviceFlagsText } from '../service/machine-service.js'
@@ -45,6 +46,7 @@ export async function createExternalCluster(
   members: readonly ExternalMember[],
   { files, directory, nowMs }: { files: NodeFiles; directory: string; nowMs: number },
 ): Promise<readonly string[]> {
+  checkOutput(members, files, directory)
   const cluster = (dir: string) => defaultCluster({ certificatesDir: join(directory, dir, 'pki'), encryptionAlgorithm: 'ECDSA-P256' })
   const authority = specOf('etcd-ca')
   await new CertificateDirectory(files, cluster(caDir), nowMs).ensureCa(authority)
@@ -73,6 +75,23 @@ export async function createExternalCluster(
   }
   const endpoints = endpointsIn(text, configuration)
   return members.every(({ address }) => endpoints.includes(clientUrl(address))) ? [] : endpoints
+}
+
+/** The CA is copied to each directory, and its key is then removed. That must not destroy the only copy of any CA. */
+function checkOutput(members: readonly ExternalMember[], files: NodeFiles, directory: string): void {
+  const names = members.map(({ name }) => name)
+  if (names.includes(caDir))
+    throw new QuorateError('BadUsage', `a member cannot be named "${caDir}", because that directory holds the CA`, {
+      remedy: 'Choose another name.',
+    })
+  for (const name of [...names, clientDir])
+    for (const file of ['pki/etcd/ca.crt', 'pki/etcd/ca.key']) {
+      const path = join(directory, name, file)
+      if (files.exists(path) && files.read(path) !== files.read(join(directory, caDir, file)))
+        throw new QuorateError('FileExists', `${path} is not a copy of ${join(directory, caDir, file)}`, {
+          remedy: `Move it elsewhere, or choose another --output-dir. To use your own CA, put its files in ${join(directory, caDir, 'pki/etcd')}.`,
+        })
+    }
 }
 
 function endpointsIn(text: string, source: string): readonly string[] {
@@ -125,8 +144,13 @@ export function installMember(directory: string, { files, version }: { files: No
       remedy: 'The directory contains the data of another etcd member. Move the data elsewhere, then run the command again.',
     })
   const source = join(directory, 'pki/etcd')
-  for (const file of files.list(source))
-    files.write(`${pkiDir}/etcd/${file}`, files.read(join(source, file)) ?? '', file.endsWith('.crt') ? 0o644 : 0o600)
+  for (const file of files.list(source)) {
+    const path = `${pkiDir}/etcd/${file}`
+    const pem = files.read(join(source, file)) ?? ''
+    const mode = file.endsWith('.crt') ? 0o644 : 0o600
+    if (renewed) files.write(path, pem, mode)
+    else writeWithBackup(files, path, pem, mode)
+  }
   if (renewed) return { name, renewed }
   const flags = etcdFlags({
     name,
@@ -139,7 +163,8 @@ export function installMember(directory: string, { files, version }: { files: No
     dataDir,
     version,
   })
-  files.write(
+  writeWithBackup(
+    files,
     memberServicePath,
     serviceFlagsText(
       etcdSpec,

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { quotedWord } from '../../base/shell-word.js'
 import { systemdDriverCommands } from '../preflight/runtime-checks.js'
+import { hostEdits } from './host-edits.js'
 
 /**
  * Generates Vagrant VMs with the packages, kernel settings, Node.js and Quorate that `init` and `join` need. Each VM has two interfaces.
@@ -111,6 +112,8 @@ set -euo pipefail
 address=$1
 export DEBIAN_FRONTEND=noninteractive
 
+${hostEdits}
+
 apt-get update -qq
 apt-get install -y -qq containerd containernetworking-plugins nftables conntrack iptables iproute2 dbus curl xz-utils
 apt-get install -y -qq etcd-server etcd-client || apt-get install -y -qq etcd
@@ -120,16 +123,18 @@ systemctl enable --now containerd
 # A node keeps its cgroup driver, because changing it restarts every pod.
 if [ ! -e /etc/kubernetes/kubelet.conf ]; then
   mkdir -p /etc/containerd
+  back_up /etc/containerd/config.toml
   ${systemdDriverCommands.join('\n  ')}
 fi
 
 swapoff -a
-sed -i '/\\sswap\\s/d' /etc/fstab
-printf 'br_netfilter\\noverlay\\n' > /etc/modules-load.d/kubernetes.conf
+disable_swap /etc/fstab
+add_line /etc/modules-load.d/kubernetes.conf br_netfilter
+add_line /etc/modules-load.d/kubernetes.conf overlay
 modprobe -a br_netfilter overlay || true
-echo 'net.ipv4.ip_forward = 1' > /etc/sysctl.d/99-kubernetes.conf
-# Apply only this file, because an unrelated setting that the host rejects would stop the script.
-sysctl -q -p /etc/sysctl.d/99-kubernetes.conf
+add_line /etc/sysctl.d/99-kubernetes.conf 'net.ipv4.ip_forward = 1'
+# Apply only this setting, because an unrelated one that the host rejects would stop the script.
+sysctl -q -w net.ipv4.ip_forward=1
 
 version=${quotedWord(nodeVersion)}
 if [ "$(node --version 2>/dev/null)" != "$version" ]; then
@@ -146,9 +151,7 @@ fi
 npm install -g --no-fund --no-audit -- ${quotedWord(packageSpec)}
 
 # Set the node IP explicitly: in Vagrant VMs, the interface with the default route has the same address on every host.
-# If it is already set, keep the file, to which the administrator may have added flags.
-grep -qsE "^KUBELET_EXTRA_ARGS=.*--node-ip=$address\\b" /etc/default/kubelet ||
-  echo "KUBELET_EXTRA_ARGS=--node-ip=$address" > /etc/default/kubelet
+set_node_ip /etc/default/kubelet "$address"
 `
 }
 

@@ -6,6 +6,7 @@ import { existsSync, symlinkSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { scaled } from '../../base/timeout-scale.js'
 import { syncDirectory } from '../../base/node/files.js'
+import { backUp, regularFileText } from '../machine/backup.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { type Launcher, servicePath, type ServiceSpec } from './machine-service.js'
 
@@ -23,7 +24,15 @@ function linksOf({ name }: ServiceSpec): string[] {
   return [...[2, 3, 4, 5].map((level) => `/etc/rc${level}.d/S99${name}`), ...[0, 1, 6].map((level) => `/etc/rc${level}.d/K01${name}`)]
 }
 
+const isOwnScript = (text: string): boolean => text.includes(' supervise --pid-file=')
+
+/** Returns false if the script is missing or belongs to a package, as /etc/init.d/etcd does on Debian. */
+export function hasOwnInitScript(spec: ServiceSpec, files: NodeFiles): boolean {
+  return isOwnScript(regularFileText(files, initScriptPath(spec)) ?? '')
+}
+
 export function installInitScript(spec: ServiceSpec, files: NodeFiles, text: string): void {
+  backUp(files, initScriptPath(spec), isOwnScript)
   files.write(initScriptPath(spec), text, 0o755)
   for (const link of linksOf(spec)) {
     // A system without these directories has another way to run init scripts.

@@ -9,7 +9,7 @@ import { realClock } from '../../base/real-clock.js'
 import { sh } from '../../base/shell-word.js'
 import { slowMachineHint } from '../../base/timeout-scale.js'
 import type { NodeFiles } from '../machine/node-files.js'
-import { initScriptPath, initScriptText, installInitScript, removeInitScript } from './init-script.js'
+import { hasOwnInitScript, initScriptPath, initScriptText, installInitScript, removeInitScript } from './init-script.js'
 import type { Launcher, MachineService, ServiceSpec } from './machine-service.js'
 
 /** Longer than the grace period that the supervisor gives the service. */
@@ -50,10 +50,11 @@ export function supervisedService(spec: ServiceSpec, files: NodeFiles, launcher:
     stop,
     async remove() {
       await stop()
-      removeInitScript(spec, files)
       files.remove(pidPath)
       if (files.list(runDirectory).length === 0) files.remove(runDirectory)
+      if (!hasOwnInitScript(spec, files)) return
       for (const path of [logPath, rotatedLogPath(logPath)]) files.remove(path)
+      removeInitScript(spec, files)
     },
     isActive: async () => running() !== undefined,
     async launched() {

@@ -42,3 +42,27 @@ describe('the kubelet service of an earlier release', () => {
     expect(files.read(dropIn)).toBe('[Service]\nNice=-5\n')
   })
 })
+
+describe("an administrator's unit file", () => {
+  const text = '[Service]\nExecStart=/opt/bin/kubelet\n'
+
+  it('is saved once before it is replaced', async () => {
+    const { files, service } = earlierHost()
+    files.write(unit, text)
+
+    await service.start()
+    await service.start()
+    await service.remove()
+
+    expect(files.list('/etc/systemd/system').map((name) => files.read(`/etc/systemd/system/${name}`))).toEqual([text])
+  })
+
+  it('stays when the service is removed', async () => {
+    const { files, service } = earlierHost()
+    files.write(unit, text)
+
+    await service.remove()
+
+    expect(files.read(unit)).toBe(text)
+  })
+})

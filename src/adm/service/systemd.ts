@@ -4,6 +4,7 @@ import { runProgram } from '../../base/node/run-program.js'
 import { QuorateError } from '../../base/errors.js'
 import { syncDirectory } from '../../base/node/files.js'
 import { smallEnvironment } from '../../component-base/small-memory.js'
+import { backUp, regularFileText } from '../machine/backup.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import type { FlagsFile, Launcher, MachineService, ServiceSpec } from './machine-service.js'
 
@@ -19,6 +20,7 @@ export function systemdService(spec: ServiceSpec, files: NodeFiles, launcher: La
     const path = spec.dropIn && `${dropInDirectory}/${spec.dropIn.name}`
     return path && (files.read(path) ?? dropInMark).includes(dropInMark) ? path : undefined
   }
+  const isOwnUnit = (text: string): boolean => text.includes(`Description=${spec.description}\n`)
   const systemctl = (...args: string[]) => run(name, args)
   const isInState = (state: 'active' | 'failed'): Promise<boolean> =>
     systemctl(`is-${state}`, '--quiet', name).then(
@@ -35,6 +37,7 @@ export function systemdService(spec: ServiceSpec, files: NodeFiles, launcher: La
         // Every user can read units with `systemctl cat`.
         chmodSync(files.locate(dropInDirectory), 0o755)
       }
+      backUp(files, unitPath, isOwnUnit)
       files.write(unitPath, unitText(dropIn ? spec : { ...spec, dropIn: undefined }, launcher), 0o644)
       await systemctl('enable', '--no-reload', name)
       await systemctl('daemon-reload')
@@ -53,7 +56,7 @@ export function systemdService(spec: ServiceSpec, files: NodeFiles, launcher: La
       await systemctl('disable', '--now', name)
       // systemd keeps listing a unit that has failed or was killed while stopping, even without its file.
       if (await isInState('failed')) await systemctl('reset-failed', name)
-      files.remove(unitPath)
+      if (isOwnUnit(regularFileText(files, unitPath) ?? '')) files.remove(unitPath)
       await systemctl('daemon-reload')
     },
     isActive: () => isInState('active'),

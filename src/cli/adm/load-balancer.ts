@@ -4,6 +4,7 @@ import type { Command } from 'commander'
 import { hostOf, portOf } from '../../adm/certs/specs.js'
 import { defaultBindPort } from '../../adm/config/defaults.js'
 import { loadBalancerFiles } from '../../adm/load-balancer/files.js'
+import { writeWithBackup } from '../../adm/machine/backup.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { QuorateError } from '../../base/errors.js'
 import { withExamples } from '../../component-base/help-examples.js'
@@ -73,7 +74,7 @@ function run(flags: LoadBalancerFlags): void {
   const files = loadBalancerFiles({ virtualIp, port, servers, interface: link, routerId: virtualRouterId, staticPods })
   const machine = nodeFiles(rootfs)
   for (const { path, text } of files) {
-    if (write) machine.write(path, text, 0o644)
+    if (write) writeWithBackup(machine, path, text, 0o644)
     console.log(write ? `Wrote ${path}` : `# ${path}\n${text}`)
   }
 }

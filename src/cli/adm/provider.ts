@@ -6,11 +6,20 @@ import { packageDigest, runningPackage, tarballDigest } from '../../adm/provider
 import { makeControlDir } from '../../adm/provider/ssh/control-dir.js'
 import { exampleHostsFile, readHostsFile } from '../../adm/provider/ssh/hosts-file.js'
 import { installCluster, removeCluster } from '../../adm/provider/ssh/install.js'
+import { checkKubeconfigOutput } from '../../adm/provider/ssh/kubeconfig-output.js'
 import { sshRemote } from '../../adm/provider/ssh/remote.js'
 import { isTarballPath, packInstallation, readTarball } from '../../adm/provider/tarball.js'
 import { checkLayout } from '../../adm/provider/vagrant-checks.js'
 import { shippedPackage, specifiedPackage } from '../../adm/provider/vagrant-package.js'
-import { boxNameFor, boxRequest, defaultBoxes, provisionScript, vagrantfile, type VagrantOptions, vagrantSteps } from '../../adm/provider/vagrant.js'
+import {
+  boxNameFor,
+  boxRequest,
+  defaultBoxes,
+  provisionScript,
+  vagrantfile,
+  type VagrantOptions,
+  vagrantSteps,
+} from '../../adm/provider/vagrant.js'
 import { packageVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 import { writeFileAtomically } from '../../base/node/files.js'
@@ -112,9 +121,14 @@ function runVagrant({ memory, package: specified, dir, force, ...flags }: Vagran
   )
 }
 
-async function runSsh(path: string, { example, kubeconfig, reset }: { example?: true; kubeconfig: string; reset?: true }): Promise<void> {
+async function runSsh(
+  path: string,
+  { example, kubeconfig, reset }: { example?: true; kubeconfig: string; reset?: true },
+  command: Command,
+): Promise<void> {
   if (example) return void process.stdout.write(exampleHostsFile)
   const file = readHostsFile(readText(path), path)
+  if (!reset && command.getOptionValueSource('kubeconfig') === 'default') checkKubeconfigOutput(kubeconfig, file)
   const specified = !reset && file.package && isTarballPath(file.package) ? readTarball(file.package) : file.package
   const controlDir = makeControlDir()
   const hosts = [...file.controlPlanes, ...file.workers]

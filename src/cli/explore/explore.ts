@@ -38,7 +38,7 @@ export function addExplore(program: Command): void {
     .action(async (scenario: string, operator: string[], flags: ExploreFlags) => {
       // Other commands do not pay for initializing the test cluster's modules.
       const { runExplore } = await import('./run.js')
-      await runExplore(scenario, operator, flags)
+      await runExplore(scenario, operator, flags, command.getOptionValueSource('plan') === 'default')
     })
   withExamples(command, [
     ['quorate explore scenario.yaml -- ./bin/manager', 'Explore an operator'],

@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { counted } from '../../base/counted.js'
 import { QuorateError } from '../../base/errors.js'
+import { checkDefaultOutput } from '../../base/node/default-output.js'
 import { writeFileAtomically } from '../../base/node/files.js'
 import { realClock } from '../../base/real-clock.js'
 import { sh, shellWord } from '../../base/shell-word.js'
@@ -13,12 +14,14 @@ import type { ExploreFlags } from './explore.js'
 
 const linesMax = 10
 
-export async function runExplore(file: string, command: readonly string[], flags: ExploreFlags): Promise<void> {
+export async function runExplore(file: string, command: readonly string[], flags: ExploreFlags, isDefaultPlan: boolean): Promise<void> {
   const scenario = readScenario(file)
   if (!scenario.fault && resolve(flags.plan) === resolve(file))
     throw new QuorateError('BadUsage', `a failing plan would overwrite the scenario ${file}`, {
       remedy: 'Specify another file with --plan.',
     })
+  if (!scenario.fault && isDefaultPlan)
+    checkDefaultOutput(flags.plan, () => readScenario(flags.plan).fault !== undefined, 'Specify the file to write with --plan.')
   if (flags.quiet <= 0)
     throw new QuorateError('BadUsage', '--quiet must be greater than zero', { remedy: 'Specify a duration such as 500ms.' })
   // The operator is in a process group of its own, so it gets no signal from the terminal. The exit handlers end it.

@@ -54,3 +54,11 @@ it('still returns a certificate when the directory cannot be written', async () 
   expect(new X509Certificate((await start()).cert).checkHost('worker-1')).toBe('worker-1')
   expect(warn).toHaveBeenCalledWith(expect.stringContaining('Cannot store'), expect.anything())
 })
+
+it('keeps each pair that it replaces', async () => {
+  const pairs = [await start(), await start(400)]
+
+  await start(800)
+
+  expect([1, 2].map((number) => readFileSync(file(`.kubelet.key.before-quorate.${number}`), 'utf8'))).toEqual(pairs.map(({ key }) => key))
+})

@@ -6,7 +6,8 @@ import { join } from 'node:path'
 import { createSecureContext } from 'node:tls'
 import { ownCertificate } from '../../apiserver/component-server/own-certificate.js'
 import { messageOf } from '../../base/errors.js'
-import { rmSync } from '../../base/node/busy-files.js'
+import { backupPath } from '../../base/node/backup-path.js'
+import { renameSync } from '../../base/node/busy-files.js'
 import { readTextFile } from '../../base/node/text-file.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import type { KeyPair } from '../../pki/certificates.js'
@@ -35,7 +36,8 @@ export async function selfSignedPair(
     const problem = files.some((file) => existsSync(file)) ? problemOf(...files, nowMs) : undefined
     if (problem !== undefined) {
       logger.warn('Replacing the serving certificate with a new self-signed one', { path: files[0], reason: problem })
-      for (const file of files) rmSync(file, { force: true })
+      // An administrator may have put the pair here.
+      for (const file of files) if (existsSync(file)) renameSync(file, backupPath(file))
     }
     return await ownCertificate({ directory: certDir, name: 'kubelet', names, nowMs })
   } catch (error) {

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import protobuf from 'protobufjs'
@@ -168,4 +168,14 @@ it('accepts plugins that register through the plugin watcher', async () => {
 it('rejects unsupported versions and invalid resource names', async () => {
   await expect(plugin.register('v2')).rejects.toThrow('requested API version "v2" is not supported by kubelet')
   await expect(plugin.register('v1beta1', 'kubernetes.io/gpu')).rejects.toThrow('the ResourceName "kubernetes.io/gpu" is invalid')
+})
+
+it("keeps a plugin's files other than sockets when it starts", async () => {
+  const file = join(dir, 'device-plugins/state.json')
+  writeFileSync(file, '{}')
+
+  await plugins.stop()
+  await open()
+
+  expect(existsSync(file)).toBe(true)
 })

@@ -41,7 +41,8 @@ export function openDevicePlugins(rootDir: string, { clock, logger }: HostedDeps
     async start(pods) {
       mkdirSync(directory, { recursive: true, mode: 0o750 })
       // Deleting the old sockets signals to the plugins that the kubelet has restarted.
-      for (const name of readdirSync(directory)) if (name !== checkpoint) rmSync(join(directory, name), { recursive: true, force: true })
+      for (const entry of readdirSync(directory, { withFileTypes: true }))
+        if (entry.isSocket()) rmSync(join(directory, entry.name), { force: true })
       const register = (request: Uint8Array) => {
         try {
           manager.register(request)

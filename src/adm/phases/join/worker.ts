@@ -14,6 +14,7 @@ import { loadBalancerUrl } from '../../endpoint/configuration.js'
 import { loadBalancerPod } from '../../endpoint/manifests.js'
 import { bootstrapKubeconfigText } from '../../kubeconfigs/bootstrap-kubeconfig.js'
 import { kubeletConfigurationText } from '../../kubelet/config.js'
+import { writeWithBackup } from '../../machine/backup.js'
 import { hasBuiltInNetwork } from '../../objects/network-backend.js'
 import { checksFor, runChecks } from '../../preflight/check.js'
 import type { PreflightContext } from '../../preflight/context.js'
@@ -91,7 +92,7 @@ export const joinKubeletStartPhase: Phase<JoinContext> = {
     files.write(kubeletConfigPath, kubeletConfigurationText(context.patches?.apply('kubeletconfiguration', own) ?? own))
     print(`[kubelet-start] Writing kubelet environment file with flags to file "${kubeletFlagsPath}"`)
     files.write(kubeletFlagsPath, flagsText(kubeletFlags(join.nodeRegistration, hostname)))
-    files.write(join.caCertPath, found.caPem, 0o644)
+    writeWithBackup(files, join.caCertPath, found.caPem, 0o644)
     files.write(bootstrapKubeconfigPath, bootstrapKubeconfigText(found, token))
     if ((await context.endpoint()).nodeLoadBalancer) await prepareLoadBalancer(context, found)
     print(`[kubelet-start] Starting the kubelet on ${name}`)

@@ -1,0 +1,34 @@
+/** The shell functions with which provision.sh changes a host's configuration files. None of them loses an administrator's settings. */
+export const hostEdits = `# back_up FILE copies the file to an unused, hidden name.
+back_up() {
+  [ -e "$1" ] || return 0
+  local prefix="\${1%/*}/.\${1##*/}.before-quorate" number=1
+  while [ -e "$prefix.$number" ]; do number=$((number + 1)); done
+  cp -p "$1" "$prefix.$number"
+  echo "[provision] Saved $1 as $prefix.$number"
+}
+
+# add_line FILE LINE appends the line unless the file has it.
+add_line() {
+  if grep -qsxF "$2" "$1"; then return; fi
+  if [ -s "$1" ] && [ -n "$(tail -c 1 "$1")" ]; then echo >> "$1"; fi
+  echo "$2" >> "$1"
+}
+
+# disable_swap FILE turns the swap entries into comments.
+disable_swap() {
+  sed -i --follow-symlinks -E '/^[^#].*\\sswap\\s/ s/^/#/' "$1"
+}
+
+# set_node_ip FILE ADDRESS keeps the kubelet's other flags.
+set_node_ip() {
+  if grep -qsE "^[^#]*--node-ip=$2\\b" "$1"; then return; fi
+  back_up "$1"
+  if grep -qsE '^[^#]*--node-ip[= ]' "$1"; then
+    sed -i --follow-symlinks -E "s/^([^#]*--node-ip)[= ][^ \\"']*/\\1=$2/" "$1"
+  elif grep -qs '^KUBELET_EXTRA_ARGS=' "$1"; then
+    sed -i --follow-symlinks -E "s/^KUBELET_EXTRA_ARGS=[\\"']?/&--node-ip=$2 /" "$1"
+  else
+    add_line "$1" "KUBELET_EXTRA_ARGS=--node-ip=$2"
+  fi
+}`
