@@ -1,6 +1,8 @@
 /** Stores the running and completed drills in the cluster's directory, so that they are available while the API is down. */
+import { existsSync, mkdtempSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { QuorateError } from '../base/errors.js'
+import { renameSync } from '../base/node/busy-files.js'
 import { createExclusively, makeDirectory, readIfPresent, remove, writeFileAtomically } from '../base/node/files.js'
 import type { Notes } from './drill.js'
 import type { NodeNames } from './node-names.js'
@@ -50,8 +52,10 @@ export class DrillRecord {
   readonly #tasks: string
   readonly #running: string
   readonly #done: string
+  readonly #keptWork: string
 
-  constructor(clusterDirectory: string) {
+  constructor(clusterDirectory: string, keptWork: string = join(clusterDirectory, 'drill-work')) {
+    this.#keptWork = keptWork
     this.filesDirectory = join(clusterDirectory, 'drill-files')
     this.#exam = join(clusterDirectory, 'drill-exam.json')
     this.#tasks = join(clusterDirectory, 'drill-exam')
@@ -87,9 +91,22 @@ export class DrillRecord {
     for (const [path, text] of Object.entries(files)) writeFileAtomically(join(this.filesDirectory, path), text)
   }
 
-  end(): void {
+  /** `supplied` names the drill's own files. If the user has added others, the directory is moved, so that the next drill starts clean. */
+  end(supplied: readonly string[] = []): void {
+    if (this.#hasFilesBesides(supplied)) {
+      makeDirectory(this.#keptWork)
+      const kept = mkdtempSync(join(this.#keptWork, `${this.running()?.id ?? 'drill'}-`))
+      renameSync(this.filesDirectory, join(kept, 'files'))
+    }
     remove(this.filesDirectory)
     remove(this.#running)
+  }
+
+  #hasFilesBesides(supplied: readonly string[]): boolean {
+    if (!existsSync(this.filesDirectory)) return false
+    const own = supplied.map((path) => join(this.filesDirectory, path))
+    const entries = readdirSync(this.filesDirectory, { recursive: true, withFileTypes: true })
+    return entries.some((entry) => !entry.isDirectory() && !own.includes(join(entry.parentPath, entry.name)))
   }
 
   exam(): Exam | undefined {
@@ -102,7 +119,7 @@ export class DrillRecord {
 
   /** Returns the record of an exam's task. A task that an earlier release set up stays in this record. */
   ofTask(id: string): DrillRecord {
-    return this.running()?.id === id ? this : new DrillRecord(join(this.#tasks, id))
+    return this.running()?.id === id ? this : new DrillRecord(join(this.#tasks, id), this.#keptWork)
   }
 
   /** Returns the record of the exam's current task, or this record outside an exam. */

@@ -7,6 +7,7 @@ import type { LocalCluster, AdminConnection } from '../local/cluster.js'
 import type { DrillContext, Drill } from './drill.js'
 import { drills } from './drills.js'
 import type { FileServers } from './file-server/process.js'
+import { urlFileName } from './file-server/server.js'
 import { upCommandFor, whyUnfit } from './fit.js'
 import { until } from './checks.js'
 import { createNamespace, removeNamespace } from './namespace.js'
@@ -171,7 +172,7 @@ async function cleanUp(session: DrillSession, drill: Drill): Promise<void> {
       cause: error,
     })
   }
-  session.record.end()
+  session.record.end([...Object.keys(drill.files ?? {}), urlFileName])
 }
 
 export function contextOf({ client, clock, cluster, record }: DrillSession, drill: Drill): DrillContext {

@@ -4,6 +4,7 @@ import type { ProviderOptions } from './config/options.js'
 import { type LocalContext, clusterUnknown, saveTimeoutScale, withClusterLock } from './context.js'
 import { checkClusterName } from './home/cluster-state.js'
 import { removeDiscarded } from './home/discard.js'
+import { checkOwnDirectory } from './home/foreign-files.js'
 import { clusterPaths } from './home/paths.js'
 import { isAbandonedCopy, rejectIncompleteCopy } from './incomplete-copy.js'
 import { hostsProvider } from './providers/hosts/provider.js'
@@ -41,6 +42,7 @@ export function openEvenIfIncomplete(context: LocalContext, name: string): Local
 /** The provider of an existing cluster rejects options that do not match it, including another runtime. */
 export function upCluster(context: LocalContext, options: ProviderOptions): Promise<UpOutcome> {
   checkClusterName(options.name)
+  checkOwnDirectory(clusterPaths(context.home, options.name))
   const requested = providers.find((provider) => options.runtime && provider.runtimes.includes(options.runtime))
   return (providerOf(context, options.name) ?? requested ?? processesProvider)
     .up({ ...context, waitMs: options.waitMs }, options)
@@ -50,6 +52,7 @@ export function upCluster(context: LocalContext, options: ProviderOptions): Prom
 /** Returns false if the cluster does not exist. The provider is chosen under the lock, because `up` may be creating the cluster. */
 export function removeCluster(context: LocalContext, name: string): Promise<boolean> {
   return withClusterLock(context, name, () => {
+    checkOwnDirectory(clusterPaths(context.home, name))
     removeDiscarded(context.home)
     return (providerOf(context, name) ?? processesProvider).delete(context, name)
   })

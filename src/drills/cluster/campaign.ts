@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { remove, writeFileAtomically } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
+import { entriesOf } from '../../local/home/entries.js'
 import type { DrillContext, Drill } from '../drill.js'
 import { replicasMissing, until } from '../checks.js'
 import { nodesWithout } from '../nodes.js'
@@ -49,7 +50,11 @@ export const campaign: Drill = {
       : []
   },
   async undo(context) {
-    for (const node of context.cluster.controlPlanes) remove(backupOf(context, node))
+    for (const node of context.cluster.controlPlanes) {
+      const directory = backupOf(context, node)
+      remove(join(directory, `${component}.yaml`))
+      if (entriesOf(directory).length === 0) remove(directory)
+    }
     await restoreManifests(context, component)
   },
 }

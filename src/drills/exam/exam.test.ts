@@ -121,6 +121,10 @@ test('an earlier task keeps its objects, its files and its time', async () => {
   await rehearsal.clock.advance(20_000)
   expect(await goTo(3)).toMatchObject({ task: { leftMs: expect.closeTo(20_000, -4) } })
   expect(creditsOf(await run(nextTask))).toEqual([1, 0, 0])
+
+  const keptWork = join(directory, 'drill-work')
+  expect(readdirSync(keptWork, { recursive: true })).toContainEqual(expect.stringContaining('mine.yaml'))
+  rmSync(keptWork, { recursive: true })
   await expectCleanedUp()
 })
 

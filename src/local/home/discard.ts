@@ -3,12 +3,14 @@ import { basename, dirname, join } from 'node:path'
 import { renameSync } from '../../base/node/busy-files.js'
 import { remove } from '../../base/node/files.js'
 import { entriesOf } from './entries.js'
+import { checkNoMounts } from './foreign-files.js'
 import { type ClusterPaths, clustersDirectory } from './paths.js'
 
 const prefix = '.deleted.'
 
 export function discardDirectory({ dir }: ClusterPaths): void {
   const discarded = join(dirname(dir), prefix + basename(dir))
+  for (const each of [dir, discarded]) checkNoMounts(each)
   remove(discarded)
   try {
     renameSync(dir, discarded)
@@ -24,6 +26,7 @@ export function removeDiscarded(home: string): void {
   const dir = clustersDirectory(home)
   for (const name of entriesOf(dir).filter((each) => each.startsWith(prefix))) {
     try {
+      checkNoMounts(join(dir, name))
       remove(join(dir, name))
     } catch {
       // The files of one cluster must not block a command for another. Deleting that cluster by its name reports the error.

@@ -36,7 +36,8 @@ const wrapperFile = '/etc/containerd/runc-without-cgroups'
 /** Starts containerd and waits until it can create pod sandboxes. */
 export async function startContainerd(options: ContainerdOptions): Promise<Containerd> {
   const { clock, logger, proxy, socket } = options
-  const file = '/etc/containerd/config.toml'
+  // `extraMounts` can put the user's own file at /etc/containerd/config.toml.
+  const file = '/run/containerd.toml'
   mkdirSync('/etc/containerd', { recursive: true })
   if (!options.cgroups) writeFileSync(wrapperFile, runcWrapper(process.execPath), { mode: 0o700 })
   writeFileSync(file, containerdConfig(options, { overlay: await canOverlay(), ownScore: canLowerScores() }))

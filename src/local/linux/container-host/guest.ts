@@ -2,6 +2,7 @@
  * Runs containerd, the kubelet and the inner ends of the relays inside a container host. In the host's namespaces, paths and addresses are
  * the same as on a real node.
  */
+import { existsSync } from 'node:fs'
 import type { ComponentDeps, RunningComponent } from '../../../base/component.js'
 import { QuorateError } from '../../../base/errors.js'
 import { writeFileAtomically } from '../../../base/node/files.js'
@@ -32,7 +33,11 @@ export function startGuest(config: ContainerHostConfig, deps: ComponentDeps): Ru
       serveTunnel(place(socketNames.tunnel)),
       ...config.registries.map(({ port, socket }) => relay({ host: '127.0.0.1', port }, { path: place(socket) })),
     ])
-    for (const { path, content } of config.hostsFiles) writeFileAtomically(path, content)
+    for (const { path, content } of config.hostsFiles) {
+      // /etc is new at each boot, so an existing file comes from `extraMounts`.
+      if (existsSync(path)) deps.logger.warn('Using the mounted registry configuration instead of generating one', { path })
+      else writeFileAtomically(path, content)
+    }
     const containerd = await startContainerd({
       ...deps,
       cniDir,

@@ -5,6 +5,7 @@ import { remove } from '../../../base/node/files.js'
 import { removeContexts } from '../../api/user-kubeconfig.js'
 import { type LocalContext, processesOf } from '../../context.js'
 import { discardDirectory } from '../../home/discard.js'
+import { checkNoMounts } from '../../home/foreign-files.js'
 import { clusterPaths, egressSocket, servicesSocket, tunnelSocket } from '../../home/paths.js'
 import { findProcessCluster, type ProcessCluster } from './process-cluster.js'
 import { processNames } from './process-specs.js'
@@ -26,6 +27,7 @@ export async function deleteCluster(context: LocalContext, name: string): Promis
 export async function deleteFiles(context: LocalContext, cluster: ProcessCluster): Promise<void> {
   const { platform } = context
   const { state, paths } = cluster
+  checkNoMounts(paths.dir)
   await removeRealNode(context, cluster)
   // A socket whose path would be too long is outside the cluster's directory.
   const egressSockets = state.controlPlanes.map(({ name }) => egressSocket(name))

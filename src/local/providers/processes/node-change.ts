@@ -16,6 +16,7 @@ import { commandOn, type LocalContext, withClusterLock } from '../../context.js'
 import { AdditionRecord } from '../../home/addition-record.js'
 import { writeState } from '../../home/cluster-state.js'
 import { entriesOf } from '../../home/entries.js'
+import { checkNoMounts } from '../../home/foreign-files.js'
 import { clusterPaths } from '../../home/paths.js'
 import type { StartedProcess } from '../../home/process-table.js'
 import { clearBalancerMark, markBalancerOutdated, restartOutdatedBalancer } from './balancer-backends.js'
@@ -167,6 +168,7 @@ export async function removeNode(context: LocalContext, name: string, node: stri
     if (!nodeNames(state).includes(node)) {
       const hasLeftoverFiles = entriesOf(paths.node('')).includes(node) && !processNames(state).includes(node)
       if (!hasLeftoverFiles) throw nodeUnknown(state, node)
+      checkNoMounts(paths.node(node))
       return remove(paths.node(node))
     }
     if (node === state.realNode?.name)
@@ -176,6 +178,7 @@ export async function removeNode(context: LocalContext, name: string, node: stri
     const controlPlane = state.controlPlanes.find((each) => each.name === node)
     if (controlPlane) checkRemoval(state, controlPlane)
     checkApiNotPaused(cluster, node)
+    checkNoMounts(paths.node(node))
     const others = <T extends { readonly name: string }>(all: readonly T[]) => all.filter((each) => each.name !== node)
     const after = { ...cluster, state: { ...state, controlPlanes: others(state.controlPlanes), workers: others(state.workers) } }
     if (controlPlane) {
