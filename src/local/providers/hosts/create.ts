@@ -11,6 +11,7 @@ import type { LocalContext } from '../../context.js'
 import { reservedBlocks } from '../../home/cluster-state.js'
 import { clusterPaths } from '../../home/paths.js'
 import { portInUse, type BlockClaim, claimFreeBlock, isPortFree, loadBalancerPort } from '../../home/port-allotment.js'
+import { checkInotify } from '../../linux/inotify-needs.js'
 import { packageLayer } from '../../linux/namespaces/package-layer.js'
 import { checkLabRelease, type LabMachine, labMachine } from '../../linux/upstream-needs.js'
 import type { UpstreamRelease } from '../../upstream/release.js'
@@ -63,6 +64,7 @@ export async function createLab(context: LocalContext, options: ProviderOptions)
   try {
     const containers = driver === 'namespaces' ? undefined : await planContainers(context, driver, state, options)
     const lab = new Lab(context, containers ? { ...state, version: 3, containers } : state)
+    await checkInotify(context.clock, lab.state, options)
     lab.save()
     return { lab, claim }
   } catch (error) {

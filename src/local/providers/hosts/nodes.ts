@@ -8,6 +8,7 @@ import type { NodeAddition } from '../../config/options.js'
 import { type LocalContext, withClusterLock } from '../../context.js'
 import { AdditionRecord } from '../../home/addition-record.js'
 import { clusterPaths } from '../../home/paths.js'
+import { checkInotify } from '../../linux/inotify-needs.js'
 import { bootHosts } from './boot.js'
 import { bootstrap, runInstaller, runQuorate, workingControlPlane } from './bootstrap.js'
 import { installServices } from './control-plane-services/install.js'
@@ -52,11 +53,12 @@ async function addHosts(context: LocalContext, name: string, addition: NodeAddit
   return nodes.map((host) => host.name)
 }
 
-async function saveHosts(lab: Lab, { role, count, settings }: NodeAddition, record: AdditionRecord): Promise<string[]> {
+async function saveHosts(lab: Lab, { role, count, settings, progress }: NodeAddition, record: AdditionRecord): Promise<string[]> {
   const kindCluster = lab.state.containers?.kindNames && lab.state.name
   const planned = planHosts(lab.state.hosts, role, count, kindCluster).map((host) => ({ ...host, ...settingsField(settings) }))
   const added = inZones(planned, lab.state.settings?.zones, withRole(lab.state.hosts, role))
   await lab.driver.check([...lab.state.hosts, ...added])
+  await checkInotify(lab.context.clock, { ...lab.state, hosts: added }, { progress })
   const names = record.begin(added.map((host) => host.name))
   lab.save({ hosts: [...lab.state.hosts, ...added] })
   return names
