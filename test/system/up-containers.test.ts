@@ -71,14 +71,9 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       hostPort = await freePort()
       files = mkdtempSync(join(tmpdir(), 'quorate-mounted-'))
       chmodSync(files, 0o777)
-      writeFileSync(join(files, 'mine.toml'), '# mine')
-      chmodSync(join(files, 'mine.toml'), 0o666)
       const node = {
         extraPortMappings: [{ containerPort: 30_999, hostPort }],
-        extraMounts: [
-          { hostPath: files, containerPath: '/var/run/files', readOnly: true },
-          { hostPath: join(files, 'mine.toml'), containerPath: '/etc/containerd/config.toml' },
-        ],
+        extraMounts: [{ hostPath: files, containerPath: '/var/run/files', readOnly: true }],
       }
       writeFileSync(join(files, 'kind.json'), JSON.stringify({ kind: 'Cluster', apiVersion: 'kind.x-k8s.io/v1alpha4', nodes: [node] }))
       const registries = [`--registry=${registry.address}`, `--registry-mirror=mirrored.test=http://${registry.address}`]
@@ -111,10 +106,6 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       const [version] = /\d+\.\d+\.\d+/.exec((await run('containerd', ['--version'])).stdout) ?? ['no version']
       const nodeInfo = await cluster.kubectl('get', 'node', 'node-1', '-o', 'jsonpath={.status.nodeInfo.containerRuntimeVersion}')
       expect(nodeInfo).toContain(version)
-    })
-
-    it('does not overwrite a mounted configuration of containerd', () => {
-      expect(readFileSync(join(files, 'mine.toml'), 'utf8')).toBe('# mine')
     })
 
     it('supports logs, exec and cp', async () => {

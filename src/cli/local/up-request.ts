@@ -9,7 +9,7 @@ import { type KindConfig, parseKindConfig } from '../../local/config/kind/config
 import { firstImage, imageWarning } from '../../local/config/kind/node-image.js'
 import { type KindPlan, planKindCluster } from '../../local/config/kind/plan.js'
 import { replanKindCluster } from '../../local/config/kind/replan.js'
-import type { IgnoredField } from '../../local/config/kind/review.js'
+import type { IgnoredField, ReviewOptions } from '../../local/config/kind/review.js'
 import { ignoredStoredSettings } from '../../local/config/kind/stored-settings.js'
 import { clusterDiffers, flagDifferences } from '../../local/config/layout/differences.js'
 import type { ClusterSettings, RegistryMirror } from '../../local/config/layout/settings.js'
@@ -117,7 +117,9 @@ export async function upRequest(
     ? await resolveRelease(context, machine ? labRequest(request, machine, work) : request, binaries, work)
     : stored.upstream
   if (machine && upstream) checkLabRelease(upstream.version, machine)
-  const plan = file && (await planFile({ ...file, config: family.config }, runtime, hasEngine, upstream?.version, existing))
+  const hasStackedEtcd = flags.etcd ? flags.etcd === 'stacked' : upstream !== undefined
+  const plan =
+    file && (await planFile({ ...file, config: family.config }, runtime, { hasEngine, hasStackedEtcd }, upstream?.version, existing))
   const { noPodNetwork, ...planned } = plan?.layout.settings ?? {}
   // Earlier releases ignored disableDefaultCNI, and their labs must still start with the same file.
   const keepsNetwork = noPodNetwork && existing?.capabilities.kubeadm && !stored.noPodNetwork
@@ -170,13 +172,13 @@ export async function upRequest(
 function planFile(
   { config, source }: KindFile,
   runtime: Runtime,
-  hasEngine: boolean,
+  options: ReviewOptions,
   upstreamVersion?: string,
   existing?: LocalCluster,
 ): Promise<KindPlan> {
-  if (!existing) return planKindCluster(config, runtime, source, upstreamVersion, { hasEngine, isNew: true })
+  if (!existing) return planKindCluster(config, runtime, source, upstreamVersion, { ...options, isNew: true })
   const [controlPlanes, workers] = [new Set(existing.controlPlanes), new Set(existing.workers)]
-  return replanKindCluster((rules) => planKindCluster(config, runtime, source, upstreamVersion, { rules, hasEngine }), {
+  return replanKindCluster((rules) => planKindCluster(config, runtime, source, upstreamVersion, { ...options, rules }), {
     settings: existing.state.settings,
     controlPlanes: existing.nodes.filter(({ name }) => controlPlanes.has(name)),
     workers: existing.nodes.filter(({ name }) => workers.has(name)),

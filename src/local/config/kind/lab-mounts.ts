@@ -1,10 +1,9 @@
 /** Rejects the `extraMounts` of a new lab that cannot have the effect that they have in kind, or whose files the setup would replace. */
-import { lstatSync, readdirSync, type Stats } from 'node:fs'
-import { join, posix } from 'node:path'
 import { localPathDirectories } from '../../linux/mounted-claims.js'
 import { hostTarget, isWithin, mountProviding } from '../layout/mount-paths.js'
 import { type GeneratedPath, packagedPaths, preparedPaths, type SetupRole, setupPaths } from '../layout/node-files.js'
 import type { Mount } from '../layout/settings.js'
+import { isKindOnly, isOccupied, kindOnlyReason, sourceOf } from './mounted-files.js'
 import type { PlacedNode } from './real-node.js'
 import type { Review } from './review.js'
 
@@ -29,16 +28,6 @@ const reserved: readonly { readonly paths: readonly string[]; readonly reason: s
     paths: ['/usr/bin/kubeadm', '/usr/bin/kubelet', '/usr/bin/kubectl'],
     reason: 'the lab installs this program. To run your own build of Kubernetes, pass --distribution upstream and --kubernetes-dir',
   },
-]
-
-/** kind's node image reads these files, and Quorate has nothing in their place. */
-const kindOnly = [
-  '/kind/kubeadm.conf',
-  '/kind/manifests',
-  '/kind/bin',
-  '/kind/version',
-  '/usr/local/bin/entrypoint',
-  '/etc/containerd/cri-base.json',
 ]
 
 export function reviewLabMounts(controlPlanes: readonly PlacedNode[], workers: readonly PlacedNode[], review: Review): void {
@@ -68,8 +57,7 @@ function targetError(mount: Mount, mounts: readonly Mount[]): string | undefined
   const target = hostTarget(mount)
   if (mounts.some((other) => hostTarget(other) === target && other.source !== mount.source))
     return 'two entries have this containerPath. Remove one of them'
-  if (target === '/kind' || kindOnly.some((path) => isWithin(target, path)))
-    return "only kind's node image uses this path. Remove the mount"
+  if (isKindOnly(mount)) return kindOnlyReason
   if (mount.readOnly && localPathDirectories.includes(target)) return 'the node stores its volumes there. Remove readOnly'
   return reserved.find(({ paths }) => paths.some((path) => isWithin(path, target)))?.reason
 }
@@ -92,19 +80,4 @@ function sharingError(mount: Mount, written: readonly GeneratedPath[], writers: 
 function isReused({ unlessWith }: GeneratedPath, mounts: readonly Mount[]): boolean {
   const mount = unlessWith && mountProviding(unlessWith, mounts)
   return mount ? hostTarget(mount) === unlessWith || isOccupied(sourceOf(unlessWith, mount)) : false
-}
-
-function sourceOf(path: string, mount: Mount): string {
-  return join(mount.source, posix.relative(hostTarget(mount), path))
-}
-
-/** Returns false for an empty directory, and for a path that only root or the engine's VM can see. The node checks those before its setup. */
-function isOccupied(path: string): boolean {
-  let found: Stats | undefined
-  try {
-    found = lstatSync(path)
-    return !found.isDirectory() || readdirSync(path).length > 0
-  } catch {
-    return found !== undefined
-  }
 }

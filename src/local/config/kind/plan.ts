@@ -11,6 +11,7 @@ import { reviewLabMounts } from './lab-mounts.js'
 import { networkingOf } from './networking.js'
 import { nodeSettings } from './node-fields.js'
 import { mergedFields, type PatchField, patchFields } from './patches.js'
+import { reviewProcessMounts } from './process-mounts.js'
 import { type PlacedNode, withRealNode } from './real-node.js'
 import { type IgnoredField, Review, type ReviewOptions } from './review.js'
 
@@ -67,6 +68,7 @@ export async function planKindCluster(
         review.ignore(`${field} (on the workers)`, 'simulated workers have no kubelet of their own')
   if (!review.isUpstream('kube-apiserver')) await reviewComponentFiles(settings, controlPlanes[0]?.settings ?? {}, review)
   if (options?.isNew && review.capabilities.hosts) reviewLabMounts(controlPlanes, workers, review)
+  else if (options?.isNew) reviewProcessMounts(controlPlanes, workers, options.hasStackedEtcd === true, review)
   const nodes = hasRealNode ? withRealNode(controlPlanes, workers, review) : asListed(controlPlanes, workers)
   if (review.errors.length > 0) throw invalidConfig(source, [...new Set(review.errors)])
   return {

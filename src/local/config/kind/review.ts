@@ -15,6 +15,8 @@ export interface ReviewOptions {
   readonly hasEngine?: boolean
   /** Whether the cluster has yet to be created. The mounts of an existing cluster contain its own files. */
   readonly isNew?: boolean
+  /** Whether a cluster of local processes runs etcd on its control plane nodes. */
+  readonly hasStackedEtcd?: boolean
 }
 
 /** Collects the errors and the ignored fields of a kind configuration, so that all of them are reported together. */

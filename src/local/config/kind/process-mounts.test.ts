@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest'
+import { planKindCluster } from './plan.js'
+
+const plan = (containerPath: string, runtime: 'sim' | 'cri', hasStackedEtcd = false) =>
+  planKindCluster({ nodes: [{ extraMounts: [{ hostPath: import.meta.dirname, containerPath }] }] }, runtime, 'kind.yaml', undefined, {
+    isNew: true,
+    hasStackedEtcd,
+  })
+
+it.each([
+  ['/var/lib/etcd', 'sim', 'Pass --etcd stacked'],
+  ['/etc/kubernetes/pki', 'sim', 'only its generated files'],
+  ['/etc/kubernetes/manifests/mine.yaml', 'sim', 'only its generated files'],
+  ['/var/run', 'cri', 'only its generated files'],
+  ['/etc/containerd/config.toml', 'cri', 'would ignore'],
+  ['/var/lib/kubelet/pods', 'cri', 'would delete'],
+] as const)('rejects %s with --runtime %s', async (target, runtime, reason) => {
+  await expect(plan(target, runtime)).rejects.toThrow(reason)
+})
+
+it.each(['/var/lib/etcd', '/etc/kubernetes/audit', '/etc/containerd/certs.d', '/var/local-path-provisioner'])(
+  'accepts %s',
+  async (target) => {
+    expect((await plan(target, 'cri', true)).ignored).toEqual([])
+  },
+)
+
+it('reports that simulated volumes are not stored in a mount', async () => {
+  expect((await plan('/var/local-path-provisioner', 'sim')).ignored).toMatchObject([{ reason: expect.stringContaining('have no files') }])
+})
