@@ -3,14 +3,13 @@
  * last step, so no interruption leaves a partial copy that looks like a whole one.
  */
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { QuorateError } from '../base/errors.js'
 import { readIfPresent, remove, syncDirectory, writeFileAtomically } from '../base/node/files.js'
 import { holderRecord, isHolderAlive, type LocalContext } from './context.js'
 import { clusterPaths } from './home/paths.js'
 
 function markOf({ home }: LocalContext, name: string): string {
-  return join(clusterPaths(home, name).dir, 'incomplete-copy.json')
+  return clusterPaths(home, name).incompleteCopy
 }
 
 export function markCopyIncomplete(context: LocalContext, name: string): void {

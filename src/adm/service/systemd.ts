@@ -8,6 +8,8 @@ import { backUp, regularFileText } from '../machine/backup.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import type { FlagsFile, Launcher, MachineService, ServiceSpec } from './machine-service.js'
 
+/** The first release wrote this in etcd's unit. */
+const firstEtcdDescription = 'etcd: the key-value store of Kubernetes clusters'
 const wantsDirectory = '/etc/systemd/system/multi-user.target.wants'
 const dropInMark = '# Quorate rewrites this file in init, join and upgrade.'
 
@@ -20,7 +22,8 @@ export function systemdService(spec: ServiceSpec, files: NodeFiles, launcher: La
     const path = spec.dropIn && `${dropInDirectory}/${spec.dropIn.name}`
     return path && (files.read(path) ?? dropInMark).includes(dropInMark) ? path : undefined
   }
-  const isOwnUnit = (text: string): boolean => text.includes(`Description=${spec.description}\n`)
+  const isOwnUnit = (text: string): boolean =>
+    [spec.description, firstEtcdDescription].some((each) => text.includes(`Description=${each}\n`))
   const systemctl = (...args: string[]) => run(name, args)
   const isInState = (state: 'active' | 'failed'): Promise<boolean> =>
     systemctl(`is-${state}`, '--quiet', name).then(

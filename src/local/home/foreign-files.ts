@@ -13,7 +13,7 @@ const leftover = /^\..+\.\d+\.new$|^\.DS_Store$/
 
 /** Throws QuorateError FileExists if the directory has files, but none that even an unfinished or damaged cluster has. */
 export function checkOwnDirectory(paths: ClusterPaths): void {
-  if ([paths.state, paths.pki, paths.store, paths.run, paths.node('')].some((path) => existsSync(path))) return
+  if ([paths.state, paths.incompleteCopy, paths.pki, paths.store, paths.run, paths.node('')].some((path) => existsSync(path))) return
   if (entriesOf(paths.dir).every((name) => leftover.test(name))) return
   throw new QuorateError('FileExists', `${paths.dir} is not the directory of a Quorate cluster, so it was left unchanged`, {
     remedy: 'Choose another cluster name, or set QUORATE_HOME to a directory that only Quorate uses.',

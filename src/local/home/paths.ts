@@ -12,6 +12,8 @@ export interface ClusterPaths {
   readonly store: string
   /** Records of running processes, their sockets and logs. */
   readonly run: string
+  /** Exists until `up --from` has stored all objects. */
+  readonly incompleteCopy: string
   record(process: string): string
   /** The list of the suspended processes, while `process` is paused. */
   paused(process: string): string
@@ -36,6 +38,7 @@ export function clusterPaths(home: string, name: string): ClusterPaths {
     kubeconfig: join(dir, 'kubeconfig'),
     pki: join(dir, 'pki'),
     store: join(dir, 'store'),
+    incompleteCopy: join(dir, 'incomplete-copy.json'),
     record: (process) => join(run, `${process}.json`),
     paused: (process) => join(run, `${process}.paused`),
     stopping: (process) => join(run, `${process}.stopping`),

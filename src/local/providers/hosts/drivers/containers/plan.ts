@@ -4,6 +4,7 @@ import type { ProviderOptions } from '../../../../config/options.js'
 import type { LocalContext } from '../../../../context.js'
 import { Engine, type EngineKind } from '../../../../engine/engine.js'
 import { engineInfo } from '../../../../engine/info.js'
+import { imageId } from '../../../../engine/node-image/inspect.js'
 import { nodeImage } from '../../../../engine/node-image/node-image.js'
 import { gatewayProcess } from '../../gateway/config.js'
 import type { ContainerSettings, LabState } from '../../lab-state.js'
@@ -33,7 +34,7 @@ export async function planContainers(
     progress,
     signal,
   })
-  const image = (await engine.must(['image', 'inspect', '--format={{.Id}}', reference])).trim()
+  const image = await imageId(engine, reference)
   return {
     engine: kind,
     engineId: info.id,

@@ -43,6 +43,14 @@ describe.skipIf(process.platform !== 'linux')("the copy of a host's root (needs 
     expect(inNewContainer(describeTree)).toBe(expected)
   })
 
+  it('restores a copy in the first stored format', () => {
+    const inNewContainer = containers()
+    inNewContainer(String.raw`mkdir -p "$copy/files/etc"; cd "$copy"
+echo key > files/etc/key; printf './etc/motd\0' > deleted; echo 2027-01-01T00:00:00Z > saved`)
+
+    expect(inNewContainer('grep -r . etc | sort')).toBe('etc/app/config:image\netc/key:key\n')
+  })
+
   it("leaves out the image's unchanged files", () => {
     expect(containers()('echo key > etc/key; save; cd "$copy/files"; find . -type f')).toBe('./etc/key\n')
   })
