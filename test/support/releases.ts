@@ -12,8 +12,8 @@ export const releases = ['7360ecb', '9dcc0103', '40b15ef0', '51c7b565', '3d5f0e0
 export const firstRelease = releases[0]
 export const previousRelease = releases.at(-1) ?? firstRelease
 
-/** The releases that can create a lab, and those that can create one in a container engine. */
-export const labReleases = releases.slice(releases.indexOf('9dcc0103'))
+/** The releases whose labs provision volumes, and those that can create a lab in a container engine. */
+export const labReleases = releases.slice(releases.indexOf('40b15ef0'))
 export const engineLabReleases = releases.slice(releases.indexOf('3d5f0e0c'))
 
 /** The version that the API servers and kubelets of the first release report. */

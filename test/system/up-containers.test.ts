@@ -73,7 +73,10 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       chmodSync(files, 0o777)
       const node = {
         extraPortMappings: [{ containerPort: 30_999, hostPort }],
-        extraMounts: [{ hostPath: files, containerPath: '/var/run/files', readOnly: true }],
+        extraMounts: [
+          { hostPath: files, containerPath: '/var/run/files', readOnly: true },
+          { hostPath: join(files, 'claims'), containerPath: '/var/local-path-provisioner' },
+        ],
       }
       writeFileSync(join(files, 'kind.json'), JSON.stringify({ kind: 'Cluster', apiVersion: 'kind.x-k8s.io/v1alpha4', nodes: [node] }))
       const registries = [`--registry=${registry.address}`, `--registry-mirror=mirrored.test=http://${registry.address}`]
@@ -106,6 +109,22 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       const [version] = /\d+\.\d+\.\d+/.exec((await run('containerd', ['--version'])).stdout) ?? ['no version']
       const nodeInfo = await cluster.kubectl('get', 'node', 'node-1', '-o', 'jsonpath={.status.nodeInfo.containerRuntimeVersion}')
       expect(nodeInfo).toContain(version)
+    })
+
+    it('stores claims in the directory that is mounted where kind stores them', async () => {
+      const metadata = { name: 'ledger' }
+      const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } }
+      const pod = {
+        restartPolicy: 'Never',
+        containers: [{ name: 'main', image, command: ['touch', '/data/rows'], volumeMounts: [{ name: 'data', mountPath: '/data' }] }],
+        volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'ledger' } }],
+      }
+      for (const [kind, spec] of Object.entries({ PersistentVolumeClaim: claim, Pod: pod }))
+        await cluster.kubectlWith(JSON.stringify({ apiVersion: 'v1', kind, metadata, spec }), 'create', '-f', '-')
+
+      await vi.waitFor(() => expect(readdirSync(join(files, 'claims'), { recursive: true }).join()).toContain('_default_ledger/rows'), soon)
+
+      await cluster.kubectl('delete', 'pod/ledger', 'pvc/ledger')
     })
 
     it('supports logs, exec and cp', async () => {
