@@ -182,7 +182,7 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       const spec = { restartPolicy: 'Never', containers, volumes: [{ name: 'files', hostPath: { path: '/var/run/files' } }] }
       await cluster.kubectlWith(JSON.stringify({ ...web, metadata: { name: 'pulled' }, spec }), 'create', '-f', '-')
       await cluster.kubectl('wait', 'pod/pulled', '--for=jsonpath={.status.phase}=Succeeded', '--timeout=50s')
-      expect(await cluster.kubectl('logs', 'pulled', '-c', 'c1')).toBe('kind.json\ntouch: /files/new: Read-only file system\n')
+      expect(await cluster.kubectl('logs', 'pulled', '-c', 'c1')).toBe('claims\nkind.json\ntouch: /files/new: Read-only file system\n')
       const hosting = await cluster.kubectl('get', 'configmap/local-registry-hosting', '-n', 'kube-public', '-o', 'jsonpath={.data}')
       expect(JSON.parse(hosting)).toEqual({ 'localRegistryHosting.v1': `host: ${registry.address}\n` })
     })

@@ -62,10 +62,11 @@ describeLaptop('docker', 'an upstream lab in Docker', (laptop) => {
     }, soon)
   })
 
-  it('keeps the data of a PVC and the Service after down and up', async () => {
+  it('keeps the data of a PVC and the Service after down, a prune and up', async () => {
     await inPod('web', 'echo kept > /data/note')
     await laptop.user.quorate('down', name)
-    await laptop.user.quorate('up', name)
+    await laptop.engine.run(['system', 'prune', '--force'])
+    expect(await laptop.user.quorate('up', name)).not.toContain('Warning')
     expect(await inPod('web', 'cat /data/note')).toBe('kept\n')
     expect(await fetchSite()).toBe('web\n')
   })

@@ -13,6 +13,16 @@ describeLaptop('podman', 'a lab in Podman', (laptop) => {
     expect(await laptop.user.quorate('up')).toContain('All nodes are Ready (2)')
   })
 
+  it('starts again after its containers and network are pruned', async () => {
+    await laptop.user.quorate('down')
+    await laptop.engine.run(['system', 'prune', '--force'])
+
+    const output = await laptop.user.quorate('up')
+
+    expect(output).toContain('Restoring the removed container of cp-1')
+    expect(output).not.toContain('Warning')
+  })
+
   it('is deleted completely, even with a paused node', async () => {
     await laptop.user.quorate('pause', 'worker-1')
     await laptop.user.quorate('delete')
