@@ -1,4 +1,5 @@
 /** Finds hosts on which root cannot open another inotify instance. Programs report that as "too many open files". */
+import { sh } from '../../../base/shell-word.js'
 import { freeInstancesCommand, inotifyLimitFile, inotifySysctl } from '../../../local/linux/inotify-probe.js'
 import type { Check, Finding } from '../../check.js'
 import { machineSubject } from '../../subject.js'
@@ -35,7 +36,7 @@ async function exhaustion(host: VisibleHost, isLab: boolean): Promise<Finding> {
   const { node, view } = host
   const failed = (await ifReadable(failedServices(host))) ?? []
   const raise = `sysctl -w ${inotifySysctl}=$(($(cat ${inotifyLimitFile}) + 1024))`
-  const restarts = failed.map((name) => view.command(`systemctl restart ${name}`))
+  const restarts = failed.map((name) => view.command(sh`systemctl restart ${name}`))
   const finding: Finding = {
     cause: `${inotifySysctl} is exhausted on ${node}, so programs that start there cannot watch files`,
     about: [machineSubject(node)],
