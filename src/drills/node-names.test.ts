@@ -22,7 +22,7 @@ test.each([
   const node = (name: string): never => {
     throw new Error(`reached ${name}`)
   }
-  const cluster = { ...kindNames, capabilities: capabilitiesOf.hosts, state: {}, node } as unknown as LocalCluster
+  const cluster = { ...kindNames, capabilities: capabilitiesOf.hosts, state: {}, nodes: [], node } as unknown as LocalCluster
   const drill = withNodeNames(drillNamed(id), nodeNamesOf(cluster))
   expect(whyUnfit(drill, cluster)).toBeUndefined()
   expect(drill.complaint).toContain(expected)

@@ -58,6 +58,13 @@ test('a drill that needs hosts is rejected with the command that creates a lab',
   })
 })
 
+test("a drill that needs hosts is rejected if it could change the user's mounted files", async () => {
+  const nodes = [{ settings: { mounts: [{ source: '/srv/pki', target: '/etc/kubernetes/pki', readOnly: false }] } }]
+  const cluster = { ...session.cluster, capabilities: capabilitiesOf.hosts, nodes } as unknown as DrillSession['cluster']
+
+  await expect(startDrill({ ...session, cluster }, storefinder)).rejects.toThrow('it could change your files in /srv/pki')
+})
+
 test('a drill for empty hosts starts without an API server', async () => {
   const client = { ...session.client, raw: () => Promise.reject(new Error('no kubeconfig')) }
   const drill = { ...cart, runsOn: 'hosts', needsEmptyHosts: true, isClusterWide: true, inject: async () => undefined } as const
