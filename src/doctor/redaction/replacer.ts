@@ -1,5 +1,6 @@
 /** Replaces known strings in a text, also where a program has escaped them or the doctor has shortened them. */
 import querystring from 'node:querystring'
+import { groupBy } from '../../api/lists.js'
 import { isPlain, partLengthMin } from '../bundle/redaction/private-parts.js'
 
 /** Stands for a hidden value until the text is complete. It is one character, so that shortening cannot split it. */
@@ -12,7 +13,7 @@ const distinctiveLength = 8
 
 export class Replacer {
   /** The replacements by their first characters, longest first. */
-  readonly #byStart = new Map<string, Replacement[]>()
+  readonly #byStart: ReadonlyMap<string, readonly Replacement[]>
   readonly #all: readonly Replacement[]
   readonly #isPublic: (word: string) => boolean
 
@@ -21,12 +22,7 @@ export class Replacer {
     this.#isPublic = isPublic
     const forms = new Map(replacements.flatMap(([original, shown]) => formsOf(original.trim()).map((form): Replacement => [form, shown])))
     this.#all = [...forms].sort(([a], [b]) => b.length - a.length)
-    for (const replacement of this.#all) {
-      const start = replacement[0].slice(0, partLengthMin)
-      const others = this.#byStart.get(start)
-      if (others) others.push(replacement)
-      else this.#byStart.set(start, [replacement])
-    }
+    this.#byStart = groupBy(this.#all, ([original]) => original.slice(0, partLengthMin))
   }
 
   replace(text: string): string {

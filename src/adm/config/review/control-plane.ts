@@ -2,7 +2,7 @@
 import { posix } from 'node:path'
 import type { Container, PodSpec } from '../../../api/types/core-v1.js'
 import { flagsIn } from '../../../base/flags-in.js'
-import { isWithin } from '../../../kubelet/runtimes/cri/components/installation.js'
+import { isWithin } from '../../../base/is-within.js'
 import { componentOf } from '../../../kubelet/runtimes/native/native-runtime.js'
 import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
 import type { StaticPod } from '../../../manifests/static-pod.js'

@@ -1,7 +1,8 @@
 /** Validates the configuration files that a kind configuration mounts for the control plane components. */
 import { existsSync } from 'node:fs'
-import { join, posix } from 'node:path'
+import { posix } from 'node:path'
 import { checkArgs, checkFlagFile } from '../../../component-base/components/check-args.js'
+import { sourceThrough } from '../layout/mount-source.js'
 import type { ClusterSettings, NodeSettings } from '../layout/settings.js'
 import type { Review } from './review.js'
 
@@ -13,8 +14,13 @@ export async function reviewComponentFiles(
 ): Promise<void> {
   for (const [component, { args = [], volumes = [] }] of mounts.length > 0 ? Object.entries(components) : []) {
     // Only the components of a lab run in containers.
-    const inPod = review.capabilities.hosts ? volumes.map(({ hostPath, mountPath }) => ({ source: hostPath, target: mountPath })) : []
-    const onMachine = (path: string): string | undefined => sourceOf(sourceOf(path, inPod) ?? path, mounts)
+    const inPod = review.capabilities.hosts
+      ? volumes.map(({ hostPath, mountPath }) => ({ source: hostPath, target: posix.resolve(mountPath) }))
+      : []
+    const onMachine = (path: string): string | undefined => {
+      const normalized = posix.normalize(path)
+      return sourceThrough(sourceThrough(normalized, inPod) ?? normalized, mounts)
+    }
     const { flags } = await checkArgs(component, args)
     for (const { name, value } of args) {
       const file = value.startsWith('/') ? onMachine(value) : undefined
@@ -24,11 +30,4 @@ export async function reviewComponentFiles(
       for (const { setting, reason } of checked?.ignored ?? []) review.ignore(setting, reason)
     }
   }
-}
-
-function sourceOf(path: string, mounts: readonly { readonly source: string; readonly target: string }[]): string | undefined {
-  const [innermost] = mounts
-    .filter(({ target }) => !posix.relative(target, path).startsWith('..'))
-    .toSorted((a, b) => b.target.length - a.target.length)
-  return innermost && join(innermost.source, posix.relative(innermost.target, path))
 }

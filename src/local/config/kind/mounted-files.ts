@@ -1,7 +1,8 @@
 /** Inspects the files that `extraMounts` would put on a node. */
 import { lstatSync, readdirSync, type Stats } from 'node:fs'
 import { join, posix } from 'node:path'
-import { hostTarget, isWithin } from '../layout/mount-paths.js'
+import { isWithin } from '../../../base/is-within.js'
+import { hostTarget } from '../layout/mount-paths.js'
 import type { Mount } from '../layout/settings.js'
 
 /** kind's node image reads these files, and Quorate has nothing in their place. */

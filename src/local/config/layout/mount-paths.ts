@@ -1,10 +1,6 @@
 /** Relates the paths of a node to the user's mounts. Pure. */
+import { isWithin } from '../../../base/is-within.js'
 import type { Mount } from './settings.js'
-
-/** Returns whether a normalized path is a directory or is under it. */
-export function isWithin(path: string, directory: string): boolean {
-  return path === directory || path.startsWith(`${directory}/`)
-}
 
 /** Returns a mount's path on a lab's host, where these top-level directories and /var/run are symbolic links. */
 export function hostTarget({ target }: Mount): string {

@@ -3,6 +3,7 @@
  * runtime's sandbox image, and the programs are mounted from the host. Everything else in the pod's spec applies as for any image.
  */
 import { basename, join } from 'node:path'
+import { isWithin } from '../../../../base/is-within.js'
 import { writeFileAtomically } from '../../../../base/node/files.js'
 import { shellWord } from '../../../../base/shell-word.js'
 import { timeoutScaleEnvironment } from '../../../../base/timeout-scale.js'
@@ -10,7 +11,7 @@ import { etcdEnvironment } from '../../../../base/etcd-environment.js'
 import { RuntimeError } from '../../../runtime.js'
 import type { ContainerConfig } from '../api/types.js'
 import { annotation, label } from '../names.js'
-import { type Bind, containerEntry, hostBinds, hostEtcdPath, type Installation, isWithin } from './installation.js'
+import { type Bind, containerEntry, hostBinds, hostEtcdPath, type Installation } from './installation.js'
 
 export interface ComponentOptions extends Installation {
   /** The names of Quorate's components. */

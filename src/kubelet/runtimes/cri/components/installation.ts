@@ -1,6 +1,7 @@
 /** Finds the host files that Quorate's components need in a container: Node.js, the package, and the host's programs and libraries. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
+import { isWithin } from '../../../../base/is-within.js'
 import { ownLibraries } from '../../../../base/node/shared-libraries.js'
 import { parseMountInfo } from '../../../volumes/mounter.js'
 
@@ -65,10 +66,6 @@ export function hostEtcdPath(env: Readonly<Record<string, string | undefined>>):
   const candidates = name.includes('/') ? [name] : (env.PATH ?? '').split(delimiter).map((dir) => join(dir, name))
   const found = candidates.find((path) => existsSync(path))
   return found && realpathSync(found)
-}
-
-export function isWithin(path: string, directory: string): boolean {
-  return path === directory || path.startsWith(`${directory}/`)
 }
 
 /** Only lmdb is not bundled. npm installs it inside the package or in a node_modules directory above it. */

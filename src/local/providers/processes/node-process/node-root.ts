@@ -3,6 +3,8 @@
  * nodes of a cluster. All other paths are unchanged.
  */
 import { join } from 'node:path'
+import { isWithin } from '../../../../base/is-within.js'
+import { sourceThrough } from '../../../config/layout/mount-source.js'
 import type { Mount } from '../../../config/layout/settings.js'
 
 export interface NodeRoot {
@@ -19,17 +21,12 @@ const sharedPrefix = '/run/quorate/'
 
 /** Returns the node's implementation of `HostedDeps.resolvePath`. */
 export function resolveOnNode({ dir, shared, mounts = [] }: NodeRoot): (path: string) => string {
-  const innermostFirst = mounts.toSorted((a, b) => b.target.length - a.target.length)
   return (path) => {
     if (path.startsWith(dir)) return path
-    const mount = innermostFirst.find(({ target }) => isUnder(path, target))
-    if (mount) return join(mount.source, path.slice(mount.target.length))
+    const mounted = sourceThrough(path, mounts)
+    if (mounted) return mounted
     const common = path.startsWith(sharedPrefix) ? shared[path.slice(sharedPrefix.length)] : undefined
     if (common !== undefined) return common
-    return own.some((prefix) => isUnder(path, prefix)) ? join(dir, path) : path
+    return own.some((prefix) => isWithin(path, prefix)) ? join(dir, path) : path
   }
-}
-
-function isUnder(path: string, directory: string): boolean {
-  return path === directory || path.startsWith(`${directory}/`)
 }
