@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 
 const idLength = 8
-const sourceFile = /\.(tsx?|m?js|json|css|html|svg)$/
+const sourceFile = /\.(tsx?|m?js|json|css|html|svg|sh)$|\/Dockerfile$/
 /** Tests, their data, and the files that tools and editors leave behind. */
 const notBuilt = /\.(test|contract)\.tsx?$|\/(testdata|node_modules)\/|\/\./
 
@@ -15,7 +15,7 @@ const notBuilt = /\.(test|contract)\.tsx?$|\/(testdata|node_modules)\/|\/\./
  */
 export function buildIdOf(root) {
   const read = (/** @type {string} */ file) => readFileSync(join(root, file), 'utf8')
-  const sources = ['bin', 'src']
+  const sources = ['bin', 'node-image', 'src']
     .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)))
     .map((file) => file.replaceAll(sep, '/'))
     .filter((file) => sourceFile.test(file) && !notBuilt.test(file))

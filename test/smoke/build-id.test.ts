@@ -2,14 +2,21 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { buildIdOf } from '../../scripts/build-id.mjs'
 import { kubernetesVersion } from '../../src/api/version.js'
 import { must } from '../support/programs.js'
 
 const root = join(import.meta.dirname, '../..')
-const { buildIdOf } = (await import(join(root, 'scripts/build-id.mjs'))) as { buildIdOf: (root: string) => string }
 
 const lock = (packages: object) => ({ 'package-lock.json': JSON.stringify({ packages }) })
-const sources = { 'package.json': '{}', 'scripts/build.mjs': '', 'bin/a.js': '', 'src/a/b.ts': '', ...lock({ ws: { version: '1' } }) }
+const sources = {
+  'package.json': '{}',
+  'scripts/build.mjs': '',
+  'bin/a.js': '',
+  'node-image/Dockerfile': '',
+  'src/a/b.ts': '',
+  ...lock({ ws: { version: '1' } }),
+}
 
 /** Returns the build ID of a small project in a new directory. */
 function idWith(changes: Record<string, string>): string {
@@ -22,8 +29,10 @@ function idWith(changes: Record<string, string>): string {
   return buildIdOf(directory)
 }
 
-test('the build ID changes with a source file, the build script or a library', () => {
-  const edits = ['src/a/b.ts', 'src/new.css', 'bin/a.js', 'scripts/build.mjs'].map((file) => ({ [file]: 'edited' }))
+test('the build ID changes with a source file, the node image, the build script or a library', () => {
+  const edits = ['src/a/b.ts', 'src/new.css', 'bin/a.js', 'node-image/Dockerfile', 'node-image/a.sh', 'scripts/build.mjs'].map((file) => ({
+    [file]: 'edited',
+  }))
   const ids = [{}, ...edits, lock({ ws: { version: '2' } })].map(idWith)
   expect(new Set(ids).size).toBe(ids.length)
 })
