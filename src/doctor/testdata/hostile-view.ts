@@ -1,6 +1,6 @@
 /** Replays a scenario with hostile text in its names, labels, messages and logs, and runs the suggested commands in a real shell. */
 import { expect } from 'vitest'
-import { hasShell, pasted } from '../../base/testdata/pasted.js'
+import { hasShell, pastedEach } from '../../base/testdata/pasted.js'
 import type { Check } from '../check.js'
 import type { ClusterView } from '../cluster-view.js'
 
@@ -33,10 +33,16 @@ function hostileView(view: ClusterView, prefix: string, suffix: string): Cluster
   const plain = (text: string) => text.replaceAll(prefix, '').replaceAll(suffix, '')
   const plainCopy = <T>(value: T): T => JSON.parse(JSON.stringify(value), (_, item) => (typeof item === 'string' ? plain(item) : item))
   const markKey = (key: string) => key.split('/').map((name) => marked(name, mark, 'name')).join('/')
+  // Most checks read the same lists.
+  const lists = new WeakMap<object, object>()
+  function markList<T extends object>(list: T): T {
+    if (!lists.has(list)) lists.set(list, marked(list, mark))
+    return lists.get(list) as T
+  }
   return {
     nowMs: view.nowMs,
     namespace: view.namespace && mark(view.namespace),
-    list: async (of) => marked(await view.list(of), mark),
+    list: async (of) => markList(await view.list(of)),
     page: async (of, options) => marked(await view.page(of, plainCopy(options)), mark),
     skipped: [],
     secretKeys: async (namespace, name) => (await view.secretKeys(plain(namespace), plain(name))).map(mark),
@@ -58,12 +64,17 @@ async function commandsOf(checks: readonly Check[], view: ClusterView): Promise<
 
 export async function expectSafeRemedies(checks: readonly Check[], view: ClusterView): Promise<void> {
   if (!hasShell('sh')) return
-  for (const command of await commandsOf(checks, hostileView(view, '', injection))) {
+  const withInjection = await commandsOf(checks, hostileView(view, '', injection))
+  const withOption = await commandsOf(checks, hostileView(view, option, ''))
+  const commands = [...withInjection, ...withOption]
+  const allCalls = pastedEach(commands)
+  const pasted = (command: string) => allCalls[commands.indexOf(command)] as string[][]
+  for (const command of withInjection) {
     const calls = pasted(command)
     expect(calls.map(([program]) => program), command).not.toContain('injected')
     // A name that was split or expanded would have lost its end.
     for (const word of calls.flat().filter((each) => each.includes('~hostile'))) expect(word, command).toContain(';injected;')
   }
-  for (const command of await commandsOf(checks, hostileView(view, option, '')))
+  for (const command of withOption)
     expect(pasted(command).flat().filter((word) => word.startsWith(option)), command).toEqual([])
 }

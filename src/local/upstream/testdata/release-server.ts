@@ -37,9 +37,12 @@ export interface ReleaseServer {
   readonly handlers: Map<string, (response: ServerResponse, request: IncomingMessage) => void>
 }
 
+let builtFiles: ReadonlyMap<string, Buffer> | undefined
+
 /** Serves Kubernetes v1.34.3 and its etcd until the test ends. */
 export async function serveRelease(): Promise<ReleaseServer> {
-  const state = { files: releaseFiles(), requests: [] as string[], handlers: new Map() as ReleaseServer['handlers'] }
+  builtFiles ??= releaseFiles()
+  const state = { files: new Map(builtFiles), requests: [] as string[], handlers: new Map() as ReleaseServer['handlers'] }
   const server = await serveHttp1(undefined, (request, response) => {
     const { url = '', headers } = request
     state.requests.push([url, ...(headers.range ? [headers.range] : [])].join(' '))
