@@ -1,10 +1,12 @@
+import { join } from 'node:path'
 import { Command } from 'commander'
 import { afterEach, expect, test, vi } from 'vitest'
-import * as clusters from '../../local/clusters.js'
+import { hostsProvider } from '../../local/providers/hosts/provider.js'
 import { addPower } from './power.js'
 
 afterEach(() => {
   vi.restoreAllMocks()
+  vi.unstubAllEnvs()
   process.exitCode = undefined
 })
 
@@ -18,7 +20,9 @@ test.each([
   const nodes = [{ name: 'own', zone: 'a', machine: verb === 'start' ? 'off' : 'on' }]
   const status = async () => ({ apiAnswers: true, nodes, otherNodes: [{ name: 'other', zone }] })
   const act = vi.fn()
-  vi.spyOn(clusters, 'openCluster').mockReturnValue({ status, [verb]: act } as never)
+  vi.stubEnv('QUORATE_HOME', join(import.meta.dirname, 'missing'))
+  vi.spyOn(hostsProvider, 'owns').mockReturnValue(true)
+  vi.spyOn(hostsProvider, 'open').mockReturnValue({ status, [verb]: act } as never)
   const log = vi.spyOn(console, 'log').mockReturnValue()
   const program = new Command()
   addPower(program)

@@ -5,11 +5,11 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import type { Node } from '../../../api/types/core-v1.js'
 import { silentLogger } from '../../../base/logger.js'
 import { realClock } from '../../../base/real-clock.js'
+import { httpsTransport } from '../../../client/https/transport.js'
 import { parseFleetNodes } from '../../../kubelet/fleet/nodes-file.js'
 import type { LocalCluster } from '../../cluster.js'
 import type { LocalContext } from '../../context.js'
 import { thisPlatform } from '../../home/platform.js'
-import * as status from '../../status/status.js'
 import { createCluster } from './create.js'
 import { deleteCluster } from './delete.js'
 import { fleetFiles } from './fleet-nodes.js'
@@ -19,11 +19,20 @@ let context: LocalContext
 let cluster: LocalCluster
 
 const kwokNode = (name: string, uid = name): Node => ({ metadata: { name, uid, annotations: { 'kwok.x-k8s.io/node': 'fake' } } })
-const serve = (nodes: Node[] | undefined) => vi.spyOn(status, 'queryApi').mockResolvedValue(nodes && { nodes, leases: [] })
 const halted = (): string[] =>
   parseFleetNodes(readFileSync(fleetFiles(cluster.paths).nodes, 'utf8'), 'nodes', silentLogger).kwokNodes.map(
     ({ name, state }) => `${name} ${state}`,
   )
+
+/** Makes every HTTPS client see these Nodes and no other object. Without a list, the API is down. */
+function serve(nodes: Node[] | undefined) {
+  const transports = Object.getPrototypeOf(httpsTransport({ url: 'https://127.0.0.1', clock: realClock() }))
+  vi.spyOn(transports, 'request').mockImplementation(async ({ path }) => {
+    if (!nodes) throw new Error('the API is down')
+    const list = { metadata: {}, items: path.startsWith('/api/v1/nodes') ? nodes : [] }
+    return { status: 200, headers: { 'content-type': 'application/json' }, body: Buffer.from(JSON.stringify(list)) }
+  })
+}
 
 beforeEach(async () => {
   const home = mkdtempSync(join(tmpdir(), 'quorate-kwok-'))

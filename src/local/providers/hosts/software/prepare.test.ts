@@ -1,13 +1,25 @@
 /** Uses a fake host. test/system/host-software.test.ts prepares a real host. */
+import fs from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import * as installAdvice from '../../../../base/node/install-advice.js'
+import { osReleasePath } from '../../../../base/node/install-advice.js'
 import { pauseProgram } from '../../../linux/container-host/pause-program.js'
 import { quorateSoftware } from '../quorate-distribution.js'
 import { importImages } from './images.js'
 import { prepareHost } from './prepare.js'
 import type { Target } from './target.js'
 
-afterEach(() => vi.restoreAllMocks())
+afterEach(() => {
+  vi.restoreAllMocks()
+  syncBuiltinESMExports()
+})
+
+function pretendDebian() {
+  const { readFileSync } = fs
+  vi.spyOn(process, 'platform', 'get').mockReturnValue('linux')
+  vi.spyOn(fs, 'readFileSync').mockImplementation((path, options) => (path === osReleasePath ? 'ID=debian' : readFileSync(path, options)))
+  syncBuiltinESMExports()
+}
 
 function hostWith(survey: string): Target {
   return { name: 'cp-1', must: () => Promise.resolve(survey) }
@@ -18,7 +30,7 @@ it.each([
   ['cni /usr/lib/cni\n', 'it lacks BusyBox', 'busybox-static'],
   ['cni /usr/lib/cni\napplets sh wget sleep\nbinary AA==\n', 'it lacks a BusyBox with httpd, nslookup', 'busybox-static'],
 ])('names the missing software and its package: %j', async (survey, cause, name) => {
-  vi.spyOn(installAdvice, 'thisSystemFamily').mockReturnValue('debian')
+  pretendDebian()
   await expect(prepareHost(hostWith(survey), quorateSoftware)).rejects.toMatchObject({
     code: 'RuntimeMissing',
     message: expect.stringContaining(`cannot prepare cp-1: ${cause}`),
