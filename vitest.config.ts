@@ -1,15 +1,8 @@
 // Each suite in scripts/suites/table.mjs that has test files is a Vitest project.
 import { configDefaults, defineConfig, type TestProjectInlineConfiguration } from 'vitest/config'
-import { type Suite, suites, vitestSettings } from './scripts/suites/table.mjs'
+import { type Suite, sharedWorkers, suites, vitestSettings } from './scripts/suites/table.mjs'
+import { RecordedSequencer } from './scripts/vitest/sequencer.mjs'
 
-const ciSettings = {
-  // Test files share a process (they hold no global state), which makes the suite several times faster.
-  pool: 'threads',
-  isolate: false,
-  // The first test that loads a component also waits for its source to compile, which is slow on a busy machine.
-  testTimeout: 60_000,
-  hookTimeout: 60_000,
-}
 /** Each file of a long suite uses two cores for minutes. */
 const longSettings = { fileParallelism: false }
 
@@ -17,11 +10,14 @@ function project(suite: Suite): TestProjectInlineConfiguration {
   const settings = vitestSettings(suite)
   return {
     test: {
-      ...(suite.inCi ? ciSettings : longSettings),
+      ...(suite.inCi ? sharedWorkers : longSettings),
       ...settings,
       name: suite.name,
       exclude: [...configDefaults.exclude, ...(settings?.exclude ?? [])],
-      setupFiles: ['test/support/freeze-cached-objects.ts'],
+      setupFiles: ['test/support/freeze-cached-objects.ts', 'test/support/patient-waits.ts'],
+      expect: { poll: { timeout: 30_000 } },
+      runner: 'scripts/vitest/runner.mjs',
+      server: { deps: { external: [/\/\.vitest\/bundle-/] } },
     },
   }
 }
@@ -32,7 +28,10 @@ const named = process.env['QUORATE_SUITE']?.split(',') ?? []
 export default defineConfig({
   test: {
     projects: suites.filter((suite) => vitestSettings(suite) && (suite.inCi || named.includes(suite.name))).map(project),
-    maxWorkers: 2,
+    globalSetup: ['scripts/vitest/bundle-tests.mjs'],
+    sequence: { sequencer: RecordedSequencer },
+    // Two workers keep two cores busy, and the third runs a file that mostly waits.
+    maxWorkers: 3,
     coverage: {
       include: ['src/**/*.ts'],
       exclude: ['src/**/*.contract.ts', 'src/**/testdata/**', 'src/api/types/**'],

@@ -1,5 +1,5 @@
 // The static checks that `make lint` and `make test` run.
-import { spawnSync } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -19,10 +19,12 @@ export const checkNames = Object.keys(checks)
 
 /**
  * @param {string} name
- * @returns {boolean} Whether the check passed.
+ * @returns {Promise<{ passed: boolean, output: string }>} The last line of the output states the result.
  */
 export function runCheck(name) {
-  const { status } = spawnSync(process.execPath, checks[name], { cwd: root, stdio: 'inherit' })
-  console.log(`${name}: ${status === 0 ? 'ok' : 'failed'}`)
-  return status === 0
+  return new Promise((resolve) => {
+    execFile(process.execPath, checks[name], { cwd: root }, (error, stdout, stderr) => {
+      resolve({ passed: !error, output: `${stdout}${stderr}${name}: ${error ? 'failed' : 'ok'}` })
+    })
+  })
 }

@@ -7,4 +7,8 @@ if (unknown) {
   console.error(`There is no check named ${unknown}. The checks are: ${checkNames.join(', ')}.`)
   process.exit(2)
 }
-process.exitCode = names.map(runCheck).every(Boolean) ? 0 : 1
+for (const name of names) {
+  const { passed, output } = await runCheck(name)
+  console.log(output)
+  if (!passed) process.exitCode = 1
+}

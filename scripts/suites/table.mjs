@@ -1,16 +1,18 @@
 // The test suites. This table drives `make suite`, vitest.config.ts, the scheduled workflow and docs/internals/test-suites.md.
+import { readdirSync } from 'node:fs'
+import { join, posix } from 'node:path'
+import { guards } from './guards.mjs'
 import { leftOut } from './not-on-windows.mjs'
 
 /**
  * @typedef {object} Suite
  * @property {string} name
  * @property {string} summary
- * @property {number} minutes A rough duration on two cores, once the downloads and builds are cached.
+ * @property {number} minutes An estimate for two cores with warm caches, which is used until a run is recorded.
  * @property {boolean} [inCi] Whether `.ci/run` includes the suite. The scheduled workflow runs the others.
  * @property {('root' | 'Linux' | 'Debian' | 'x86-64')[]} [machine] The requirements for the machine and the user.
  * @property {string[]} [programs] The required programs. requirements.mjs has their Debian packages.
  * @property {string[]} [optionalPrograms] The programs that only some tests use. They are installed if possible.
- * @property {string[]} guards The paths whose changes call for the suite. A folder ends with a slash.
  * @property {Record<string, string>} [options] The environment variables that the suite reads, with a sample value.
  * @property {string[]} [targets] The make targets that prepare the suite. Defaults to `build`.
  * @property {Step[]} steps
@@ -27,30 +29,59 @@ const imagePrograms = ['dig', 'curl', 'nc.openbsd', 'wget']
 const labTools = ['sshd', 'sudo', 'vim', 'netstat', '/usr/share/bash-completion/bash_completion', 'haproxy', 'keepalived', ...imagePrograms]
 const criPrograms = ['docker-registry', 'newuidmap', 'slirp4netns']
 const enginePrograms = ['kubectl', 'curl', 'runc', 'ip', 'iptables', 'nft', 'dnsmasq']
-const containerDriver = ['src/local/engine/', 'src/local/providers/hosts/', 'node-image/', 'test/support/engine/']
 
 /** @type {Pick<Suite, 'machine' | 'programs' | 'optionalPrograms'>} */
 const onLab = { machine: ['root', 'Linux'], programs: labPrograms, optionalPrograms: labTools }
-const components = ['api', 'apiserver', 'components', 'controllers', 'dns', 'kubelet', 'network', 'proxy', 'scheduler'].map(
-  (name) => `src/${name}/`,
-)
+
+/** @type {import('vitest/node').ProjectConfig} */
+export const sharedWorkers = {
+  fileParallelism: true,
+  // Test files share a process (they hold no global state), which makes a suite several times faster.
+  isolate: false,
+  // Tests run much code for a short time, and no core is free. V8 therefore collects less often, in one thread, and optimizes less.
+  execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=32', '--single-threaded-gc', '--no-turbo-inlining'],
+  // The limits only end a test that hangs, so they leave room for a busy machine.
+  testTimeout: 60_000,
+  hookTimeout: 60_000,
+}
+
+/** These tests are among the system tests, but take too long for CI. */
+const recoveryTests = [
+  'test/stress/history/history.test.ts',
+  'test/system/endpoint.test.ts',
+  'test/system/etcd-recovery.test.ts',
+  'test/system/explore/explore.test.ts',
+  'test/system/external-etcd.test.ts',
+  'test/system/init.test.ts',
+  'test/system/iptables-chains.test.ts',
+  'test/system/killed-commands.test.ts',
+  'test/system/node-volumes.test.ts',
+  'test/system/pod-network.test.ts',
+  'test/system/real-node.test.ts',
+  'test/system/systemd-node.test.ts',
+  'test/system/three-hosts.test.ts',
+  'test/system/up-containers.test.ts',
+  'test/system/up-recovery.test.ts',
+  'test/system/worker.test.ts',
+]
 
 /** @type {Suite[]} */
 const longSuites = [
   {
     ...onLab,
+    name: 'recovery',
+    summary: 'Real nodes and their networks, and recovery from the loss of hosts, etcd members and commands',
+    minutes: 15,
+    programs: ['go', ...labPrograms, ...labTools, ...criPrograms, 'iptables'],
+    optionalPrograms: [],
+    targets: ['dist/types'],
+    steps: [{ vitest: { ...sharedWorkers, include: recoveryTests, maxWorkers: 2, globalSetup: ['test/support/hosts/cpu-share.ts'] } }],
+  },
+  {
+    ...onLab,
     name: 'lab',
     summary: 'Five-host clusters through failures and an upgrade, IPv6, dual-stack and a rehearsal',
     minutes: 40,
-    guards: [
-      'src/local/providers/hosts/',
-      'src/local/linux/namespaces/',
-      'src/adm/phases/upgrade/',
-      'src/adm/upgrade/',
-      'src/lb/',
-      'test/support/hosts/',
-      'test/lab/clusters/',
-    ],
     steps: [{ vitest: { include: ['test/lab/clusters/*.test.ts'] } }],
   },
   {
@@ -59,7 +90,6 @@ const longSuites = [
     minutes: 35,
     machine: ['root', 'Debian'],
     programs: [...enginePrograms, 'docker', 'dockerd', 'docker-registry', 'busybox'],
-    guards: [...containerDriver, 'src/cli/kind/', 'test/lab/docker/'],
     options: { KUBERNETES_DIRS: 'DIRECTORY' },
     steps: [{ vitest: { include: ['test/lab/docker/*.test.ts'] } }],
   },
@@ -71,7 +101,6 @@ const longSuites = [
     machine: ['root', 'Debian', 'x86-64'],
     programs: ['socat', 'iptables', ...labPrograms],
     optionalPrograms: ['cri-dockerd'],
-    guards: ['src/kubelet/runtimes/cri/', 'src/adm/machine/', 'test/lab/cri-dockerd/'],
     steps: [{ vitest: { include: ['test/lab/cri-dockerd/*.test.ts'] } }],
   },
   {
@@ -80,7 +109,6 @@ const longSuites = [
     minutes: 7,
     machine: ['root', 'Debian'],
     programs: [...enginePrograms, 'podman', '/usr/lib/podman/netavark', '/usr/lib/podman/aardvark-dns'],
-    guards: [...containerDriver, 'test/lab/podman/'],
     steps: [{ vitest: { include: ['test/lab/podman/*.test.ts'] } }],
   },
   {
@@ -89,7 +117,6 @@ const longSuites = [
     summary: 'Labs with Flannel as their pod network',
     minutes: 10,
     programs: ['go', ...labPrograms],
-    guards: ['src/network/cni/', 'src/adm/phases/init/', 'test/lab/flannel/'],
     steps: [{ vitest: { include: ['test/lab/flannel/*.test.ts'] } }],
   },
   {
@@ -97,8 +124,7 @@ const longSuites = [
     name: 'faults',
     summary: 'The diagnosis and repair of every host fault',
     minutes: 120,
-    guards: ['src/doctor/host/', 'src/doctor/probe/', 'src/drills/hosts/', 'src/e2e/', 'test/lab/faults/'],
-    options: { QUORATE_DISTRIBUTION: 'upstream', KUBERNETES_DIRS: 'DIRECTORY' },
+    options: { SAMPLE: '1', QUORATE_DISTRIBUTION: 'upstream', KUBERNETES_DIRS: 'DIRECTORY' },
     steps: [{ vitest: { include: ['test/lab/faults/*.test.ts'] } }],
   },
   {
@@ -107,7 +133,6 @@ const longSuites = [
     summary: "The doctor's score on generated faults",
     minutes: 30,
     programs: ['go', ...labPrograms, 'haproxy', 'nginx', 'redis-server', 'redis-cli', 'memcached', 'php', 'perl'],
-    guards: ['src/doctor/', 'src/drills/random/', 'test/lab/mutants/'],
     options: {
       SEED: '1',
       COUNT: '50',
@@ -130,7 +155,6 @@ const longSuites = [
     minutes: 10,
     machine: ['root', 'Debian'],
     programs: [...labPrograms, 'sshd'],
-    guards: ['docs/guides/kubeadm-course.md', 'src/local/providers/hosts/', 'test/lab/course/'],
     options: { KUBERNETES_DIRS: 'DIRECTORY', KEEP: '1' },
     steps: [{ vitest: { include: ['test/lab/course/*.test.ts'] } }],
   },
@@ -139,7 +163,6 @@ const longSuites = [
     name: 'interrupted',
     summary: 'Commands that are killed at each step and run again',
     minutes: 60,
-    guards: ['src/adm/phases/', 'src/local/providers/', 'src/local/home/', 'test/lab/interrupted/'],
     steps: [{ vitest: { include: ['test/lab/interrupted/*.test.ts'] } }],
   },
   {
@@ -148,7 +171,6 @@ const longSuites = [
     summary: 'The deployment guides on stock Debian 12 (needs micromamba) and 13',
     minutes: 20,
     machine: ['root', 'Debian'],
-    guards: ['docs/hosts/deploy.md', 'docs/hosts/stacked-etcd.md', 'src/adm/preflight/', 'test/platforms/stock/'],
     options: { DEBIAN: '13', KEEP: '1' },
     targets: ['package'],
     steps: [{ program: 'test/platforms/stock/main.ts' }],
@@ -159,7 +181,6 @@ const longSuites = [
     minutes: 10,
     machine: ['root', 'Debian'],
     programs: [...enginePrograms, 'docker', 'dockerd', 'ssh', 'busybox'],
-    guards: ['src/adm/provider/', 'src/cli/adm/provider.ts', 'test/platforms/vagrant/'],
     options: { DEBIAN: '13', CONTROL_PLANES: '2', WORKERS: '0' },
     steps: [{ vitest: { include: ['test/platforms/vagrant/*.test.ts'] } }],
   },
@@ -169,14 +190,6 @@ const longSuites = [
     minutes: 120,
     machine: ['root', 'Debian', 'x86-64'],
     programs: [...enginePrograms, 'docker', 'dockerd', 'qemu-system-x86_64', 'qemu-img', 'mkfs.ext4', 'ssh', 'busybox'],
-    guards: [
-      'src/kubelet/cgroups/',
-      'src/kubelet/host/',
-      'src/local/linux/',
-      'src/adm/preflight/',
-      'src/local/providers/hosts/drivers/containers/',
-      'test/platforms/vm/',
-    ],
     options: { STEPS: 'reboot,reset', KEEP: '1' },
     targets: ['package'],
     steps: [{ program: 'test/platforms/vm/main.ts' }],
@@ -187,13 +200,6 @@ const longSuites = [
     minutes: 20,
     machine: ['root', 'Debian'],
     programs: ['kubectl'],
-    guards: [
-      'package-lock.json',
-      'bin/',
-      'src/kubelet/runtimes/cri/components/',
-      'src/local/providers/hosts/software/',
-      'test/platforms/arm/',
-    ],
     steps: [{ vitest: { include: ['test/platforms/arm/*.test.ts'] } }],
   },
   {
@@ -202,7 +208,6 @@ const longSuites = [
     minutes: 25,
     machine: ['root', 'Debian', 'x86-64'],
     programs: ['micromamba', 'git', 'ip'],
-    guards: ['package.json', 'bin/', 'scripts/', 'src/base/node/', 'src/local/home/', 'src/explore/operator.ts', 'test/platforms/wine/'],
     options: { ONLY: 'smoke,src/base', WINDOWS_NODE: '22' },
     targets: ['setup'],
     steps: [{ program: 'test/platforms/wine/main.ts' }],
@@ -211,7 +216,6 @@ const longSuites = [
     name: 'install',
     summary: 'The documented installs and the GitHub Action with npm 10 to 12',
     minutes: 60,
-    guards: ['docs/guides/installing.md', 'action.yml', 'package.json', '.npmrc', 'scripts/build.mjs', 'test/platforms/install/'],
     targets: ['setup'],
     steps: [{ vitest: { include: ['test/platforms/install/npm-versions.test.ts'] } }],
   },
@@ -222,7 +226,7 @@ const longSuites = [
     minutes: 15,
     machine: ['root', 'Debian'],
     programs: ['kubectl', ...containerPrograms, ...criPrograms],
-    guards: ['src/kubelet/runtimes/cri/', 'src/local/linux/container-host/', 'src/local/images/', 'test/platforms/runtimes/'],
+    options: { CONTAINERD: '2' },
     steps: [{ program: 'test/platforms/runtimes/main.ts' }],
   },
   {
@@ -232,13 +236,6 @@ const longSuites = [
     minutes: 90,
     programs: ['go', ...labPrograms],
     optionalPrograms: [...labTools, ...criPrograms, 'chromium'],
-    guards: [
-      'src/local/upstream/',
-      'src/local/providers/hosts/upstream/',
-      'src/local/providers/processes/node-process/upstream/',
-      'src/local/providers/processes/upstream.ts',
-      'test/upstream/distribution/',
-    ],
     options: { KUBERNETES_DIRS: 'DIRECTORY', KUBERNETES_MINOR: '1.37', KEEP: '1' },
     steps: [{ vitest: { include: ['test/upstream/distribution/*.test.ts'] } }],
   },
@@ -247,7 +244,6 @@ const longSuites = [
     summary: "Rehearsals against real failures on upstream's control plane",
     minutes: 25,
     programs: ['go', 'kubectl'],
-    guards: ['src/rehearse/', 'src/copy/', 'src/scheduler/', 'src/controllers/', 'test/upstream/rehearse/'],
     options: { SEED: '1', COUNT: '20', JOBS: '4', QUIET: '25', QUORATE_KUBERNETES_DIR: 'DIRECTORY' },
     steps: [{ program: 'test/upstream/rehearse/main.ts' }],
   },
@@ -256,7 +252,6 @@ const longSuites = [
     summary: 'kubectl and client-go 1.36 to 1.38, and etcd 3.7',
     minutes: 20,
     programs: ['go'],
-    guards: ['src/api/version.ts', 'src/api/openapi/', 'src/storage/etcd/', 'test/system/interop/', 'test/upstream/versions/'],
     options: { VERSIONS: 'kubectl-1.38' },
     steps: [{ program: 'test/upstream/versions/main.ts' }],
   },
@@ -267,7 +262,6 @@ const longSuites = [
     minutes: 70,
     machine: ['root', 'Debian', 'x86-64'],
     programs: ['go', ...labPrograms, ...imagePrograms, 'dnsmasq', 'socat', 'mkfs.ext4'],
-    guards: [...components, 'test/support/kubernetes/', 'test/upstream/conformance/', 'test/upstream/e2e/'],
     options: { SIGS: 'apps,auth', FOCUS: 'REGEX', PROCS: '8', FRESH: '1' },
     steps: [{ program: 'test/upstream/e2e/main.ts' }],
   },
@@ -278,7 +272,6 @@ const longSuites = [
     minutes: 60,
     machine: ['root', 'Debian', 'x86-64'],
     programs: ['go', ...labPrograms, ...imagePrograms],
-    guards: [...components, 'test/support/kubernetes/', 'test/upstream/conformance/'],
     options: { FOCUS: 'REGEX', PROCS: '4' },
     steps: [{ program: 'test/upstream/conformance/main.ts' }],
   },
@@ -287,7 +280,6 @@ const longSuites = [
     summary: 'The same generated requests to Quorate and kube-apiserver',
     minutes: 15,
     programs: ['go'],
-    guards: ['src/api/', 'src/apiserver/', 'test/support/kubernetes/', 'test/upstream/differential/'],
     options: {
       MINUTES: '5',
       SEED: '7',
@@ -318,7 +310,6 @@ const longSuites = [
     minutes: 20,
     programs: ['go'],
     optionalPrograms: ['etcd'],
-    guards: ['src/storage/', 'src/apiserver/cacher/', 'src/apiserver/registry/', 'test/stress/history/'],
     options: { MINUTES: '20', SEED: '7', STORE: 'embedded', QUORATE: 'FILE' },
     steps: [{ program: 'test/stress/history/soak.ts' }],
   },
@@ -326,26 +317,22 @@ const longSuites = [
     name: 'fuzz',
     summary: 'Coverage-guided fuzzing of the parsers',
     minutes: 30,
-    guards: [
-      'src/base/',
-      'src/api/',
-      'src/pki/',
-      'src/storage/',
-      'src/dns/',
-      'src/scheduler/extenders/',
-      'src/kubelet/runtimes/cri/streaming/',
-      'src/local/config/kind/',
-      'src/local/upstream/',
-      'test/stress/fuzz/',
-    ],
     options: { FUZZ_TARGET: 'cron', FUZZ_SECONDS: '60' },
     targets: ['setup', 'test/stress/fuzz/fuzzer/node_modules/.installed'],
     steps: [{ program: 'test/stress/fuzz/run.mjs' }],
   },
 ]
 
-/** These tests in src/ start etcd, create network namespaces, or replay recorded cases for minutes. */
 const systemTestsInSource = [
+  // These play many scenarios on whole clusters, which takes too long for `make test`.
+  'src/components/restore.test.ts',
+  'src/controllers/faults.test.ts',
+  'src/doctor/{bundle/redaction,context/context,probe/probe}.test.ts',
+  'src/drills/{drills,exam/exam,random/random-drill}.test.ts',
+  'src/e2e/e2e.test.ts',
+  'src/rehearse/{loss,play/player}.test.ts',
+  'src/sdk/{control-planes,runtime/contents}.test.ts',
+  // These start etcd, create network namespaces, or replay recorded cases for minutes.
   'src/adm/etcd/{etcd-operations,restore}.test.ts',
   'src/components/kube-scheduler/main.test.ts',
   'src/network/ruleset/render.test.ts',
@@ -359,11 +346,18 @@ const longTests = longSuites.flatMap((suite) => vitestSettings(suite)?.include ?
 /** @type {Suite[]} */
 export const suites = [
   {
+    name: 'lint',
+    summary: 'The static checks',
+    minutes: 1,
+    inCi: true,
+    targets: ['setup'],
+    steps: [{ program: 'scripts/lint.mjs' }],
+  },
+  {
     name: 'unit',
     summary: 'The tests next to the source',
     minutes: 5,
     inCi: true,
-    guards: ['src/', 'bin/'],
     options: { COVERAGE: '1' },
     steps: [{ vitest: { include: ['src/**/*.test.ts'], exclude: [...systemTestsInSource, ...leftOut.map(({ files }) => files)] } }],
   },
@@ -372,7 +366,6 @@ export const suites = [
     summary: 'A short path through a real cluster',
     minutes: 1,
     inCi: true,
-    guards: ['src/', 'bin/', 'test/smoke/'],
     steps: [{ vitest: { include: [smokeTests] } }],
   },
   {
@@ -381,8 +374,7 @@ export const suites = [
     minutes: 25,
     inCi: true,
     optionalPrograms: ['go', ...labPrograms, ...labTools, ...criPrograms, 'chromium', 'ruby'],
-    guards: ['src/', 'bin/', 'docs/', 'examples/', 'scripts/', 'test/'],
-    targets: ['build', 'test/system/examples/jest/node_modules/.installed'],
+    targets: ['dist/types', 'test/system/examples/jest/node_modules/.installed'],
     steps: [
       {
         vitest: {
@@ -405,13 +397,56 @@ export function vitestSettings(suite) {
 }
 
 /**
- * Returns the suites that guard any of the files.
+ * Returns the options with which a run is not the suite's standard one. The others only say where to find programs.
+ * @param {Suite} suite
+ * @returns {string[]}
+ */
+export function selectingOptions({ options = {} }) {
+  return ['FILES', 'FAULTS', 'TEST', 'DOCTOR_CASES', ...Object.keys(options).filter((name) => options[name] !== 'DIRECTORY')]
+}
+
+/**
+ * Returns the minutes after which an unattended run is stopped. The first hour is for cold Go builds.
+ * @type {(suiteOrStage: { minutes: number }) => number}
+ */
+export const timeoutMinutes = ({ minutes }) => 60 + 2 * minutes
+
+/**
+ * Returns the test files of a long suite, which includes only single files and `FOLDER/*.test.ts`.
+ * @param {Suite} suite
+ * @returns {string[]}
+ */
+export function testFilesOf(suite) {
+  return (vitestSettings(suite)?.include ?? []).flatMap((pattern) => {
+    if (!pattern.includes('*')) return [pattern]
+    const folder = posix.dirname(pattern)
+    const names = readdirSync(join(import.meta.dirname, '../..', folder))
+    return names.filter((name) => name.endsWith('.test.ts')).map((name) => `${folder}/${name}`)
+  })
+}
+
+/**
+ * Returns the long tests that a change to a file calls for.
+ * @param {string} file
+ * @returns {import('./guards.mjs').Guard[]}
+ */
+export function guardsOf(file) {
+  // Nothing imports a test file, so it can affect no other test.
+  if (file.endsWith('.test.ts')) {
+    const owner = longSuites.find((suite) => testFilesOf(suite).includes(file))
+    return owner ? [{ suite: owner.name, file: posix.basename(file, '.test.ts') }] : []
+  }
+  const paths = Object.keys(guards).filter((path) => (path.endsWith('/') ? file.startsWith(path) : file === path))
+  const [longest] = paths.sort((a, b) => b.length - a.length)
+  return guards[longest] ?? []
+}
+
+/**
+ * Returns the long suites that guard any of the files.
  * @param {readonly string[]} files
+ * @returns {Suite[]}
  */
 export function suitesGuarding(files) {
-  // A unit test is not part of the product, so it cannot affect a long suite.
-  const withoutUnitTests = files.filter((file) => !/^src\/.*\.test\.ts$/.test(file))
-  return suites.filter(({ inCi, guards }) =>
-    (inCi ? files : withoutUnitTests).some((file) => guards.some((path) => (path.endsWith('/') ? file.startsWith(path) : file === path))),
-  )
+  const names = new Set(files.flatMap(guardsOf).map(({ suite }) => suite))
+  return longSuites.filter(({ name }) => names.has(name))
 }

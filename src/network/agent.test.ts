@@ -94,7 +94,7 @@ describe('the agent', () => {
     await agent.up
     await nodes().delete('', 'one')
     await addNode('one', '192.0.2.1', '10.244.0.0/24')
-    await vi.waitFor(async () => expect(await condition()).toMatchObject({ status: 'False' }), { timeout: 5_000 })
+    await vi.waitFor(async () => expect(await condition()).toMatchObject({ status: 'False' }))
   })
 
   it('waits for a pod range', async () => {

@@ -9,8 +9,7 @@ describe('scheduler', () => {
   afterEach(() => scheduler.stop())
 
   const get = (name: string) => scheduler.client.resource<Pod>(resources.pods).get('default', name)
-  const until = async (name: string, check: (pod: Pod) => void) =>
-    vi.waitFor(async () => check(await get(name)), { interval: 5, timeout: 5_000 })
+  const until = async (name: string, check: (pod: Pod) => void) => vi.waitFor(async () => check(await get(name)), { interval: 5 })
   const account = async (client: TestScheduler['client']) => {
     await client.resource(resources.serviceAccounts).create({ metadata: { name: 'default', namespace: 'default' } })
   }
@@ -108,7 +107,7 @@ describe('scheduler', () => {
         const refused = items.filter(({ status }) => status?.conditions?.some(({ reason }) => reason === 'Unschedulable'))
         expect(refused).toHaveLength(5)
       },
-      { interval: 10, timeout: 5_000 },
+      { interval: 10 },
     )
   })
 })

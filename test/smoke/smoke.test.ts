@@ -88,7 +88,7 @@ it('runs a Deployment with the built SDK', async () => {
     import { startCluster } from 'quorate'
     const cluster = await startCluster()
     await cluster.apply(${JSON.stringify(web)})
-    const { status } = await cluster.waitFor('deployment/web', { status: { availableReplicas: 2 } }, { timeout: '15s' })
+    const { status } = await cluster.waitFor('deployment/web', { status: { availableReplicas: 2 } }, { timeout: '50s' })
     console.log(JSON.stringify(status))
     await cluster.stop()`
   const printed = await must(process.execPath, ['--input-type=module', '--eval', script], { cwd: import.meta.dirname })

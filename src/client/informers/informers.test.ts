@@ -41,7 +41,7 @@ describe('informers', () => {
     })
     return informer
   }
-  const expectEvents = (...events: string[]) => vi.waitFor(() => expect(notifications).toEqual(events), { interval: 2, timeout: 5_000 })
+  const expectEvents = (...events: string[]) => vi.waitFor(() => expect(notifications).toEqual(events), { interval: 2 })
 
   it('delivers the initial list and every change, and updates the cache first', async () => {
     await maps().create(map('a', '1'))
@@ -109,7 +109,7 @@ describe('informers', () => {
     await factory.synced()
     transport.down = true
     transport.cut()
-    await vi.waitUntil(() => transport.paths.length > 1, { interval: 2, timeout: 5_000 })
+    await vi.waitUntil(() => transport.paths.length > 1, { interval: 2 })
     await api.client.resource<ConfigMap>(resources.configMaps).create(map('unseen'))
     transport.down = false
     await expectEvents('+unseen')
@@ -131,7 +131,6 @@ describe('informers', () => {
     transport.intercept = expireResumedWatch
     transport.down = false
     await vi.waitFor(() => expect([...notifications].sort()).toEqual(['+goes!', '+new', '+stays!', '-goes', '~stays 1→2'].sort()), {
-      timeout: 5_000,
       interval: 5,
     })
     expect(informer.lister.list()).toHaveLength(2)

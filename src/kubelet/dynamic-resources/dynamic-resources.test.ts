@@ -240,7 +240,6 @@ describe('drivers', () => {
     drivers.start()
     await vi.waitFor(async () => expect((await slices.list()).items.map(({ metadata }) => metadata.name)).toEqual(['n2']), {
       interval: 5,
-      timeout: 5_000,
     })
   })
 })

@@ -16,7 +16,7 @@ import { openPodResources } from './open.js'
 const signingKeyPem = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()
 const serviceAccounts = { issuers: ['https://issuer.test'], keyPems: [], signingKeyPem }
 const authentication = { clientCertificates: true, bootstrapTokens: false, anonymous: true }
-const until = (check: () => void | Promise<void>) => vi.waitFor(check, { interval: 5, timeout: 5_000 })
+const until = (check: () => void | Promise<void>) => vi.waitFor(check, { interval: 5 })
 
 describe('the volumes of a node', () => {
   let api: TestApiServer

@@ -1,13 +1,26 @@
 import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { suites, suitesGuarding, vitestSettings } from '../../../scripts/suites/table.mjs'
+import { suites, testFilesOf, vitestSettings } from '../../../scripts/suites/table.mjs'
 import { root } from '../../docs/pages.js'
 import { isOnPath, must, run } from '../../support/programs.js'
 
 const names = suites.map(({ name }) => name)
 const suite = (args: string[], env = {}) =>
   run(process.execPath, ['scripts/suite.mjs', ...args], { cwd: root, env: { FILES: '', TEST: '', ...env } })
+
+/** Real clients, a failover on etcd, `init` and `join` with containers, the browser, the manual and the compatibility promises. */
+const alwaysInCi = [
+  'test/system/interop/kubectl.test.ts',
+  'test/system/interop/helm.test.ts',
+  'test/system/stacked-etcd.test.ts',
+  'test/system/small-lab.test.ts',
+  'test/system/dashboard/failover.test.ts',
+  'test/docs/examples.test.ts',
+  'test/compatibility/compatibility.test.ts',
+  'test/system/stored-data.test.ts',
+  'test/system/stored-lab.test.ts',
+]
 
 async function listFiles(named: readonly string[]): Promise<{ file: string; projectName: string }[]> {
   const args = ['node_modules/vitest/vitest.mjs', 'list', '--filesOnly', '--json']
@@ -16,7 +29,7 @@ async function listFiles(named: readonly string[]): Promise<{ file: string; proj
 
 describe('the table of suites', () => {
   it('names only paths that exist', () => {
-    const paths = suites.flatMap(({ guards, steps }) => [...guards, ...steps.flatMap(({ program }) => program ?? [])])
+    const paths = suites.flatMap((each) => [...(each.inCi ? [] : testFilesOf(each)), ...each.steps.flatMap(({ program }) => program ?? [])])
     expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([])
   })
 
@@ -34,21 +47,15 @@ describe('the table of suites', () => {
       /^test\/platforms\/(arm\/|vagrant\/|install\/npm-versions)/,
       /^test\/upstream\/(distribution\/|differential\/(crd-versions|kubebuilder))/,
     ]
-    expect(paths(await listFiles([]))).toEqual(files.filter((file) => !long.some((pattern) => pattern.test(file))))
-  })
-
-  it.each([
-    ['src/doctor/host/view.ts', ['unit', 'smoke', 'system', 'faults', 'mutants']],
-    ['src/doctor/host/view.test.ts', ['unit', 'smoke', 'system']],
-    ['action.yml', ['install']],
-    ['action.yml.orig', []],
-  ])('selects the suites that guard %s', (file, expected) => {
-    expect(suitesGuarding([file]).map(({ name }) => name)).toEqual(expected)
+    const recovery = paths(all.filter(({ projectName }) => projectName === 'recovery'))
+    const inCi = paths(await listFiles([]))
+    expect(inCi).toEqual(files.filter((file) => !recovery.includes(file) && !long.some((pattern) => pattern.test(file))))
+    expect(inCi).toEqual(expect.arrayContaining(alwaysInCi))
   })
 
   it('schedules every suite that CI leaves out', async () => {
     const { include } = JSON.parse((await suite(['matrix'])).stdout) as { include: { name: string }[] }
-    expect(['unit', 'smoke', 'system', ...include.map(({ name }) => name)]).toEqual(names)
+    expect(['lint', 'unit', 'smoke', 'system', ...include.map(({ name }) => name)]).toEqual(names)
   })
 
   it.each([

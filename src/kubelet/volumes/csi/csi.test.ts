@@ -54,7 +54,7 @@ describe('CSI drivers', () => {
   })
   const register = async () => {
     await driver.listen()
-    await vi.waitFor(() => expect(driver.registered).toBe(true), { interval: 5, timeout: 5_000 })
+    await vi.waitFor(() => expect(driver.registered).toBe(true), { interval: 5 })
   }
   const type = () =>
     csiVolume({
@@ -96,7 +96,7 @@ describe('CSI drivers', () => {
     expect(node.metadata.annotations).toMatchObject({ 'csi.volume.kubernetes.io/nodeid': '{"disk.test":"node-id-7"}' })
     await driver.close()
     await plugins.scan()
-    await vi.waitFor(async () => expect((await nodes.get('', 'n1')).spec.drivers ?? []).toEqual([]), { interval: 5, timeout: 5_000 })
+    await vi.waitFor(async () => expect((await nodes.get('', 'n1')).spec.drivers ?? []).toEqual([]), { interval: 5 })
     expect(drivers.driver('disk.test')).toBeUndefined()
   })
 

@@ -55,7 +55,7 @@ test('a node watches the objects that its pods name, each once, as the Node auth
   expect((await objects.configMap('default', 'm'))?.data).toEqual({ k: '1' })
   expect(watches('m')).toHaveLength(1)
   await maps().patch('default', 'm', { type: 'merge', body: { data: { k: '2' } } })
-  await vi.waitFor(() => expect(changes).toEqual([[a.metadata.uid, b.metadata.uid].sort()]), { interval: 5, timeout: 5_000 })
+  await vi.waitFor(() => expect(changes).toEqual([[a.metadata.uid, b.metadata.uid].sort()]), { interval: 5 })
   expect((await objects.configMap('default', 'm'))?.data).toEqual({ k: '2' })
 })
 

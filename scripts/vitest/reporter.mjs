@@ -1,9 +1,13 @@
 // A Vitest reporter that sends each file's results to scripts/test.mjs. It uses the IPC channel, because tests also write to stdout.
+import { DetachedProcesses } from './cpu-time.mjs'
 
 /**
  * @typedef {{ name: string, status: string, detail?: string }} Result The detail is the text of a failure or the reason for a skip.
- * @typedef {{ results: Result[], filesDone: number, filesTotal: number }} Message
+ * @typedef {import('../suites/records.mjs').Times} Times
+ * @typedef {{ results: Result[], times: Record<string, Times>, filesDone: number, filesTotal: number }} Message
  */
+
+const sampleIntervalMs = 2_000
 
 function describeError(error) {
   const frames = (error.stacks ?? []).map(({ file, line, column }) => `    at ${file}:${line}:${column}`)
@@ -25,9 +29,11 @@ export default class ResultsReporter {
   #filesTotal = 0
   /** The console output of each test, suite or file, by its ID. */
   #output = new Map()
+  #detached = new DetachedProcesses()
 
   onTestRunStart(files) {
     this.#filesTotal = files.length
+    setInterval(() => this.#detached.sample(), sampleIntervalMs).unref()
     return this.#send([])
   }
 
@@ -55,7 +61,15 @@ export default class ResultsReporter {
         results.push({ name: nameOf(test), status: 'skipped', detail: skipReason(test) })
     }
     this.#filesDone++
-    return this.#send(results)
+    return this.#send(results, this.#timesOf(file))
+  }
+
+  /** A file that failed or was skipped has no representative time. */
+  #timesOf(file) {
+    const { times } = file.meta()
+    if (!times || file.state() !== 'passed') return {}
+    const cpu = times.cpu + this.#detached.cpuSeconds(file.moduleId)
+    return { [file.relativeModuleId]: { wall: Number(times.wall.toFixed(2)), cpu: Number(cpu.toFixed(2)) } }
   }
 
   onTestRunEnd(_files, errors) {
@@ -69,7 +83,7 @@ export default class ResultsReporter {
   }
 
   /** @param {Result[]} results */
-  #send(results) {
-    return new Promise((resolve) => process.send({ results, filesDone: this.#filesDone, filesTotal: this.#filesTotal }, resolve))
+  #send(results, times = {}) {
+    return new Promise((resolve) => process.send({ results, times, filesDone: this.#filesDone, filesTotal: this.#filesTotal }, resolve))
   }
 }

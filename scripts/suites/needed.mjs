@@ -1,0 +1,40 @@
+// Turns the guards of changed files into the commands that `make suites-needed` prints.
+import { basename } from 'node:path'
+import { minutesOf, minutesOfFiles } from './durations.mjs'
+import { guardsOf, suitesGuarding, testFilesOf } from './table.mjs'
+
+/** @typedef {{ command: string } & import('./durations.mjs').Duration} NeededRun */
+
+/** @type {(suite: string, options: Record<string, string>) => string} */
+function commandOf(suite, options) {
+  const settings = Object.entries(options).map(([name, value]) => (/^[\w,./-]+$/.test(value) ? `${name}=${value}` : `${name}='${value}'`))
+  return [`make suite NAME=${suite}`, ...settings].join(' ')
+}
+
+/** @type {(suite: import('./table.mjs').Suite, guards: import('./guards.mjs').Guard[]) => NeededRun[]} */
+function runsOf(suite, guards) {
+  const whole = { command: commandOf(suite.name, {}), ...minutesOf(suite) }
+  if (guards.some(({ file, options }) => !file && !options)) return [whole]
+
+  const withOptions = guards.flatMap(({ options, minutes }) => (options ? [[commandOf(suite.name, options), minutes]] : []))
+  const runs = [...new Map(withOptions)].map(([command, minutes]) => ({ command, minutes, isMeasured: false }))
+  const files = testFilesOf(suite).filter((path) => guards.some(({ file }) => file === basename(path, '.test.ts')))
+  if (files.length > 0) runs.push({ command: commandOf(suite.name, { FILES: files.join() }), ...minutesOfFiles(suite, files) })
+  return totalMinutes(runs) < whole.minutes ? runs : [whole]
+}
+
+/** @type {(runs: readonly NeededRun[]) => number} */
+export const totalMinutes = (runs) => runs.reduce((sum, { minutes }) => sum + minutes, 0)
+
+/**
+ * Returns the runs that changes to these files need in addition to CI.
+ * @param {readonly string[]} files
+ * @returns {NeededRun[]}
+ */
+export function neededRuns(files) {
+  const guards = files.flatMap(guardsOf)
+  return suitesGuarding(files).flatMap((suite) => {
+    const own = guards.filter((guard) => guard.suite === suite.name)
+    return runsOf(suite, own)
+  })
+}
