@@ -1,4 +1,7 @@
-/** The tests of kind's set that do not have to pass, with the reasons. Every other test must pass. */
+/**
+ * The tests of kind's set that do not have to pass, with the reasons. Every other test must pass. The ledger does not apply to conformance
+ * tests, which must all pass in their own suite.
+ */
 
 export interface Ledger {
   /** The messages with which tests skip themselves on kind too. */
