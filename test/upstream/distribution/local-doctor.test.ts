@@ -1,6 +1,6 @@
 /** Runs the cases of test/system/doctor on upstream's control plane, whose events and conditions the checks must understand as well. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { silentLogger } from '../../../src/base/logger.js'
 import { realClock } from '../../../src/base/real-clock.js'
 import { realRandom } from '../../../src/base/random.js'
@@ -49,7 +49,11 @@ async function startPatient(nodes: NonNullable<Case['nodes']>, built: readonly C
 
 const shared = cases.filter(({ nodes }) => !nodes)
 
-describe.skipIf(shared.length === 0)('cases in one namespace', { timeout: 120_000 }, () => {
+// The two groups run concurrently, so that the second uses the minutes in which the first waits. The first must not wait any
+// longer, because the timestamps in its cases are relative to the end of `settleMs`.
+const oneAtATime = { concurrent: false }
+
+describe.skipIf(shared.length === 0)('cases in one namespace', { concurrent: true, timeout: 120_000 }, () => {
   let patient: Awaited<ReturnType<typeof startPatient>>
   beforeAll(async () => {
     // The cases assume two nodes, and together they exceed the default limit of 110 pods on each.
@@ -61,12 +65,12 @@ describe.skipIf(shared.length === 0)('cases in one namespace', { timeout: 120_00
   afterAll(() => patient?.stop(), 120_000)
 
   for (const each of shared)
-    it(each.name, async () => expectCause(each, await patient.causes({ nowMs: Date.now(), namespace: each.namespace })))
+    it(each.name, oneAtATime, async () => expectCause(each, await patient.causes({ nowMs: Date.now(), namespace: each.namespace })))
 })
 
-describe.skipIf(shared.length === cases.length)('cases with a cluster of their own', { timeout: 600_000 }, () => {
+describe.skipIf(shared.length === cases.length)('cases with a cluster of their own', { concurrent: true, timeout: 600_000 }, () => {
   for (const each of cases.filter(({ nodes }) => nodes))
-    it(each.name, async () => {
+    it(each.name, oneAtATime, async ({ onTestFinished }) => {
       const patient = await startPatient(each.nodes ?? 0, [each])
       onTestFinished(patient.stop, 120_000)
       await patient.build()
