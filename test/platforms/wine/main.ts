@@ -23,7 +23,9 @@ async function copyProject(): Promise<void> {
   })
   for (const file of listing.split('\0'))
     if (file && existsSync(join(repository, file))) cpSync(join(repository, file), join(project, file))
-  execFileSync('npm', ['ci', '--os=win32', '--cpu=x64', '--no-update-notifier', '--loglevel=error'], { cwd: project, stdio: 'inherit' })
+  // The install scripts and the build would run on Linux, with binaries for Windows.
+  const flags = ['--ignore-scripts', '--os=win32', '--cpu=x64', '--no-update-notifier', '--loglevel=error']
+  execFileSync('npm', ['ci', ...flags], { cwd: project, stdio: 'inherit' })
   writeFileSync(join(project, 'node_modules/.installed'), '')
   // npm on Linux writes no batch files into .bin, where oxlint searches for its type checker.
   cpSync(join(project, 'node_modules/@oxlint-tsgolint/win32-x64/tsgolint.exe'), join(project, 'node_modules/.bin/tsgolint.exe'))
