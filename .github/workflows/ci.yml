@@ -29,6 +29,8 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+          # The tests of stored labs build the previous release from the history.
+          fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
           node-version: ${{ matrix.node }}
@@ -36,6 +38,7 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: test/**/go.sum
+      - run: .github/prepare-runner.sh
       # The system tests create network namespaces and run containerd, which needs root.
       - run: sudo env "PATH=$PATH" .ci/run
 

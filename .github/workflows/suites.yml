@@ -52,6 +52,15 @@ jobs:
           cache-dependency-path: test/**/go.sum
       - if: matrix.name == 'stock' || matrix.name == 'wine'
         uses: mamba-org/setup-micromamba@v2
+      - run: .github/prepare-runner.sh
+      - if: matrix.name == 'cri-dockerd'
+        name: Install cri-dockerd
+        run: |
+          test/lab/cri-dockerd/build.sh "$RUNNER_TEMP/bin"
+          echo "$RUNNER_TEMP/bin" >> "$GITHUB_PATH"
+      - if: matrix.name == 'vm'
+        name: Free disk space for the guests
+        run: sudo rm -rf /usr/local/lib/android /usr/local/.ghcup /usr/share/dotnet /usr/share/swift
       - run: sudo env "PATH=$PATH" make suite "NAME=$SUITE"
         env:
           SUITE: ${{ matrix.name }}

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { aptConfig, keyring } from './runtimes/debian-runtime.js'
+import { aptConfig, debianMirror, keyring } from './runtimes/debian-runtime.js'
 
 /** Downloads packages with an apt-get command, and unpacks them into the subdirectory `target`. */
 type Unpack = (suite: string, architecture: string, target: string, ...command: string[]) => void
@@ -16,8 +16,7 @@ export function packageUnpacker(work: string): Unpack {
   for (const directory of ['lists/partial', 'archives/partial']) mkdirSync(join(work, directory), { recursive: true })
   const run = (program: string, ...args: string[]): string => execFileSync(program, args, { cwd: work, encoding: 'utf8' })
 
-  const [mirror] = run('apt-get', 'indextargets', '--format', '$(REPO_URI)', 'Label: Debian').split('\n')
-  if (!mirror) throw new Error('apt knows no Debian mirror. Run "apt-get update" on a Debian machine, then try again.')
+  const mirror = debianMirror()
   return (suite, architecture, target, ...command) => {
     writeFileSync(join(work, 'sources.list'), `deb [arch=${architecture} signed-by=${keyring}] ${mirror} ${suite} main\n`)
     writeFileSync(join(work, 'apt.conf'), `${aptConfig(work)}APT::Architecture "${architecture}";\n`)

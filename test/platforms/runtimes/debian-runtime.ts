@@ -19,10 +19,8 @@ export function debianRuntime(cache: string, suite: string): string {
   for (const directory of ['lists/partial', 'bin']) mkdirSync(join(work, directory), { recursive: true })
   const run = (program: string, ...args: string[]): string => execFileSync(program, args, { cwd: work, encoding: 'utf8' })
 
-  const [mirror] = run('apt-get', 'indextargets', '--format', '$(REPO_URI)', 'Label: Debian').split('\n')
-  if (!mirror) throw new Error('apt knows no Debian mirror. Run "apt-get update" on a Debian machine, then try again.')
   run('apt-get', 'download', 'patchelf')
-  writeFileSync(join(work, 'sources.list'), `deb [signed-by=${keyring}] ${mirror} ${suite} main\n`)
+  writeFileSync(join(work, 'sources.list'), `deb [signed-by=${keyring}] ${debianMirror()} ${suite} main\n`)
   writeFileSync(join(work, 'apt.conf'), aptConfig(work))
   run('apt-get', '-c', 'apt.conf', 'update', '--error-on=any')
   run('apt-get', '-c', 'apt.conf', 'download', 'containerd', 'runc', 'libc6', 'libseccomp2')
@@ -46,6 +44,12 @@ export function debianRuntime(cache: string, suite: string): string {
   renameSync(join(work, 'bin'), result)
   rmSync(work, { recursive: true })
   return result
+}
+
+/** Returns the Debian mirror of this machine's apt, or Debian's default one on a machine that has none, such as Ubuntu. */
+export function debianMirror(): string {
+  const mirrors = execFileSync('apt-get', ['indextargets', '--format', '$(REPO_URI)', 'Label: Debian'], { encoding: 'utf8' })
+  return mirrors.split('\n')[0] || 'http://deb.debian.org/debian'
 }
 
 /** Keeps the machine's proxy settings, but not its sources, package lists or hooks. */
