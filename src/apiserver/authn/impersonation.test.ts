@@ -80,8 +80,22 @@ describe('impersonation', () => {
     await expect(as({ 'impersonate-user': ['system:node:n2'] }, rights, real)).rejects.toThrow(/impersonate-on:arbitrary-node:list/)
   })
 
-  it('is rejected without a user, and skipped without headers', async () => {
-    await expect(as({ 'impersonate-group': ['devs'] })).rejects.toThrow(StatusError)
+  it.each([
+    { header: 'impersonate-group', requested: 'UID:"", Groups:[]string{"x"}, Extra:map[string][]string(nil)' },
+    { header: 'impersonate-uid', requested: 'UID:"x", Groups:[]string(nil), Extra:map[string][]string(nil)' },
+    { header: 'impersonate-extra-k', requested: 'UID:"", Groups:[]string(nil), Extra:map[string][]string{"k":[]string{"x"}}' },
+  ])('rejects $header without a user as a bad request', async ({ header, requested }) => {
+    const headers = { [header]: ['x'] }
+    const message = `requested &user.DefaultInfo{Name:"", ${requested}} without impersonating a user name`
+
+    expect(asksToImpersonate(headersOf(headers))).toBe(true)
+
+    const attempt = as(headers)
+    await expect(attempt).rejects.toThrow(StatusError)
+    await expect(attempt).rejects.toMatchObject({ status: { code: 400, reason: 'BadRequest', message } })
+  })
+
+  it('is skipped without an Impersonate header', () => {
     expect(asksToImpersonate(headersOf({ accept: ['x'] }))).toBe(false)
     expect(asksToImpersonate(headersOf({ 'impersonate-user': ['x'] }))).toBe(true)
   })

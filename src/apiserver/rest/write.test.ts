@@ -92,10 +92,17 @@ describe('writes', () => {
     expect(metadata.ownerReferences).toEqual(ownerReferences.slice(0, 2))
   })
 
-  it('treat a null kind and apiVersion as omitted', async () => {
-    expect(await send('POST', `${core}/configmaps`, { kind: null, apiVersion: null, metadata: { name: 'a' } })).toMatchObject({
-      status: 201,
-    })
+  it.each([
+    { kind: null, apiVersion: null },
+    { kind: null, apiVersion: 'v1' },
+    { kind: 'ConfigMap', apiVersion: null },
+  ])('treat null as omitted with kind $kind and apiVersion $apiVersion', async (type) => {
+    const content = { metadata: { name: 'a' }, data: { color: 'blue' } }
+
+    expect(await send('POST', `${core}/configmaps`, { ...type, ...content })).toEqual({ status: 201, warnings: 0 })
+
+    const { body } = await api.client.raw({ method: 'GET', path: `${core}/configmaps/a` })
+    expect(JSON.parse(new TextDecoder().decode(body))).toMatchObject({ kind: 'ConfigMap', apiVersion: 'v1', ...content })
   })
 
   it('send no warnings for a Service whose port allocation fails', async () => {
