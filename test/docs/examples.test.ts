@@ -1,10 +1,8 @@
-/** Runs the manual's examples. To run one page: `npx vitest run test/docs -t getting-started`. */
-import { transform } from 'esbuild'
+/** Runs the manual's shell examples. To run one page: `npx vitest run test/docs -t getting-started`. */
 import { expect, it } from 'vitest'
-import { isOnPath, must } from '../support/programs.js'
-import { readManual, root, scriptOf } from './pages.js'
-import { runModules, runScript, scriptTimeoutMs } from './run-examples.js'
-import { readSdkExamples } from './sdk-examples.js'
+import { isOnPath } from '../support/programs.js'
+import { readManual, scriptOf } from './pages.js'
+import { runScript, scriptTimeoutMs } from './run-examples.js'
 
 /** Programs that a machine may lack, each with the text that shows that a script needs it. */
 const optionalPrograms = {
@@ -30,9 +28,6 @@ for (const { path, blocks } of readManual()) {
     .map(scriptOf)
     .join('\n')
     .trim()
-  const modules = blocks.filter(({ language }) => language === 'ts')
-  // The examples in doc comments share this page's run of the compiler.
-  if (path === 'docs/reference/sdk.md') modules.push(...readSdkExamples())
   const missing = Object.entries(optionalPrograms).flatMap(([name, use]) => (use.test(script) && !isOnPath(name) ? [name] : []))
 
   if (script !== '')
@@ -41,19 +36,4 @@ for (const { path, blocks } of readManual()) {
       skip(missing.length > 0, `needs ${missing.join(', ')}`)
       await runScript(script)
     })
-  if (modules.length > 0) it(`${path} has TypeScript that compiles and runs`, { timeout }, () => runModules(modules))
 }
-
-it('stops a cluster that is declared with `await using`, as docs/guides/writing-tests.md says', { timeout }, async () => {
-  const source = `
-    import { connect } from 'node:net'
-    import { startCluster } from 'quorate'
-    async function serve() {
-      await using cluster = await startCluster({ nodes: 0, serve: true })
-      return new URL(cluster.served.url)
-    }
-    const { port, hostname } = await serve()
-    connect(port, hostname, () => process.exit()).on('error', ({ code }) => console.log(code))`
-  const { code } = await transform(source, { target: `node${process.versions.node}` })
-  expect(await must(process.execPath, ['--input-type=module'], { cwd: root, input: code })).toBe('ECONNREFUSED\n')
-})

@@ -7,6 +7,7 @@ import { delimiter, join } from 'node:path'
 import { transform } from 'esbuild'
 import { quote } from 'shell-quote'
 import { command } from '../support/cluster.js'
+import { hasDeclarations } from '../support/declarations.js'
 import { must } from '../support/programs.js'
 import { type Block, root } from './pages.js'
 
@@ -66,8 +67,9 @@ export async function runModules(blocks: readonly Block[]): Promise<void> {
     // Examples may also import Quorate's development dependencies.
     symlinkSync(join(root, 'node_modules'), join(parent, 'node_modules'))
     for (const [at, { text }] of blocks.entries()) writeFileSync(join(project, `block-${at + 1}.mts`), text)
-    // The source stands in for dist/types, which an ordinary build does not generate.
-    const compilerOptions = { paths: { quorate: [join(root, 'src/sdk/index.ts')] }, noUnusedLocals: false }
+    // The source can stand in for dist/types, but the compiler then checks the whole SDK again.
+    const paths = hasDeclarations() ? {} : { quorate: [join(root, 'src/sdk/index.ts')] }
+    const compilerOptions = { paths, noUnusedLocals: false }
     writeFileSync(
       join(project, 'tsconfig.json'),
       JSON.stringify({ extends: join(root, 'tsconfig.json'), compilerOptions, include: ['*.mts'] }),
