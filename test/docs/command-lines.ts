@@ -2,7 +2,7 @@
 import { type Command, CommanderError } from 'commander'
 import { parse } from 'shell-quote'
 import { normalizeBooleanFlags } from '../../src/cli/boolean-flags.js'
-import { createProgram } from '../../src/cli/program.js'
+import { programFor } from '../../src/cli/program.js'
 import { command as quorate } from '../support/cluster.js'
 import { must } from '../support/programs.js'
 import { type Block, scriptOf } from './pages.js'
@@ -38,7 +38,7 @@ function simpleCommands(line: string): string[][] {
 
 /** Returns the reason why `quorate` would reject these arguments, or undefined if it accepts them. */
 export async function usageError(argv: readonly string[]): Promise<string | undefined> {
-  const program = await createProgram()
+  const program = await programFor(argv)
   silence(program)
   let selected: Command | undefined
   program.hook('preAction', (_, command) => {
@@ -59,11 +59,19 @@ function silence(command: Command): void {
   command.commands.forEach(silence)
 }
 
+const helpTexts = new Map<string, string>()
+
+async function helpOf(component: string): Promise<string> {
+  const help = helpTexts.get(component) ?? (await must(process.execPath, [quorate, component, '--help']))
+  helpTexts.set(component, help)
+  return help
+}
+
 /** A component parses its flags only when it starts, so this looks them up in its help, which lists the implemented ones. */
 async function componentError(component: Command): Promise<string | undefined> {
   const [first] = component.args
   if (!first?.startsWith('-')) return `unknown command '${first}'`
-  const help = await must(process.execPath, [quorate, component.name(), '--help'])
+  const help = await helpOf(component.name())
   const known = new Set(['--help', '--version', ...(help.match(/--[\w-]+/g) ?? [])])
   const unknown = component.args.flatMap((word) => /^--[^=]+/.exec(word) ?? []).find((flag) => !known.has(flag))
   return unknown && `unknown option '${unknown}'`
