@@ -1,11 +1,13 @@
 /** When a control plane node fails, clients continue through the load balancer and another leader takes over. The node can then rejoin. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { resources } from '../../src/client/resources.js'
 import type { ClusterStatus } from '../../src/local/status/status.js'
+import { readApi, readStatus } from '../support/cluster-reads.js'
 import { type TestCluster, upCluster } from '../support/cluster.js'
 import { isOnPath } from '../support/programs.js'
 
-/** An unreleased Lease lasts 15 s, and a candidate retries every 2 s. */
-const takeOver = { timeout: 20_000, interval: 200 }
+/** An unreleased Lease lasts 15 s, and a candidate retries every 2 s. The rest is for a busy machine. */
+const takeOver = { timeout: 40_000, interval: 500 }
 
 describe.skipIf(!isOnPath('kubectl'))('a control plane node that fails (skipped without kubectl)', () => {
   let cluster: TestCluster
@@ -15,8 +17,8 @@ describe.skipIf(!isOnPath('kubectl'))('a control plane node that fails (skipped 
   afterAll(async () => cluster?.remove())
 
   const holder = async (component: string) => {
-    const identity = await cluster.kubectl('get', 'lease', component, '-n', 'kube-system', '-o', 'jsonpath={.spec.holderIdentity}')
-    return identity.split('_')[0] ?? ''
+    const { spec } = await readApi(cluster, (client) => client.resource(resources.leases).get('kube-system', component))
+    return spec?.holderIdentity?.split('_')[0] ?? ''
   }
   const deploy = async (name: string) => {
     await cluster.kubectl('create', 'deployment', name, '--image=example.com/main:1')
@@ -50,9 +52,9 @@ describe.skipIf(!isOnPath('kubectl'))('a control plane node that fails (skipped 
       const paused = await status()
       expect(paused.state).toBe('Degraded')
       expect(paused.nodes.filter((node) => node.paused).map(({ name }) => name)).toEqual([leader])
-      // Unlike kubectl, the status gives up on a request that the load balancer has sent to the paused node.
-      const leaderNow = async () => (await status()).leaders['kube-controller-manager'] ?? leader
-      await vi.waitFor(async () => expect(await leaderNow()).not.toBe(leader), { timeout: 40_000, interval: 1_000 })
+      // Unlike a plain client, the status gives up on a request that the load balancer has sent to the paused node.
+      const leaderNow = async () => (await readStatus(cluster)).leaders['kube-controller-manager'] ?? leader
+      await vi.waitFor(async () => expect(await leaderNow()).not.toBe(leader), takeOver)
       const successor = await holder('kube-controller-manager')
       await cluster.quorate('resume', leader)
       await vi.waitFor(async () => expect(await manager(leader)).toMatchObject({ restarts, leads: false }), takeOver)
@@ -75,12 +77,16 @@ describe.skipIf(!isOnPath('kubectl'))('a control plane node that fails (skipped 
 
   it('is removed from the endpoints of the kubernetes Service', async () => {
     // API servers on different ports need separate EndpointSlices, because a slice has only one list of ports.
-    const slices = ['get', 'endpointslices', '-l', 'kubernetes.io/service-name=kubernetes']
-    const endpoints = () => cluster.kubectl(...slices, '-o', 'jsonpath={.items[*].endpoints[*].addresses[0]}')
-    await vi.waitFor(async () => expect((await endpoints()).trim().split(' ')).toHaveLength(3), takeOver)
+    const slices = { namespace: 'default', labelSelector: 'kubernetes.io/service-name=kubernetes' }
+    const endpoints = async () => {
+      const { items } = await readApi(cluster, (client) => client.resource(resources.endpointSlices).list(slices))
+      return items.flatMap((slice) => slice.endpoints ?? []).flatMap(({ addresses }) => addresses)
+    }
+
+    await vi.waitFor(async () => expect(await endpoints()).toHaveLength(3), takeOver)
     await cluster.quorate('kill', 'cp-3')
-    await vi.waitFor(async () => expect((await endpoints()).trim().split(' ')).toHaveLength(2), { timeout: 30_000, interval: 200 })
+    await vi.waitFor(async () => expect(await endpoints()).toHaveLength(2), takeOver)
     await cluster.quorate('start', 'cp-3')
-    await vi.waitFor(async () => expect((await endpoints()).trim().split(' ')).toHaveLength(3), takeOver)
+    await vi.waitFor(async () => expect(await endpoints()).toHaveLength(3), takeOver)
   }, 90_000)
 })

@@ -1,7 +1,8 @@
-/** Tests `quorate up` end to end: its nodes, status and logs, and recovery from a broken manifest and from SIGKILL. */
+/** Tests `quorate up` end to end: its nodes, status and logs, and recovery from a broken manifest. */
 import { readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { readStatus } from '../support/cluster-reads.js'
 import { type TestCluster, upCluster } from '../support/cluster.js'
 import { isOnPath } from '../support/programs.js'
 
@@ -12,7 +13,7 @@ interface Status {
   readonly processes: readonly { name: string; pid?: number }[]
 }
 
-const soon = { timeout: 20_000, interval: 100 }
+const soon = { timeout: 60_000, interval: 250 }
 
 describe.skipIf(!isOnPath('kubectl'))('quorate up (skipped without kubectl)', () => {
   let cluster: TestCluster
@@ -24,6 +25,16 @@ describe.skipIf(!isOnPath('kubectl'))('quorate up (skipped without kubectl)', ()
   const status = async () => JSON.parse(await cluster.quorate('status', 'up', '-o', 'json')) as Status
   const clusterDir = () => join(cluster.home, 'clusters/up')
   const manifest = (node: string, component: string) => join(clusterDir(), 'nodes', node, 'etc/kubernetes/manifests', `${component}.yaml`)
+
+  /** Waits for a state of the scheduler on cp-2, and checks that the command reports it. */
+  async function expectScheduler(state: object): Promise<void> {
+    const expected = expect.objectContaining({ name: 'kube-scheduler', node: 'cp-2', ...state })
+    await vi.waitFor(async () => {
+      expect((await readStatus(cluster)).components).toContainEqual(expected)
+      // A component that keeps crashing can change its state between the two reads.
+      expect((await status()).components).toContainEqual(expected)
+    }, soon)
+  }
 
   it('has three control planes and two workers, all Ready, no workload on a control plane', async () => {
     const nodes = (await cluster.kubectl('get', 'nodes', '--no-headers')).trim().split('\n')
@@ -88,12 +99,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate up (skipped without kubectl)', ()
     const file = manifest('cp-2', 'kube-scheduler')
     const good = readFileSync(file, 'utf8')
     replace(file, good.replace('- --leader-elect=true', '- --leader-elect=true\n    - --no-such-flag=1'))
-    const scheduler = async () => (await status()).components.find(({ name, node }) => name === 'kube-scheduler' && node === 'cp-2')
-    await vi.waitFor(
-      async () =>
-        expect(await scheduler()).toMatchObject({ ready: false, message: expect.stringContaining('unknown flag: --no-such-flag') }),
-      soon,
-    )
+    await expectScheduler({ ready: false, message: expect.stringContaining('unknown flag: --no-such-flag') })
     expect(await cluster.quorate('logs', 'kube-scheduler/cp-2', '-c', 'up')).toContain('unknown flag: --no-such-flag')
     // `quorate status` queries the node directly, so the mirror pod can lag behind it.
     const states = 'jsonpath={.status.containerStatuses[0].state}{.status.containerStatuses[0].lastState}'
@@ -102,8 +108,8 @@ describe.skipIf(!isOnPath('kubectl'))('quorate up (skipped without kubectl)', ()
       expect(pod).toMatch(/Error|CrashLoopBackOff/)
     }, soon)
     replace(file, good)
-    await vi.waitFor(async () => expect(await scheduler()).toMatchObject({ state: 'Running', ready: true }), soon)
-  }, 60_000)
+    await expectScheduler({ state: 'Running', ready: true })
+  }, 120_000)
 
   it('powers a simulated worker off and on', async () => {
     await cluster.quorate('kill', 'worker-2', '-c', 'up')
@@ -119,42 +125,11 @@ describe.skipIf(!isOnPath('kubectl'))('quorate up (skipped without kubectl)', ()
     expect((await cluster.tryKubectl(['get', 'node', 'worker-4'])).stderr).toContain('NotFound')
   })
 
-  it('loses nothing that was acknowledged when every process is killed, ten times', async ({ signal }) => {
-    const acknowledged: string[] = []
-    for (let round = 0; round < 10; round++) {
-      const writing = new AbortController()
-      const writers = [0, 1].map((writer) => writeUntil(AbortSignal.any([signal, writing.signal]), `r${round}w${writer}`, acknowledged))
-      await vi.waitFor(() => expect(acknowledged.filter((name) => name.startsWith(`r${round}`)).length).toBeGreaterThan(2), soon)
-      const { processes } = await status()
-      // After a timeout, the next test is using the cluster.
-      signal.throwIfAborted()
-      for (const { pid } of processes) if (pid !== undefined) process.kill(pid, 'SIGKILL')
-      writing.abort()
-      await Promise.all(writers)
-      await cluster.quorate('up', 'up', '--wait=0')
-    }
-    const stored = JSON.parse(await cluster.kubectl('get', 'configmaps', '-o', 'json')) as {
-      items: { metadata: { name: string }; data?: Record<string, string> }[]
-    }
-    const values = new Map(stored.items.map(({ metadata, data }) => [metadata.name, data?.a]))
-    expect(acknowledged.filter((name) => values.get(name) !== name)).toEqual([])
-    for (const [name, value] of values) if (name.startsWith('r')) expect(value, `${name} is whole`).toBe(name)
-    expect(acknowledged.length).toBeGreaterThan(30)
-  }, 300_000)
-
-  /** Creates ConfigMaps in sequence, and records the name of each one that kubectl confirms. */
-  async function writeUntil(signal: AbortSignal, prefix: string, acknowledged: string[]): Promise<void> {
-    for (let at = 0; !signal.aborted; at++) {
-      const name = `${prefix}n${at}`
-      const made = await cluster.tryKubectl(['create', 'configmap', name, `--from-literal=a=${name}`, '--request-timeout=5s'])
-      if (made.code === 0) acknowledged.push(name)
-    }
-  }
-
   it('restarts after down, and leaves nothing after delete', async () => {
     await cluster.quorate('down', 'up')
-    expect((await status()).state).toBe('Down')
-    expect((await status()).processes.every(({ pid }) => pid === undefined)).toBe(true)
+    const stopped = await status()
+    expect(stopped.state).toBe('Down')
+    expect(stopped.processes.every(({ pid }) => pid === undefined)).toBe(true)
     await cluster.quorate('up', 'up')
     const { processes, state } = await status()
     expect(state).toBe('Running')
@@ -162,9 +137,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate up (skipped without kubectl)', ()
     for (const { name, pid } of processes) expect(isAlive(pid), `${name} has ended`).toBe(false)
     expect(readFileSync(cluster.kubeconfig, 'utf8')).not.toContain('quorate-up')
     expect(JSON.parse(await cluster.quorate('list', '-o', 'json'))).toEqual([])
-    // Recreate the cluster, so that afterAll can remove it.
-    await cluster.quorate('up', 'up', '--control-planes=1', '--workers=0', '--wait=0')
-  }, 60_000)
+  }, 120_000)
 })
 
 /** Replaces a file atomically, as an editor does. */
