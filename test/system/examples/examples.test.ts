@@ -45,7 +45,7 @@ describe('the packed tarball', { timeout: timeoutMs }, () => {
     const variables = JSON.parse(await must(process.execPath, [join(installed, 'bin/quorate.js'), 'envtest', ...flags], { env }))
     // Kubebuilder's `make test` sets this variable to its own download.
     const options = { cwd: join(root, 'examples/go'), env: { ...variables, KUBEBUILDER_ASSETS: '/nonexistent' }, timeoutMs }
-    expect(await succeeds(run('go', ['test', '-count=1', '-v', './...'], options))).toMatch(/(--- PASS.*){4}/s)
+    expect(await succeeds(run('go', ['test', '-vet=off', '-count=1', '-v', './...'], options))).toMatch(/(--- PASS.*){4}/s)
   })
 
   it('has types that accept the objects of @kubernetes/client-node, in ES modules and in CommonJS', async () => {

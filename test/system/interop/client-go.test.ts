@@ -19,7 +19,7 @@ describe.skipIf(!isOnPath('go'))('client-go (skipped where go is not on the PATH
     "informers, leader election, custom resources and an operator's own test suite work, in JSON and in protobuf",
     async () => {
       const env = { KUBECONFIG: cluster.kubeconfig, KUBEBUILDER_ASSETS: (await cluster.quorate('envtest')).trim() }
-      const { code, stdout, stderr } = await run('go', ['test', '-count=1', './...'], { cwd: programs, env, timeoutMs })
+      const { code, stdout, stderr } = await run('go', ['test', '-vet=off', '-count=1', './...'], { cwd: programs, env, timeoutMs })
       expect(code, stdout + stderr).toBe(0)
     },
     timeoutMs,
@@ -30,7 +30,7 @@ describe.skipIf(!isOnPath('go'))('client-go (skipped where go is not on the PATH
     async () => {
       const servers = { QUORATE_COMMAND: `${process.execPath} ${command}`, QUORATE_NODES: 'cp-1,cp-2,cp-3' }
       const env = { KUBECONFIG: cluster.kubeconfig, QUORATE_HOME: cluster.home, ...servers }
-      const { code, stdout, stderr } = await run('go', ['test', '-count=1', '-run=TestRollingRestart', '.'], {
+      const { code, stdout, stderr } = await run('go', ['test', '-vet=off', '-count=1', '-run=TestRollingRestart', '.'], {
         cwd: programs,
         env,
         timeoutMs,

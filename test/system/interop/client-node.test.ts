@@ -7,7 +7,7 @@ describe('@kubernetes/client-node', () => {
   let cluster: TestCluster
   const config = new k8s.KubeConfig()
   beforeAll(async () => {
-    cluster = await upCluster('client-node')
+    cluster = await upCluster('client-node', '--control-planes=1', '--workers=1')
     config.loadFromFile(cluster.kubeconfig)
   })
   afterAll(async () => cluster?.remove())

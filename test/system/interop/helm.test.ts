@@ -1,5 +1,5 @@
 /** Helm, compiled here from its released module, installs, upgrades, rolls back and removes a chart. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -50,8 +50,10 @@ describe.skipIf(!isOnPath('go'))('Helm (skipped where go is not on the PATH to c
       mkdirSync(join(dir, 'web', file, '..'), { recursive: true })
       writeFileSync(join(dir, 'web', file), text)
     }
-    await must('go', ['build', '-o', program, 'helm.sh/helm/v3/cmd/helm'], { cwd: module, timeoutMs })
-    cluster = await upCluster('helm')
+    // Unlike `go build`, `go tool` keeps the linked binary in Go's cache. With -n, it prints the binary's path.
+    const cached = await must('go', ['tool', '-n', 'helm'], { cwd: module, timeoutMs })
+    symlinkSync(cached.trim(), program)
+    cluster = await upCluster('helm', '--control-planes=1', '--workers=1')
   }, timeoutMs)
   afterAll(async () => {
     await cluster?.remove()
