@@ -10,7 +10,14 @@ import { thisPlatform } from '../../../src/local/home/platform.js'
 import { command } from '../../support/cluster.js'
 
 export const chromiumPath = thisPlatform().findProgram('chromium')
-export const patience = { timeout: 90_000, interval: 100 }
+/** A query by role inspects the whole page, so frequent polls would take the CPU from the cluster. */
+export const patience = { timeout: 90_000, interval: 500 }
+
+/** The themes differ only in their colors, so the second one needs only the rules that read colors. */
+const axeOptions: Record<'dark' | 'light', axe.RunOptions> = {
+  dark: { resultTypes: ['violations'] },
+  light: { resultTypes: ['violations'], runOnly: ['color-contrast', 'link-in-text-block'] },
+}
 
 export interface Dashboard {
   readonly url: string
@@ -53,7 +60,7 @@ export async function openDashboard(home: string, args: readonly string[] = [], 
         await page.emulateMedia({ colorScheme })
         if (process.env.SCREENSHOTS)
           await page.screenshot({ path: join(process.env.SCREENSHOTS, `${state}-${colorScheme}.png`), fullPage: true })
-        const { violations, passes } = await page.evaluate<axe.AxeResults>("axe.run({ resultTypes: ['violations'] })")
+        const { violations, passes } = await page.evaluate<axe.AxeResults>(`axe.run(${JSON.stringify(axeOptions[colorScheme])})`)
         expect(passes.map(({ id }) => id)).toContain('color-contrast')
         expect
           .soft(
