@@ -1,6 +1,7 @@
 /** Runs a recorded case against a server and reports the responses that differ. */
 import { parseJson, stringifyJson } from '../../../src/api/codec/exact-json.js'
 import { createHash } from 'node:crypto'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Case, Impersonated, Outcome, Step } from './case.js'
 import { differences, normalized } from './normalize.js'
 import type { TargetResponse, Request, Target } from './target.js'
@@ -23,6 +24,8 @@ export async function replay(target: Target, one: Case, run: string): Promise<st
   const variables = new Map([['ns', namespace]])
   const found: string[] = []
   for (const [index, step] of one.steps.entries()) {
+    // Most in-process requests need no turn of the event loop. Without this, they would starve a request that needs one until it timed out.
+    await nextTurn()
     const outcome = parseJson(stringifyJson(await runStep(target, step, variables)).replaceAll(namespace, '{ns}')) as Outcome
     // Quorate need not copy an internal error of the recorded server, so any error passes.
     if (step.expect.code === 500 && outcome.code >= 400) continue
