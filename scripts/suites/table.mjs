@@ -48,6 +48,7 @@ export const sharedWorkers = {
 /** These tests are among the system tests, but take too long for CI. */
 const recoveryTests = [
   'test/stress/history/history.test.ts',
+  'test/system/cri-runtime.test.ts',
   'test/system/endpoint.test.ts',
   'test/system/etcd-recovery.test.ts',
   'test/system/explore/explore.test.ts',
@@ -55,6 +56,7 @@ const recoveryTests = [
   'test/system/init.test.ts',
   'test/system/iptables-chains.test.ts',
   'test/system/killed-commands.test.ts',
+  'test/system/lifecycle.test.ts',
   'test/system/node-volumes.test.ts',
   'test/system/pod-network.test.ts',
   'test/system/real-node.test.ts',

@@ -1,12 +1,20 @@
 /** The commands, flags and error codes that a script can depend on. */
 import { readdirSync, readFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { basename, join, sep } from 'node:path'
 import type { Command, Option } from 'commander'
+import { vi } from 'vitest'
 import { sourceFolder } from './source-folder.js'
+
+const ownSource = join(import.meta.dirname, '../../src', sep)
+
+/** The bundle of the tests has only this checkout's source, so Vitest compiles that of another checkout. */
+function load<T>(path: string, loadOwn: () => Promise<T>): Promise<T> {
+  return path.startsWith(ownSource) ? loadOwn() : vi.importActual<T>(path)
+}
 
 /** Returns every command, alias, argument and flag, hidden ones included, with the values that it accepts. */
 export async function commandNames(root: string): Promise<string[]> {
-  const { createProgram } = (await import(join(root, 'src/cli/program.ts'))) as typeof import('../../src/cli/program.js')
+  const { createProgram } = await load(join(root, 'src/cli/program.ts'), () => import('../../src/cli/program.js'))
   return namesOf(await createProgram(), 'quorate')
 }
 
@@ -34,7 +42,7 @@ function formsOf({ short, long, required, optional, argChoices = [], envVar }: O
 /** Returns the flags that components implement, and the upstream flags that they accept at their default. */
 export async function componentFlags(root: string): Promise<string[]> {
   const base = sourceFolder(root, 'component-base')
-  const mains = (await import(join(base, 'components/mains.ts'))) as typeof import('../../src/component-base/components/mains.js')
+  const mains = await load(join(base, 'components/mains.ts'), () => import('../../src/component-base/components/mains.js'))
   const form = (type: string | undefined) => (type === undefined || type === 'bool' ? '' : ' VALUE')
   const implemented = Object.keys(mains.componentPurposes).map(async (component) => {
     const help = (await mains.componentMain(component))?.help() ?? ''

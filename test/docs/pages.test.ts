@@ -3,7 +3,6 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { parseAllDocuments } from 'yaml'
-import { createProgram } from '../../src/cli/program.js'
 import { declaredNames } from '../compatibility/sdk-names.js'
 import { commandLines, usageError } from './command-lines.js'
 import { parsePage, readManual, root } from './pages.js'
@@ -15,9 +14,6 @@ function resolves(target: string): boolean {
   const [path = '', anchor] = target.split('#')
   return existsSync(join(root, path)) && (anchor === undefined || parsePage(path).anchors.includes(anchor))
 }
-
-// The commands import most of src/. Loading them here keeps that work out of the first page's time limit.
-await createProgram()
 
 for (const { path, blocks, links } of readManual()) {
   describe(path, () => {

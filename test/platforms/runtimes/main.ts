@@ -25,7 +25,8 @@ function testSuite(suite: string, expected: string): { cell: string; passed: boo
   const file = join(cache, 'report.json')
   rmSync(file, { force: true })
   const vitest = ['npx', '--no-install', 'vitest', 'run', '--reporter=verbose', '--reporter=json', `--outputFile=${file}`]
-  const { status } = spawnSync('unshare', [...inside, ...vitest, 'test/system/up-containers.test.ts'], { stdio: 'inherit' })
+  const env = { ...process.env, QUORATE_SUITE: 'recovery' }
+  const { status } = spawnSync('unshare', [...inside, ...vitest, 'test/system/up-containers.test.ts'], { env, stdio: 'inherit' })
   if (status !== 0) process.exitCode = 1
   const tests = (JSON.parse(readFileSync(file, 'utf8')) as Report).testResults.flatMap((result) => result.assertionResults)
   return Object.entries(users).map(([user, title]) => {
