@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { type TestCluster, upCluster } from '../../support/cluster.js'
 import { isOnPath } from '../../support/programs.js'
 import { chromiumPath, control, type Dashboard, onMap, openDashboard, patience, region, shows } from './browser.js'
@@ -121,7 +121,8 @@ describe.skipIf(!canRun)('the dashboard with stacked etcd (needs chromium, etcd 
   })
 
   it('kills the leader and a worker, and follows each step until they recover', async () => {
-    const leader = (await status()).leaders['kube-controller-manager']
+    // The status has no leader if the API is slow to respond.
+    const leader = await vi.waitUntil(async () => (await status()).leaders['kube-controller-manager'], patience)
     await control(page, leader, 'Kill')
     await shows(step('The kube-controller-manager Lease expires'), /--leader-elect-lease-duration=15s \d+ s left/)
     await control(page, cartNode, 'Kill')
