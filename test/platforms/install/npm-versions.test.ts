@@ -1,62 +1,100 @@
 /** Runs the install commands of docs/guides/installing.md, and the GitHub Action, with each supported major version of npm. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { parsePage, root, scriptOf } from '../../docs/pages.js'
 import { type Account, copySource, createAccount, installTimeoutMs } from './account.js'
 import { checkAction } from './action.js'
 
 const guide = 'docs/guides/installing.md'
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+const packCommand = 'make package'
+const tarball = `quorate-${version}.tgz`
+
+/** The account with the git repository and the tarball that all tests install from. */
+let publisher: Account
+
+beforeAll(async () => {
+  publisher = await createAccount()
+  await createRemote(publisher)
+  await publisher.bash(`git clone quorate.git; cd quorate; ${packCommand}`, { env: buildOnceFor(publisher) })
+  // The package must work without the clone that built it.
+  await publisher.bash('mv quorate/*.tgz .; rm -rf quorate')
+}, installTimeoutMs)
+afterAll(() => publisher?.remove(), installTimeoutMs)
 
 // One test installs up to three times.
 describe.each([10, 11, 12])('npm %i', { timeout: 3 * installTimeoutMs }, (major) => {
+  const isSupported = major < 12 || Number.parseInt(process.versions.node) >= 22
   let account: Account
   let project: string
 
-  beforeEach(async ({ skip }) => {
+  beforeAll(async () => {
+    if (isSupported) await publisher.bash(`npm install --global --prefix npm-${major} npm@${major}`)
+  }, installTimeoutMs)
+
+  beforeEach(async ({ skip, onTestFinished }) => {
+    skip(!isSupported, 'npm 12 needs Node.js 22 or later')
     account = await createAccount()
-    skip(major >= 12 && Number.parseInt(process.versions.node) < 22, 'npm 12 needs Node.js 22 or later')
-    await account.bash(`npm install --global npm@${major}`)
+    onTestFinished(() => account.remove(), installTimeoutMs)
+
+    mkdirSync(account.bin)
+    symlinkSync(join(publisher.home, `npm-${major}/bin/npm`), join(account.bin, 'npm'))
     expect(Number.parseInt(await account.bash('npm --version'))).toBe(major)
-    await createRemote(account)
+
     project = join(account.home, 'project')
     mkdirSync(project)
     writeFileSync(join(project, 'package.json'), '{ "private": true }')
   }, installTimeoutMs)
-  afterEach(() => account.remove(), installTimeoutMs)
 
   it('installs from a clone', async () => {
-    const [globally, inProject] = documented('From a clone', account)
-    await account.bash(globally)
+    const [globally, inProject] = documented('From a clone')
+    const env = buildOnceFor(publisher)
+
+    await account.bash(globally, { env })
     await checkCommands(account, account.bin)
-    await account.bash(inProject, { cwd: project })
+
+    await account.bash(inProject, { cwd: project, env })
     await checkProject(account, project)
   })
 
   it('installs from a tarball', async () => {
-    const [globally, inProject] = documented('From a tarball', account)
-    await account.bash('git clone quorate.git')
-    await account.bash(globally, { cwd: join(account.home, 'quorate') })
-    await account.bash('mv quorate/*.tgz project; rm -rf quorate')
+    const [globally, inProject] = documented('From a tarball')
+    const [first, ...afterPacking] = globally.split('\n')
+    expect(first).toBe(packCommand)
+    copyFileSync(join(publisher.home, tarball), join(project, tarball))
+
+    await account.bash(afterPacking.join('\n'), { cwd: project })
     await checkCommands(account, account.bin)
+
     await account.bash(inProject, { cwd: project })
     await checkProject(account, project)
   })
 
   it('installs from a git URL', async () => {
-    const [inProject, globally] = documented('From a git URL', account)
-    await account.bash(globally)
+    const [inProject, globally] = documented('From a git URL')
+    // This account has no saved build, so the first install really builds, with the tools that this npm installs.
+    const env = buildOnceFor(account)
+
+    await account.bash(inProject, { cwd: project, env })
+    await checkProject(account, project)
+
+    await account.bash('npm ci', { cwd: project, env })
+    await checkProject(account, project)
+
+    await account.bash(globally, { env })
     await checkCommands(account, account.bin)
-    await account.bash(inProject, { cwd: project })
-    await checkProject(account, project)
-    await account.bash('npm ci', { cwd: project })
-    await checkProject(account, project)
   })
 
   it('runs the GitHub Action', () => checkAction(account))
 })
+
+/** Returns the variables with which commands share one build, which is saved in the account. npm repeats the build in most installs. */
+function buildOnceFor({ home }: Account): Record<string, string> {
+  const preload = join(import.meta.dirname, 'build-once.cjs')
+  return { NODE_OPTIONS: `--require ${JSON.stringify(preload)}`, SAVED_BUILDS: join(home, '.builds') }
+}
 
 async function createRemote(account: Account): Promise<void> {
   const cwd = join(account.home, 'quorate.git')
@@ -64,9 +102,9 @@ async function createRemote(account: Account): Promise<void> {
   await account.bash('git init; git add --force .; git -c user.name=Test -c user.email=test@example.com commit -qm Source', { cwd })
 }
 
-/** Returns the two installs of a section, code blocks first, with the account's repository in place of the placeholder URL. */
-function documented(heading: string, { home }: Account): [string, string] {
-  const text = readFileSync(join(root, guide), 'utf8').replaceAll('https://example.com', pathToFileURL(home).href)
+/** Returns the two installs of a section, code blocks first, with the publisher's repository in place of the placeholder URL. */
+function documented(heading: string): [string, string] {
+  const text = readFileSync(join(root, guide), 'utf8').replaceAll('https://example.com', pathToFileURL(publisher.home).href)
   const { blocks, spans } = parsePage(guide, text.split(/^#+ /m).find((section) => section.startsWith(`${heading}\n`)) ?? '')
   const scripts = [...blocks.map(scriptOf), ...spans.filter((span) => /^npm install \S+ \S/.test(span))]
   expect(scripts, `the installs under "${heading}" in ${guide}`).toHaveLength(2)
@@ -76,7 +114,7 @@ function documented(heading: string, { home }: Account): [string, string] {
 /** Only a running cluster loads the store's native module, which has to work without its install script. */
 async function checkCommands(account: Account, cwd: string): Promise<void> {
   expect(await account.bash('./quorate version', { cwd })).toContain(`quorate ${version} `)
-  const output = await account.bash('./quorate up --control-planes 1 2>&1', { cwd })
+  const output = await account.bash('./quorate up --control-planes 1 --workers 0 2>&1', { cwd })
   try {
     expect(output).not.toMatch(/warning|flag/i)
     expect(await account.bash('./quorate-kind get clusters 2>&1', { cwd })).toBe('default\n')
