@@ -31,7 +31,7 @@ export const stages = [
     FILES: 'distribution/local.test,distribution/mixed',
     TEST: 'three control planes of v1.34|Quorate node on an upstream control plane',
   }),
-  part('npm', 'install', 4, { TEST: 'npm 11' }),
+  part('npm', 'install', 5, { TEST: 'npm 11' }),
   part('containerd', 'runtimes', 2, { CONTAINERD: '2' }),
   { ...part('wine-smoke', 'wine', 6, { ONLY: 'smoke' }), maySkip: true },
   // A new seed can find a difference that earlier releases have too. The rotation looks for those.

@@ -24,7 +24,7 @@ const distribution = fileOf('distribution')
 
 const differential = { suite: 'differential', options: { MINUTES: '1', SEEDS: '2' }, minutes: 4 }
 const soak = { suite: 'soak', options: { MINUTES: '2' }, minutes: 3 }
-const install = { suite: 'install', options: { TEST: 'npm 11' }, minutes: 4 }
+const install = { suite: 'install', options: { TEST: 'npm 11' }, minutes: 5 }
 const wine = { suite: 'wine', options: { ONLY: 'smoke,src/base' }, minutes: 7 }
 const containerd = { suite: 'runtimes', options: { CONTAINERD: '2' }, minutes: 2 }
 const mutants = { suite: 'mutants', options: { COUNT: '10' }, minutes: 10 }

@@ -98,7 +98,7 @@ const longSuites = [
   {
     ...onLab,
     name: 'cri-dockerd',
-    summary: 'Nodes with Docker Engine. Skipped unless cri-dockerd is on the PATH',
+    summary: 'Nodes with Docker Engine. Needs cri-dockerd, which `test/lab/cri-dockerd/build.sh DIRECTORY` builds',
     minutes: 10,
     machine: ['root', 'Debian', 'x86-64'],
     programs: ['socat', 'iptables', ...labPrograms],
@@ -217,7 +217,7 @@ const longSuites = [
   {
     name: 'install',
     summary: 'The documented installs and the GitHub Action with npm 10 to 12',
-    minutes: 60,
+    minutes: 15,
     targets: ['setup'],
     steps: [{ vitest: { include: ['test/platforms/install/npm-versions.test.ts'] } }],
   },
@@ -260,7 +260,7 @@ const longSuites = [
   {
     ...onLab,
     name: 'upstream-e2e',
-    summary: 'The end-to-end tests that Kubernetes runs on kind',
+    summary: 'The end-to-end tests that Kubernetes runs on kind, except for conformance tests',
     minutes: 70,
     machine: ['root', 'Debian', 'x86-64'],
     programs: ['go', ...labPrograms, ...imagePrograms, 'dnsmasq', 'socat', 'mkfs.ext4'],
