@@ -1,12 +1,14 @@
 /** The drills that need only the API also work with real containers: each fails its check, passes with its solution, and ends. */
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { sh } from '../../../src/base/shell-word.js'
 import { drills } from '../../../src/drills/drills.js'
 import { cheats } from '../../system/interop/drills/cheats.js'
 import { usesHelm } from '../../system/interop/drills/rehearse.js'
 import { variants } from '../../system/interop/drills/variants/variants.js'
 import { isOnPath } from '../../support/programs.js'
-import { describeLab, soon, type TestLab } from './matrix.js'
+import { eventually } from './eventually.js'
+import type { TestLab } from './lab.js'
+import { describeLab } from './matrix.js'
 
 async function start(lab: TestLab, id: string): Promise<{ readonly filesDirectory?: string }> {
   onTestFinished(async () => void (await lab.tryQuorate('drill', 'end')), 400_000)
@@ -21,7 +23,7 @@ describeLab('drills on a lab', ['--control-planes=1', '--workers=2'], (lab) => {
     expect(await check()).toMatchObject({ mended: false })
     if (usesHelm(drill) && !isOnPath('helm')) skip('the solution needs helm on the PATH')
     await lab().paste([sh`set -e; cd ${filesDirectory}`, ...drill.solution.mend].join('\n'))
-    await vi.waitFor(async () => expect(await check()).toMatchObject({ mended: true }), soon)
+    await eventually(async () => expect(await check()).toMatchObject({ mended: true }))
     expect(await lab().kubectl('get', 'namespaces')).not.toContain('drill-')
   })
 
@@ -33,13 +35,13 @@ describeLab('drills on a lab', ['--control-planes=1', '--workers=2'], (lab) => {
     const rollout = sh`kubectl rollout status deployment/${id} -n $NS --timeout=3m`
     await lab().paste([sh`set -e; NS=drill-${id}`, mutate(solution.mend.join('\n')), rollout].join('\n'))
     const faults = symptom ? [expect.stringContaining(symptom)] : []
-    await vi.waitFor(async () => expect(await check()).toMatchObject({ faults }), soon)
+    await eventually(async () => expect(await check()).toMatchObject({ faults }))
   })
 
   it('rejects removing the probe in storefinder', async () => {
     await start(lab(), 'storefinder')
     const patch = [{ op: 'remove', path: '/spec/template/spec/containers/0/readinessProbe' }]
     await lab().kubectl('patch', 'deployment', 'storefinder', '-n', 'drill-storefinder', '--type=json', '-p', JSON.stringify(patch))
-    await vi.waitFor(async () => expect(await check()).toMatchObject({ faults: [expect.stringContaining('no readiness probe')] }), soon)
+    await eventually(async () => expect(await check()).toMatchObject({ faults: [expect.stringContaining('no readiness probe')] }))
   })
 })

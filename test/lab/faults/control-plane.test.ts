@@ -18,9 +18,9 @@ import {
 } from '../../../src/drills/hosts/control-plane/components.js'
 import { restock, sorting } from '../../../src/drills/hosts/control-plane/controllers.js'
 import { backlog, etcdctl, expansion, relocation } from '../../../src/drills/hosts/control-plane/etcd.js'
-import { editFile, saveFile, writeFile } from '../../../src/drills/hosts/host-files.js'
+import { editFile, restoreFiles, saveFile, writeFile } from '../../../src/drills/hosts/host-files.js'
 import { until } from '../../../src/drills/checks.js'
-import { describeLab, soon, symptomsOf, testFaults } from './matrix.js'
+import { describeLab, isUpstream, soon, symptomsOf, testFaults } from './matrix.js'
 
 const scheduler = 'kube-scheduler'
 const apiServer = 'kube-apiserver'
@@ -119,10 +119,25 @@ const wrongVirtualIp: Fault = {
   },
 }
 
+const gatewayStopped: Fault = {
+  isClusterWide: true,
+  inject: async ({ cluster }) => void (await cluster.kill(cluster.apiProcess)),
+  faults: (context) => unhealthy(context, apiServer),
+  undo: async ({ cluster }) => void (await cluster.start(cluster.apiProcess)),
+}
+
+/** No rule for manifests reads the environment, so only the state of the container shows this fault. */
+const crashing = replacing(
+  scheduler,
+  /^ *image: /m,
+  `    env: [{ name: ${isUpstream ? 'GOMEMLIMIT' : 'QUORATE_TIMEOUT_SCALE'}, value: none }]\n$&`,
+)
+
 describeLab('one control plane node', ['--control-planes=1', '--workers=0'], (lab) => {
   testFaults(lab, [
     {
       name: 'manifest: syntax error',
+      sampleOf: 'manifests',
       fault: replacing(scheduler, 'metadata:', 'metadata;'),
       cause: /kube-scheduler\.yaml on cp-1 is not a valid YAML/,
     },
@@ -133,7 +148,12 @@ describeLab('one control plane node', ['--control-planes=1', '--workers=0'], (la
       fault: replacing(scheduler, /(image: \S+)scheduler/, '$1sheduler'),
       cause: /uses the image \S+\/kube-sheduler/,
     },
-    { name: 'manifest: unknown flag', fault: replacing(scheduler, '--bind-address', '--bind-adress'), cause: /unknown flag --bind-adress/ },
+    {
+      name: 'manifest: unknown flag',
+      sampleOf: 'component-configuration',
+      fault: replacing(scheduler, '--bind-address', '--bind-adress'),
+      cause: /unknown flag --bind-adress/,
+    },
     {
       name: 'manifest: invalid value',
       fault: brokenManifest(scheduler, withValue('leader-elect', 'yes')),
@@ -170,12 +190,30 @@ describeLab('one control plane node', ['--control-planes=1', '--workers=0'], (la
       fault: brokenManifest(apiServer, withValue('etcd-cafile', '/etc/kubernetes/pki/ca.crt')),
       cause: /--etcd-cafile=\S+, which is the wrong CA/,
     },
+    {
+      name: 'a crash that no rule explains',
+      sampleOf: 'components',
+      fault: crashing,
+      cause: /^kube-scheduler on cp-1 is not running/,
+      repair: (_, context) => restoreFiles(context),
+    },
+    { name: 'stopped gateway', sampleOf: 'shared-parts', fault: gatewayStopped, cause: /^the cluster's load balancer is down$/ },
     { name: 'drill ledger', fault: ledger, cause: /--etcd-servers=\S+:2380, but 2380 is the port for etcd's peers/ },
     { name: 'drill logbook', fault: logbook, cause: /--audit-policy-file=\S+, which is outside every volume mount/ },
     { name: 'drill restock', fault: restock, cause: /--controllers=\S+, which turns off replicaset-controller/ },
-    { name: 'drill backlog', fault: backlog, cause: /--quota-backend-bytes=100000 in \S+ on cp-1.*NOSPACE/ },
-    { name: 'drill expansion', fault: expansion, cause: /peer URL https:\/\/10\.89\.0\.10:2380, but has never started/ },
-    { name: 'wrong virtual IP', fault: wrongVirtualIp, cause: /10\.89\.0\.5:6443 does not respond.*virtual IP to 10\.89\.0\.6/ },
+    { name: 'drill backlog', sampleOf: 'store-alarms', fault: backlog, cause: /--quota-backend-bytes=100000 in \S+ on cp-1.*NOSPACE/ },
+    {
+      name: 'drill expansion',
+      sampleOf: 'etcd-members',
+      fault: expansion,
+      cause: /peer URL https:\/\/10\.89\.0\.10:2380, but has never started/,
+    },
+    {
+      name: 'wrong virtual IP',
+      sampleOf: 'api-endpoint',
+      fault: wrongVirtualIp,
+      cause: /10\.89\.0\.5:6443 does not respond.*virtual IP to 10\.89\.0\.6/,
+    },
   ])
 
   it('cheat: logbook does not accept an API server without auditing', async () => {

@@ -10,7 +10,8 @@ import { demoImage } from '../../../src/manifests/images.js'
 import { scratchLabel } from '../../../src/test-pods/scratch.js'
 import { command } from '../../support/cluster.js'
 import { run } from '../../support/programs.js'
-import { describeLab, soon, type TestLab } from './matrix.js'
+import type { TestLab } from './lab.js'
+import { describeLab, soon } from './matrix.js'
 
 type Patched = typeof resources.daemonSets | typeof resources.deployments
 

@@ -3,10 +3,10 @@ import { expect, it, vi } from 'vitest'
 import { sh } from '../../../src/base/shell-word.js'
 import type { Diagnosis } from '../../../src/doctor/diagnose.js'
 import { dispatch } from '../../../src/drills/hosts/worker/kubelet.js'
+import { failuresOf } from './lab.js'
 import { describeLab, isUpstream, soon, symptomsOf } from './matrix.js'
 
 const stopped = 'the kubelet service on worker-1 is stopped and disabled'
-const failuresOf = ({ causes }: Diagnosis) => causes.filter(({ isRisk }) => !isRisk)
 
 describeLab('access to hosts', ['--control-planes=1', '--workers=1'], (lab) => {
   const on = (node: string, script: string) => lab().paste(sh`quorate ssh ${node} -- ${script}`)

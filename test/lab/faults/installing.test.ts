@@ -1,5 +1,5 @@
 /** Runs the tasks in which the user installs or configures a part of a cluster. */
-import { beforeAll, expect, it } from 'vitest'
+import { beforeEach, expect, it } from 'vitest'
 import { joinWorker } from '../../../src/drills/hosts/tasks/nodes.js'
 import { drillNamed } from '../../../src/drills/session.js'
 import { describeLab, isUpstream, untilHealthy } from './matrix.js'
@@ -93,7 +93,9 @@ describeLab('installing and configuring', ['--control-planes=1', '--workers=1'],
 describeLab('a second control plane node', ['--control-planes=1', '--workers=0'], (lab) => {
   const { start, failsWith, solve, end, ssh } = stepsOn(lab)
   // With only two etcd members, a careless reset would cost the quorum.
-  beforeAll(async () => void (await lab().quorate('node', 'add', '--control-plane')))
+  beforeEach(async () => {
+    if (!(await lab().kubectl('get', 'nodes')).includes('cp-2')) await lab().quorate('node', 'add', '--control-plane')
+  })
 
   it('deputy passes with its solution, and keeps the virtual IP on the node', async () => {
     await start('deputy')

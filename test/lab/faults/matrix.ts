@@ -1,32 +1,23 @@
 /** Injects faults into a lab, one at a time. For each, the doctor must name the cause and nothing else, and the repair must work. */
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { delimiter, join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { sh } from '../../../src/base/shell-word.js'
-import { localContext } from '../../../src/cli/local/context.js'
-import type { Diagnosis } from '../../../src/doctor/diagnose.js'
+import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest'
+import { poll } from '../../../src/base/poll.js'
+import type { Cause, Diagnosis } from '../../../src/doctor/diagnose.js'
 import type { DrillContext, Fault } from '../../../src/drills/drill.js'
-import { createNamespace, removeNamespace } from '../../../src/drills/namespace.js'
-import { openDrillSession } from '../../../src/drills/open-session.js'
-import { clusterIn, command, type TestCluster, upCluster } from '../../support/cluster.js'
+import { clusterIn, upCluster } from '../../support/cluster.js'
 import { missingForHosts } from '../../support/hosts/hosts.js'
-import { must } from '../../support/programs.js'
+import { eventually } from './eventually.js'
+import { failuresOf, type TestLab, testLab } from './lab.js'
 
-export interface TestLab extends TestCluster {
-  /** Runs a command line as a user would paste it, with `quorate` on the PATH. */
-  paste(commandLine: string, timeoutMs?: number): Promise<string>
-  diagnosis(...flags: string[]): Promise<Diagnosis>
-  /** Injects a fault. The end of the test undoes it. */
-  inject(fault: Fault & { readonly id?: string }): Promise<DrillContext>
-}
-
-export interface FaultCase {
+export interface DiagnosisCase {
   readonly name: string
   readonly fault: Fault & { readonly id?: string }
   /** Must match the sentence of the only cause. */
   readonly cause: RegExp
-  /** Additional flags for the doctor. */
-  readonly flags?: readonly string[]
+  /** The ID of the host check that must report the cause. SAMPLE=1 runs only the cases that have one. */
+  readonly sampleOf?: string
+}
+
+export interface FaultCase extends DiagnosisCase {
   /** The repair of a fault that has no mechanical fix. By default, the test pastes the doctor's commands. */
   repair?(lab: TestLab, drillContext: DrillContext): Promise<unknown>
 }
@@ -34,54 +25,90 @@ export interface FaultCase {
 export const soon = { timeout: 120_000, interval: 2_000 }
 /** With QUORATE_DISTRIBUTION=upstream, the labs run the Kubernetes release of QUORATE_KUBERNETES_DIR. */
 export const isUpstream: boolean = process.env.QUORATE_DISTRIBUTION === 'upstream'
-const name = 'faults'
+const isSampling = process.env.SAMPLE === '1'
+const sampleMark = ', the sample of '
+const labName = 'faults'
 const why = missingForHosts('kubectl', 'nft', 'conntrack', 'etcd', 'etcdctl', 'systemctl', 'curl')
 
-/** Declares tests that share one lab. While you work on a fault, set QUORATE_TEST_LAB to the home of a running lab named "faults". */
+/**
+ * Declares tests that share one lab. It starts with the first test that runs, and is replaced after a test fails. While you work on a
+ * fault, set QUORATE_TEST_LAB to the home of a running lab named "faults", and select one file.
+ */
 export function describeLab(title: string, flags: readonly string[], declare: (lab: () => TestLab) => void): void {
   vi.setConfig({ testTimeout: 400_000, hookTimeout: 400_000 })
   describe.skipIf(why !== undefined)(`${title} (skipped: ${why ?? 'no'})`, () => {
     const existing = process.env.QUORATE_TEST_LAB
+    const start = async () =>
+      testLab(existing ? clusterIn(existing, labName) : await upCluster(labName, '--runtime=hosts', '--offline', ...flags))
+    // A failed start stays here, so that the remaining tests fail without repeating it.
+    let starting: Promise<TestLab> | undefined
     let lab: TestLab
-    beforeAll(async () => {
-      lab = testLab(existing ? clusterIn(existing, name) : await upCluster(name, '--runtime=hosts', '--offline', ...flags))
+
+    async function remove(): Promise<void> {
+      const started = await starting?.catch(() => undefined)
+      starting = undefined
+      if (!existing) await started?.remove()
+    }
+
+    beforeEach(async ({ task, skip, onTestFailed }) => {
+      if (isSampling && !task.name.includes(sampleMark)) skip('SAMPLE=1 runs one fault for each host check')
+      starting ??= start()
+      lab = await starting
+      onTestFailed(remove)
     })
-    afterAll(() => (existing ? undefined : lab?.remove()))
-    if (!flags.includes('--no-init')) it('raises no false alarm', () => untilHealthy(lab))
+    afterAll(remove)
+
+    if (!flags.includes('--no-init')) it('raises no false alarm', () => eventually(async () => expectHealthy(await lab.diagnosis())))
     declare(() => lab)
   })
 }
 
+const titleOf = ({ name, sampleOf }: DiagnosisCase): string => (sampleOf ? name + sampleMark + sampleOf : name)
+
+/** Declares a test of the diagnosis alone for each case. */
+export function testDiagnoses(lab: () => TestLab, cases: readonly DiagnosisCase[]): void {
+  for (const each of cases)
+    it(titleOf(each), async () => {
+      await lab().inject(each.fault)
+      await untilDiagnosed(lab(), each)
+    })
+}
+
+/** Declares a test of the diagnosis and the repair for each case. */
 export function testFaults(lab: () => TestLab, cases: readonly FaultCase[]): void {
-  it.each(cases)('$name', async ({ fault, cause, flags = [], repair }) => {
-    const drillContext = await lab().inject(fault)
-    const found = await vi.waitFor(async () => {
-      const failures = (await lab().diagnosis(...flags)).causes.filter(({ isRisk }) => !isRisk)
-      expect(
-        failures.map((failure) => failure.cause),
-        JSON.stringify(failures),
-      ).toEqual([expect.stringMatching(cause)])
-      return failures[0]
-    }, soon)
-    expect(await symptomsOf(fault, drillContext)).not.toEqual([])
-    if (repair) await repair(lab(), drillContext)
-    else {
-      expect(found?.commands).not.toEqual([])
-      for (const commandLine of found?.commands ?? []) await lab().paste(commandLine)
-    }
-    await untilRecovered(lab(), async () => expect(await symptomsOf(fault, drillContext)).toEqual([]))
-    await untilHealthy(lab())
+  for (const each of cases)
+    it(titleOf(each), async () => {
+      const { fault, repair } = each
+      const drillContext = await lab().inject(fault)
+
+      const { commands } = await untilDiagnosed(lab(), each)
+      expect(await symptomsOf(fault, drillContext)).not.toEqual([])
+
+      if (repair) await repair(lab(), drillContext)
+      else {
+        expect(commands).not.toEqual([])
+        for (const commandLine of commands) await lab().paste(commandLine)
+      }
+
+      await untilRepaired(lab(), fault, drillContext)
+      await untilHealthy(lab())
+    })
+}
+
+/** Returns the only cause that the command reports. Most faults show immediately, so only the later attempts start in this process. */
+function untilDiagnosed(lab: TestLab, expected: DiagnosisCase): Promise<Cause> {
+  let attempts = 0
+  return eventually(async () => {
+    if (attempts++ > 0) expectOnlyCause(await lab.examine(), expected)
+    return expectOnlyCause(await lab.diagnosis(), expected)
   })
 }
 
-/** A component that crashed repeatedly can be in a back-off of minutes. The doctor must then say how to retry now. */
-async function untilRecovered(lab: TestLab, isRecovered: () => Promise<void>): Promise<void> {
-  try {
-    await vi.waitFor(isRecovered, { ...soon, timeout: 20_000 })
-  } catch {
-    for (const commandLine of new Set((await lab.diagnosis()).causes.flatMap(({ retry }) => retry))) await lab.paste(commandLine)
-    await vi.waitFor(isRecovered, soon)
-  }
+function expectOnlyCause(diagnosis: Diagnosis, { cause, sampleOf }: DiagnosisCase): Cause {
+  const failures = failuresOf(diagnosis)
+  const expected = { cause: expect.stringMatching(cause), ...(sampleOf ? { check: sampleOf } : {}) }
+  expect(failures, JSON.stringify(failures)).toMatchObject([expected])
+  return failures[0]!
 }
 
 /** Evaluates a fault as `quorate drill check` does. */
@@ -90,43 +117,43 @@ export async function symptomsOf(fault: Fault, drillContext: DrillContext): Prom
   return response?.status === 200 ? fault.faults(drillContext) : ['the API server is not responding']
 }
 
-export async function untilHealthy(lab: TestLab): Promise<void> {
-  await untilRecovered(lab, async () => {
-    const { verdict, causes, notChecked } = await lab.diagnosis()
-    expect(
-      causes.filter(({ isRisk }) => !isRisk),
-      JSON.stringify(causes),
-    ).toEqual([])
-    expect(verdict, JSON.stringify(notChecked)).toBe('healthy')
+function untilRepaired(lab: TestLab, fault: Fault, drillContext: DrillContext): Promise<void> {
+  const followRetryAdvice = retryAdviceFollower(lab)
+  // Symptoms cost less than a diagnosis, so they are read more often.
+  const betweenDiagnoses = { clock: drillContext.clock, timeoutMs: 5_000, intervalMs: 1_000 }
+  const read = () => symptomsOf(fault, drillContext)
+  return eventually(async () => {
+    const symptoms = await poll(betweenDiagnoses, read, ({ length }) => length === 0)
+    if (symptoms.length > 0) await followRetryAdvice(await lab.examine())
+    expect(symptoms).toEqual([])
   })
 }
 
-function testLab(cluster: TestCluster): TestLab {
-  const bin = join(cluster.home, 'bin')
-  mkdirSync(bin, { recursive: true })
-  writeFileSync(join(bin, 'quorate'), `#!/bin/sh\n${sh`exec ${process.execPath} ${command}`} "$@"\n`, { mode: 0o755 })
-  const env = { QUORATE_HOME: cluster.home, KUBECONFIG: cluster.kubeconfig, PATH: `${bin}${delimiter}${process.env.PATH}` }
-  const context = { ...localContext(), home: cluster.home, launcher: { node: process.execPath, entry: command } }
-  return {
-    ...cluster,
-    paste: (commandLine, timeoutMs = 180_000) => must('bash', ['-c', commandLine], { env, cwd: cluster.home, timeoutMs }),
-    async diagnosis(...flags) {
-      const { stdout, stderr } = await cluster.tryQuorate('doctor', '-o', 'json', ...flags)
-      if (stdout === '') throw new Error(stderr)
-      return JSON.parse(stdout)
-    },
-    async inject(fault) {
-      const { client, clock, cluster: local } = openDrillSession(context, name)
-      const notes = new Map<string, string>()
-      const drillContext = { client, clock, cluster: local, notes, namespace: `drill-${fault.id ?? 'test'}` }
-      onTestFinished(async () => {
-        await fault.undo?.(drillContext)
-        if (!fault.isClusterWide) await vi.waitFor(() => removeNamespace(drillContext), soon)
-        await client.close()
-      }, 400_000)
-      if (!fault.isClusterWide) await createNamespace(drillContext)
-      await fault.inject(drillContext)
-      return drillContext
-    },
+export function untilHealthy(lab: TestLab): Promise<void> {
+  const followRetryAdvice = retryAdviceFollower(lab)
+  return eventually(async () => {
+    const diagnosis = await lab.examine()
+    await followRetryAdvice(diagnosis)
+    expectHealthy(diagnosis)
+  })
+}
+
+function expectHealthy(diagnosis: Diagnosis): void {
+  expect(failuresOf(diagnosis), JSON.stringify(diagnosis.causes)).toEqual([])
+  expect(diagnosis.verdict, JSON.stringify(diagnosis.notChecked)).toBe('healthy')
+}
+
+/**
+ * A component that crashed repeatedly can be in a back-off of minutes. The doctor must then say how to retry now. The returned function
+ * pastes that advice once, when two diagnoses in a row give it, because a rollout may be about to replace the pods in the first one.
+ */
+function retryAdviceFollower(lab: TestLab): (diagnosis: Diagnosis) => Promise<void> {
+  let previous = ''
+  let pasted: Promise<string> | undefined
+  return async ({ causes }) => {
+    const advice = [...new Set(causes.flatMap(({ retry }) => retry))].join('\n')
+    if (advice !== '' && advice === previous) pasted ??= lab.paste(`set -e\n${advice}`)
+    previous = advice
+    await pasted
   }
 }

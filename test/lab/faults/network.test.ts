@@ -8,7 +8,8 @@ import { brands, corefileFault, currencies, wholesale } from '../../../src/drill
 import { depot, terminals, popups } from '../../../src/drills/hosts/network/forwarding.js'
 import { type Breakage, networkFault } from '../../../src/drills/hosts/network/network-fault.js'
 import { deleteObject, editConfig, patchObject, replacePods } from '../../../src/drills/hosts/network/system-objects.js'
-import { describeLab, type FaultCase, type TestLab, testFaults } from './matrix.js'
+import type { TestLab } from './lab.js'
+import { describeLab, type FaultCase, testFaults } from './matrix.js'
 
 const broken = (apply: Breakage['apply'], more: Omit<Breakage, 'apply'> = {}) => networkFault({ apply, ...more })
 const scripted = (script: string, undoScript: string) => broken(({ cluster }, node) => cluster.node(node).shell(script), { undoScript })
@@ -110,6 +111,7 @@ const dns: readonly FaultCase[] = [
   },
   {
     name: 'a resolv.conf with a loopback address',
+    sampleOf: 'host-resolver',
     fault: kubeletSetting(
       (text) => `${text}resolvConf: /etc/resolv.stub\n`,
       async (context, node) => {
@@ -183,10 +185,15 @@ const dropping = (hook: string, match: string) =>
 
 /** The agent rewrites its own file and routes, so those faults last only without the agent or under another file name. */
 const podNetwork: readonly FaultCase[] = [
-  { name: 'a stray CNI configuration', fault: couriers, cause: /stray CNI configuration .*05-trial.conflist on worker-1/ },
+  {
+    name: 'a stray CNI configuration',
+    sampleOf: 'host-cni',
+    fault: couriers,
+    cause: /stray CNI configuration .*05-trial.conflist on worker-1/,
+  },
   { name: 'a wrong bin_dir', fault: engraving, cause: /bin_dir of containerd on worker-1 is \/usr\/local\/cni\/bin/ },
   { name: 'exhausted pod addresses', fault: lockers, cause: /pod addresses of worker-1 are exhausted/ },
-  { name: 'no IP forwarding', fault: depot, cause: /net.ipv4.ip_forward is 0 on worker-1/ },
+  { name: 'no IP forwarding', sampleOf: 'host-sysctls', fault: depot, cause: /net.ipv4.ip_forward is 0 on worker-1/ },
   { name: 'no bridge netfilter', fault: terminals, cause: /bridge-nf-call-iptables is 0 on worker-1/ },
   {
     name: 'a CNI configuration that does not parse',
@@ -238,6 +245,7 @@ const podNetwork: readonly FaultCase[] = [
   },
   {
     name: 'a route that diverts pod traffic',
+    sampleOf: 'host-routes',
     fault: broken(
       async ({ client, cluster }, node) => {
         const { spec } = await client.resource(resources.nodes).get('', 'worker-2')
@@ -254,6 +262,7 @@ const podNetwork: readonly FaultCase[] = [
   },
   {
     name: 'a firewall in front of the overlay',
+    sampleOf: 'host-firewall',
     fault: dropping('input', 'udp dport 8472'),
     cause: /firewall on worker-1 drops .* VXLAN traffic on port 8472/,
   },

@@ -5,8 +5,10 @@ import type { Container } from '../../../src/api/types/core-v1.js'
 import { resources } from '../../../src/client/resources.js'
 import type { DrillContext, Fault } from '../../../src/drills/drill.js'
 import { editFile, restoreFiles } from '../../../src/drills/hosts/host-files.js'
+import { startServers } from '../../../src/drills/hosts/network/traffic.js'
 import { demoImage } from '../../../src/manifests/images.js'
-import { describeLab, soon, type TestLab } from './matrix.js'
+import { failuresOf } from './lab.js'
+import { describeLab, soon, testDiagnoses, testFaults } from './matrix.js'
 
 const node = 'worker-1'
 /** Open connections would keep their old destination. */
@@ -69,7 +71,15 @@ const privilegedPorts = drift(
   { securityContext: { runAsUser: 65_534 } },
 )
 
-const failuresOf = async (lab: TestLab, ...flags: string[]) => (await lab.diagnosis(...flags)).causes.filter(({ isRisk }) => !isRisk)
+const smallMtu: Fault = {
+  async inject(context) {
+    // The check takes the size of a node's packets from its pods.
+    await startServers(context)
+    await context.cluster.node(node).shell('ip link set eth0 mtu 1300')
+  },
+  faults: async ({ cluster }) => ((await cluster.node(node).shell('ip link show eth0')).includes('mtu 1500') ? [] : ['the MTU differs']),
+  undo: async ({ cluster }) => void (await cluster.node(node).shell('ip link set eth0 mtu 1500')),
+}
 
 describeLab('faults of one node', ['--control-planes=1', '--workers=2'], (lab) => {
   it('tries every path of a healthy cluster', async () => {
@@ -82,22 +92,22 @@ describeLab('faults of one node', ['--control-planes=1', '--workers=2'], (lab) =
     { name: 'an address that leads to another kubelet', fault: staleAddress, cause: /kubelet of worker-2 at the address of Node worker-1/ },
   ])('the probe finds $name', async ({ fault, cause }) => {
     await lab().inject(fault)
-    expect(await failuresOf(lab(), '--probe')).toMatchObject([{ cause: expect.stringMatching(cause) }])
+    expect(failuresOf(await lab().diagnosis('--probe'))).toMatchObject([{ cause: expect.stringMatching(cause) }])
   })
 
-  it.each([
+  testDiagnoses(lab, [
     {
-      name: 'the kubelet',
+      name: 'the comparison finds a setting of the kubelet',
+      sampleOf: 'node-differences',
       fault: fewProcesses,
       cause: /^Node worker-1 differs .*: the kubelet's podPidsLimit is 20, but -1 on Node worker-2$/,
     },
     {
-      name: 'containerd',
+      name: 'the comparison finds a setting of containerd',
       fault: privilegedPorts,
       cause: /^Node worker-1 differs .*enable_unprivileged_ports is false, but true on Node worker-2$/,
     },
-  ])('the comparison finds a setting of $name', async ({ fault, cause }) => {
-    await lab().inject(fault)
-    await vi.waitFor(async () => expect(await failuresOf(lab())).toMatchObject([{ cause: expect.stringMatching(cause) }]), soon)
-  })
+  ])
+
+  testFaults(lab, [{ name: 'a small MTU', sampleOf: 'host-peers', fault: smallMtu, cause: /^eth0 on worker-1 has the MTU 1300, but/ }])
 })

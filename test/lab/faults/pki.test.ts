@@ -23,7 +23,8 @@ import { nameplate } from '../../../src/drills/hosts/pki/nameplate.js'
 import { notReady, restartPods, restorePods, untilReady } from '../../../src/drills/hosts/pki/restarts.js'
 import { strongbox } from '../../../src/drills/hosts/pki/strongbox.js'
 import { createCa, createSigningKey } from '../../../src/pki/certificates.js'
-import { describeLab, type FaultCase, soon, symptomsOf, type TestLab, testFaults } from './matrix.js'
+import type { TestLab } from './lab.js'
+import { describeLab, type FaultCase, soon, symptomsOf, testFaults } from './matrix.js'
 
 const apiServer = 'kube-apiserver'
 const pairs = ['apiserver', 'apiserver-etcd-client']
@@ -66,7 +67,12 @@ const canList = (kubeconfig: string, flags = '') =>
 const asPod = '--server https://127.0.0.1:6443 --tls-server-name 10.96.0.1'
 
 const certificateCases: readonly FaultCase[] = [
-  { name: 'giftwrap: expired kubelet certificate', fault: giftwrap, cause: /kubelet\.conf on worker-1 has expired/ },
+  {
+    name: 'giftwrap: expired kubelet certificate',
+    sampleOf: 'host-certificates',
+    fault: giftwrap,
+    cause: /kubelet\.conf on worker-1 has expired/,
+  },
   {
     name: 'kubelet certificate in the wrong group',
     fault: kubeletCertificateFault(() => ({ organizations: ['nodes'] })),
@@ -171,6 +177,7 @@ const encryptionCases: readonly FaultCase[] = [
   },
   {
     name: 'encryption key of the wrong length',
+    sampleOf: 'host-encryption',
     fault: {
       isClusterWide: true,
       inject: (context) => saveUnencrypted(context).then(() => encryptWith(context, ['cp-1'], key('short', 20))),

@@ -1,7 +1,8 @@
 /** Runs the drills on disk, memory and PID pressure through the CLI, as a user does. */
-import { expect, it, vi } from 'vitest'
+import { expect, it } from 'vitest'
 import { drillNamed } from '../../../src/drills/session.js'
-import { describeLab, soon, untilHealthy } from './matrix.js'
+import { eventually } from './eventually.js'
+import { describeLab, untilHealthy } from './matrix.js'
 import { stepsOn } from './steps.js'
 
 /** Prints everything that a drill changes on the worker, and the images, which disk pressure must not delete. */
@@ -63,13 +64,13 @@ describeLab('node pressure', ['--control-planes=1', '--workers=1'], (lab) => {
   it.each(drills)('$id: the doctor names $condition, near misses fail and the solution passes', ({ id, condition, nearMisses }) =>
     during(id, async () => {
       const effects = ['and evicted', 'cannot be scheduled: worker-1 is under'].map((text) => expect.stringContaining(text))
-      const commands = await vi.waitFor(async () => {
+      const commands = await eventually(async () => {
         const failures = (await lab().diagnosis()).causes.filter(({ isRisk }) => !isRisk)
         expect(failures, JSON.stringify(failures)).toMatchObject([
           { cause: expect.stringContaining(condition), leadsTo: expect.arrayContaining(effects) },
         ])
         return failures[0]!.commands
-      }, soon)
+      })
       await failsWith('still short')
       const { find, mend } = drillNamed(id).solution
       for (const line of [...commands, ...find]) await lab().paste(line)

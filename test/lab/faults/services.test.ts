@@ -48,7 +48,12 @@ describeLab('control plane services', ['--control-planes=1', '--workers=1', '--c
   })
 
   testFaults(lab, [
-    { name: pickers.id, fault: pickers, cause: /^the kube-scheduler service on cp-1 is stopped and disabled$/ },
+    {
+      name: pickers.id,
+      sampleOf: 'component-services',
+      fault: pickers,
+      cause: /^the kube-scheduler service on cp-1 is stopped and disabled$/,
+    },
     { name: tills.id, fault: tills, cause: /kube-apiserver.service on cp-1 sets --client-ca-file=\S+ca.pem, but that file does not exist/ },
     { name: kiosks.id, fault: kiosks, cause: /kube-proxy service on worker-1 sets --config=\S+config.yaml, but that file does not exist/ },
     {

@@ -1,11 +1,13 @@
 /** The steps with which a user works on a drill through the CLI. */
-import { expect, onTestFinished, vi } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { drillNamed } from '../../../src/drills/session.js'
-import { soon, type TestLab, untilHealthy } from './matrix.js'
+import { eventually } from './eventually.js'
+import type { TestLab } from './lab.js'
+import { untilHealthy } from './matrix.js'
 
 export function stepsOn(lab: () => TestLab) {
   const check = async () => JSON.parse((await lab().tryQuorate('drill', 'check', '-o', 'json')).stdout)
-  const passes = () => vi.waitFor(async () => expect(await check()).toMatchObject({ mended: true, faults: [] }), soon)
+  const passes = () => eventually(async () => expect(await check()).toMatchObject({ mended: true, faults: [] }))
   return {
     passes,
     ssh: (node: string, script: string) => lab().quorate('ssh', node, '--', script),
@@ -13,8 +15,7 @@ export function stepsOn(lab: () => TestLab) {
       onTestFinished(async () => void (await lab().tryQuorate('drill', 'end')), 400_000)
       await lab().quorate('drill', 'start', id)
     },
-    failsWith: (symptom: string) =>
-      vi.waitFor(async () => expect((await check()).faults).toContainEqual(expect.stringContaining(symptom)), soon),
+    failsWith: (symptom: string) => eventually(async () => expect((await check()).faults).toContainEqual(expect.stringContaining(symptom))),
     async solve(id: string) {
       const { find, mend } = drillNamed(id).solution
       await lab().paste(['set -eo pipefail', ...find, ...mend].join('\n'))

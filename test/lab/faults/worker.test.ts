@@ -101,8 +101,16 @@ const drills: readonly (readonly [Drill, RegExp])[] = [
   [pallets, /disabled_plugins in \/etc\/containerd\/config.toml on worker-1 turns off the CRI plugin/],
 ]
 
+const poweredOff: Fault = { ...scripted([], ''), inject: async ({ cluster }) => void (await cluster.kill('worker-1')) }
+
 const services: readonly FaultCase[] = [
-  { name: 'stopped kubelet', fault: scripted([], 'systemctl stop kubelet'), cause: /^the kubelet service on worker-1 is stopped$/ },
+  { name: 'host without power', sampleOf: 'machines', fault: poweredOff, cause: /^host worker-1 is powered off$/ },
+  {
+    name: 'stopped kubelet',
+    sampleOf: 'kubelet-service',
+    fault: scripted([], 'systemctl stop kubelet'),
+    cause: /^the kubelet service on worker-1 is stopped$/,
+  },
   {
     name: 'masked kubelet',
     // systemd masks only a unit whose file is outside /etc, as that of a package is.
@@ -191,6 +199,7 @@ const settings: readonly FaultCase[] = [
   },
   {
     name: 'wrong --hostname-override',
+    sampleOf: 'kubelet-settings',
     fault: edited(kubeletFlags, '="', '="--hostname-override=worker-7 '),
     cause: /--hostname-override in \S+ on worker-1 is worker-7, but/,
   },
@@ -211,6 +220,7 @@ const connections: readonly FaultCase[] = [
   },
   {
     name: 'wrong server address',
+    sampleOf: 'kubelet-connection',
     fault: edited(kubeletKubeconfig, /https:\/\/[\d.]+/, 'https://127.0.0.1'),
     cause: /is https:\/\/127.0.0.1:6443, but the API server is at https:\/\/10\./,
   },
@@ -231,6 +241,7 @@ const connections: readonly FaultCase[] = [
   },
   {
     name: 'a --node-ip that the host has lost',
+    sampleOf: 'host-address',
     fault: scripted(
       ['/var/lib/kubelet/kubeadm-flags.env'],
       `sed -i 's/ARGS="/&--node-ip=10.89.0.98 /' /var/lib/kubelet/kubeadm-flags.env; ${restart('kubelet')}`,
@@ -250,6 +261,7 @@ const connections: readonly FaultCase[] = [
 const runtimes: readonly FaultCase[] = [
   {
     name: 'broken config.toml',
+    sampleOf: 'container-runtime',
     fault: edited(containerdConfig, '[grpc]', '[grpc', { service: 'containerd' }),
     cause: /containerd on worker-1 fails to start with \/etc\/containerd\/config.toml: .*TOML/,
     repair: restoring('containerd'),
@@ -284,6 +296,7 @@ const runtimes: readonly FaultCase[] = [
 const shortages: readonly FaultCase[] = [
   {
     name: 'full disk (emulated)',
+    sampleOf: 'host-disk',
     fault: scripted([], `${smallPodLogs('size=1m')}; head -c 2M /dev/zero > /var/log/pods/old.log || true`, {
       ...unmountPodLogs,
       ...during('[ -e /var/log/pods/old.log ]'),
@@ -302,6 +315,7 @@ const shortages: readonly FaultCase[] = [
   },
   {
     name: 'low memory (emulated)',
+    sampleOf: 'host-memory',
     fault: scripted(
       [],
       "sed 's/^MemAvailable.*/MemAvailable: 51200 kB/' /proc/meminfo > /run/meminfo; mount --bind /run/meminfo /proc/meminfo",
@@ -333,6 +347,7 @@ const shortages: readonly FaultCase[] = [
   },
   {
     name: 'clock skew (emulated)',
+    sampleOf: 'host-clock',
     fault: scripted(
       ['/usr/local/bin/date'],
       `cd /usr/local/bin; printf '#!/bin/sh\\nexec /usr/bin/date -d "3 hours ago" "$@"\\n' > date; chmod +x date`,
