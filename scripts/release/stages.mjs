@@ -25,7 +25,7 @@ export const stages = [
   part('upgrade', 'lab', 6, { FILES: 'clusters/upgrade' }),
   // The first of these tests upgrades the cluster to this build.
   part('failures', 'lab', 9, { FILES: 'clusters/five-hosts', TEST: 'from the first release|tolerate the loss|lose power' }),
-  part('host-checks', 'faults', 15, { SAMPLE: '1' }),
+  part('host-checks', 'faults', 15, { TEST: 'the sample of' }),
   part('docker-hosts', 'docker', 12, { FILES: 'docker/five-hosts,docker/contract', TEST: '^(?!.*solves the drill)' }),
   part('upstream', 'distribution', 9, {
     FILES: 'distribution/local.test,distribution/mixed',

@@ -118,7 +118,7 @@ export const guards = {
   'src/local/upstream/envtest/': [distribution('envtest')],
   'src/doctor/': [mutants],
   'src/doctor/bundle/': onlyCi,
-  'src/doctor/host/': [{ suite: 'faults', options: { SAMPLE: '1' }, minutes: 15 }],
+  'src/doctor/host/': [{ suite: 'faults', options: { TEST: 'the sample of' }, minutes: 15 }],
   'src/doctor/host/control-plane/': [faults('control-plane')],
   'src/doctor/host/differences/': [faults('peers')],
   'src/doctor/host/network/': [faults('network')],

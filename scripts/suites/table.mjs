@@ -45,6 +45,9 @@ export const sharedWorkers = {
   hookTimeout: 60_000,
 }
 
+/** One lab uses the CPU while the other waits. More labs would starve each other on two cores. */
+const twoLabs = { ...sharedWorkers, maxWorkers: 2, globalSetup: ['test/support/hosts/cpu-share.ts'] }
+
 /** These tests are among the system tests, but take too long for CI. */
 const recoveryTests = [
   'test/stress/history/history.test.ts',
@@ -77,7 +80,7 @@ const longSuites = [
     programs: ['go', ...labPrograms, ...labTools, ...criPrograms, 'iptables'],
     optionalPrograms: [],
     targets: ['dist/types'],
-    steps: [{ vitest: { ...sharedWorkers, include: recoveryTests, maxWorkers: 2, globalSetup: ['test/support/hosts/cpu-share.ts'] } }],
+    steps: [{ vitest: { ...twoLabs, include: recoveryTests } }],
   },
   {
     ...onLab,
@@ -125,9 +128,9 @@ const longSuites = [
     ...onLab,
     name: 'faults',
     summary: 'The diagnosis and repair of every host fault',
-    minutes: 120,
-    options: { SAMPLE: '1', QUORATE_DISTRIBUTION: 'upstream', KUBERNETES_DIRS: 'DIRECTORY' },
-    steps: [{ vitest: { include: ['test/lab/faults/*.test.ts'] } }],
+    minutes: 70,
+    options: { QUORATE_DISTRIBUTION: 'upstream', KUBERNETES_DIRS: 'DIRECTORY' },
+    steps: [{ vitest: { ...twoLabs, include: ['test/lab/faults/*.test.ts'] } }],
   },
   {
     ...onLab,

@@ -13,7 +13,7 @@ export interface DiagnosisCase {
   readonly fault: Fault & { readonly id?: string }
   /** Must match the sentence of the only cause. */
   readonly cause: RegExp
-  /** The ID of the host check that must report the cause. SAMPLE=1 runs only the cases that have one. */
+  /** The ID of the host check that must report the cause. The release check selects these cases by their titles. */
   readonly sampleOf?: string
 }
 
@@ -25,8 +25,6 @@ export interface FaultCase extends DiagnosisCase {
 export const soon = { timeout: 120_000, interval: 2_000 }
 /** With QUORATE_DISTRIBUTION=upstream, the labs run the Kubernetes release of QUORATE_KUBERNETES_DIR. */
 export const isUpstream: boolean = process.env.QUORATE_DISTRIBUTION === 'upstream'
-const isSampling = process.env.SAMPLE === '1'
-const sampleMark = ', the sample of '
 const labName = 'faults'
 const why = missingForHosts('kubectl', 'nft', 'conntrack', 'etcd', 'etcdctl', 'systemctl', 'curl')
 
@@ -50,8 +48,7 @@ export function describeLab(title: string, flags: readonly string[], declare: (l
       if (!existing) await started?.remove()
     }
 
-    beforeEach(async ({ task, skip, onTestFailed }) => {
-      if (isSampling && !task.name.includes(sampleMark)) skip('SAMPLE=1 runs one fault for each host check')
+    beforeEach(async ({ onTestFailed }) => {
       starting ??= start()
       lab = await starting
       onTestFailed(remove)
@@ -63,7 +60,7 @@ export function describeLab(title: string, flags: readonly string[], declare: (l
   })
 }
 
-const titleOf = ({ name, sampleOf }: DiagnosisCase): string => (sampleOf ? name + sampleMark + sampleOf : name)
+const titleOf = ({ name, sampleOf }: DiagnosisCase): string => (sampleOf ? `${name}, the sample of ${sampleOf}` : name)
 
 /** Declares a test of the diagnosis alone for each case. */
 export function testDiagnoses(lab: () => TestLab, cases: readonly DiagnosisCase[]): void {
