@@ -3,6 +3,8 @@ import { configDefaults, defineConfig, type TestProjectInlineConfiguration } fro
 import { type Suite, sharedWorkers, suites, vitestSettings } from './scripts/suites/table.mjs'
 import { RecordedSequencer } from './scripts/vitest/sequencer.mjs'
 
+/** These tests download nothing with Node.js, and additional CAs would slow down the start of every process. */
+const ciSettings = { ...sharedWorkers, env: { NODE_EXTRA_CA_CERTS: '' } }
 /** Each file of a long suite uses two cores for minutes. */
 const longSettings = { fileParallelism: false }
 
@@ -10,7 +12,7 @@ function project(suite: Suite): TestProjectInlineConfiguration {
   const settings = vitestSettings(suite)
   return {
     test: {
-      ...(suite.inCi ? sharedWorkers : longSettings),
+      ...(suite.inCi ? ciSettings : longSettings),
       ...settings,
       name: suite.name,
       exclude: [...configDefaults.exclude, ...(settings?.exclude ?? [])],

@@ -15,7 +15,7 @@ const alwaysInCi = [
   'test/system/interop/helm.test.ts',
   'test/system/stacked-etcd.test.ts',
   'test/system/small-lab.test.ts',
-  'test/system/dashboard/failover.test.ts',
+  'test/system/dashboard/local.test.ts',
   'test/docs/examples.test.ts',
   'test/compatibility/compatibility.test.ts',
   'test/system/stored-data.test.ts',
@@ -44,7 +44,7 @@ describe('the table of suites', () => {
     expect(new Set(all.map(({ projectName }) => projectName))).toEqual(new Set(suites.filter(vitestSettings).map(({ name }) => name)))
     const long = [
       /^test\/lab\/(clusters|course|cri-dockerd|docker|podman|flannel|faults|interrupted)\//,
-      /^test\/platforms\/(arm\/|vagrant\/|install\/npm-versions)/,
+      /^test\/platforms\/(arm\/|vagrant\/|install\/(action|npm-versions))/,
       /^test\/upstream\/(distribution\/|differential\/(crd-versions|kubebuilder))/,
     ]
     const recovery = paths(all.filter(({ projectName }) => projectName === 'recovery'))
