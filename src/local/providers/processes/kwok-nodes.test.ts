@@ -26,7 +26,7 @@ const halted = (): string[] =>
 
 /** Makes every HTTPS client see these Nodes and no other object. Without a list, the API is down. */
 function serve(nodes: Node[] | undefined) {
-  const transports = Object.getPrototypeOf(httpsTransport({ url: 'https://127.0.0.1', clock: realClock() }))
+  const transports: ReturnType<typeof httpsTransport> = Object.getPrototypeOf(httpsTransport({ url: 'https://127.0.0.1', clock: realClock() }))
   vi.spyOn(transports, 'request').mockImplementation(async ({ path }) => {
     if (!nodes) throw new Error('the API is down')
     const list = { metadata: {}, items: path.startsWith('/api/v1/nodes') ? nodes : [] }
