@@ -210,7 +210,8 @@ export class Host {
 const searchPath = `${process.env.PATH ?? ''}:/usr/local/sbin:/usr/sbin:/sbin:/usr/bin:/bin`
 
 function withPath<T extends Pick<RunOptions, 'env'>>(options: T): T {
-  return { ...options, env: { PATH: searchPath, ...options.env } }
+  // A host has its own /tmp, without this machine's TMPDIR in it.
+  return { ...options, env: { PATH: searchPath, TMPDIR: '/tmp', ...options.env } }
 }
 
 function containerdConfig(more: string): string {
