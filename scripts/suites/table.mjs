@@ -340,10 +340,10 @@ const systemTestsInSource = [
   // These play many scenarios on whole clusters, which takes too long for `make test`.
   'src/components/restore.test.ts',
   'src/controllers/faults.test.ts',
-  'src/doctor/{bundle/redaction,context/context,probe/probe}.test.ts',
+  'src/doctor/{bundle/redaction,checks/application/logged-failures,context/context,context/error-origin,probe/probe}.test.ts',
   'src/drills/{drills,exam/exam,random/random-drill}.test.ts',
   'src/e2e/e2e.test.ts',
-  'src/rehearse/{loss,play/player}.test.ts',
+  'src/rehearse/{drain,loss,play/player,rehearse}.test.ts',
   'src/sdk/{control-planes,runtime/contents}.test.ts',
   // These start etcd, create network namespaces, or replay recorded cases for minutes.
   'src/adm/etcd/{etcd-operations,restore}.test.ts',
