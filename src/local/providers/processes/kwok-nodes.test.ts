@@ -26,7 +26,8 @@ const halted = (): string[] =>
 
 /** Makes every HTTPS client see these Nodes and no other object. Without a list, the API is down. */
 function serve(nodes: Node[] | undefined) {
-  const transports: ReturnType<typeof httpsTransport> = Object.getPrototypeOf(httpsTransport({ url: 'https://127.0.0.1', clock: realClock() }))
+  const sample = httpsTransport({ url: 'https://127.0.0.1', clock: realClock() })
+  const transports: typeof sample = Object.getPrototypeOf(sample)
   vi.spyOn(transports, 'request').mockImplementation(async ({ path }) => {
     if (!nodes) throw new Error('the API is down')
     const list = { metadata: {}, items: path.startsWith('/api/v1/nodes') ? nodes : [] }
