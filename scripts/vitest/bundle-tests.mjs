@@ -1,7 +1,7 @@
 // Vitest's global setup. It bundles the selected test files with the source that they import, for runner.mjs.
 // Vite would compile the thousands of modules one at a time, and turn each use of an imported name into the call of a getter.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, sep } from 'node:path'
 import { build } from 'esbuild'
 import { sourceImportMeta } from '../source-import-meta.mjs'
 
@@ -38,6 +38,7 @@ export async function setup(project) {
     sourcesContent: false,
     logLevel: 'error',
   })
-  project.provide('bundle', outfile)
+  // Vite's paths have forward slashes on every system.
+  project.provide('bundle', outfile.replaceAll(sep, '/'))
   return () => rmSync(directory, { recursive: true, force: true })
 }
