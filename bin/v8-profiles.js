@@ -39,6 +39,9 @@ const profiles = {
   // A service on a host. It gets its flags from NODE_OPTIONS, which accepts few of V8's.
   service: { start: { 'max-semi-space-size': 1 } },
 
+  // The kubelet's service on a compact node, which allocates as much as a local cluster's control plane node.
+  compactNode: { start: { 'max-semi-space-size': 4 } },
+
   // `quorate kubelet`. As a service with 30 pods, it uses 79 MiB instead of 90 MiB or more, for a few percent more CPU time.
   kubelet: { running: { 'heap-growing-percent': 20 } },
 }

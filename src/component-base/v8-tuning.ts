@@ -14,6 +14,6 @@ export function tuningEnvironment(): Record<string, string> {
 }
 
 /** Returns the variables that configure V8 in a service on a host, whose command line has no flags for Node.js. */
-export function serviceV8Environment(): Record<string, string> {
-  return isTuningOff() ? tuningEnvironment() : { NODE_OPTIONS: v8Flags('service').join(' ') }
+export function serviceV8Environment(profile: ProfileName = 'service'): Record<string, string> {
+  return isTuningOff() ? tuningEnvironment() : { NODE_OPTIONS: v8Flags(profile).join(' ') }
 }

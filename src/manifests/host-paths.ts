@@ -8,3 +8,6 @@ export const addOnDirectory = '/opt/kubernetes/addons'
 
 /** The file that kubernetes.io's installation steps create for the package repository. */
 export const aptSourceFile = '/etc/apt/sources.list.d/kubernetes.list'
+
+/** The kubelet of a compact node reports and crashes its components through this socket. */
+export const compactControlSocket = '/var/lib/kubelet/control.sock'

@@ -2,6 +2,7 @@
 import { isRecord } from '../../base/record.js'
 import { kubernetesVersion } from '../../api/version.js'
 import type { ClusterConfiguration, InitConfiguration, JoinConfiguration, NodeRegistration, ResetConfiguration, Timeouts } from './types.js'
+import { compactNodesGate } from './feature-gates.js'
 
 /** The facts about the host that serve as defaults. */
 export interface MachineFacts {
@@ -50,7 +51,9 @@ const versionLabel = /^(stable|latest)(-1(\.\d+)?)?$/
 
 export function defaultCluster(given: Given): ClusterConfiguration {
   const { etcd, networking, kubernetesVersion: version = kubernetesVersion, apiServer, ...rest } = present(given)
-  const isEcdsa = isRecord(rest.featureGates) && rest.featureGates.PublicKeysECDSA === true
+  const gates = present(rest.featureGates)
+  // Generating RSA keys would take longer than starting a compact node.
+  const isEcdsa = (gates.PublicKeysECDSA ?? gates[compactNodesGate]) === true
   return {
     ...clusterDefaults,
     ...(isEcdsa ? { encryptionAlgorithm: 'ECDSA-P256' } : {}),

@@ -4,8 +4,17 @@
  */
 import type { FieldError } from '../../api/status.js'
 import { wrong } from './rules.js'
+import type { ClusterConfiguration } from './types.js'
+
+/** Quorate's own gate. With it, the kubelet's process hosts the control plane, kube-proxy and the pod network of each node. */
+export const compactNodesGate = 'CompactNodes'
+
+export function hasCompactNodes({ featureGates }: ClusterConfiguration): boolean {
+  return featureGates?.[compactNodesGate] === true
+}
 
 const possible: Readonly<Record<string, readonly boolean[]>> = {
+  [compactNodesGate]: [true, false],
   ControlPlaneKubeletLocalMode: [true],
   NodeLocalCRISocket: [true],
   // The old way to say encryptionAlgorithm: ECDSA-P256.

@@ -10,6 +10,7 @@ import { clusterDefaults } from '../config/defaults.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { containerPod } from './container-pod.js'
 import { ipFamilyOf } from '../../api/ip-families.js'
+import { hostedIfCompact } from '../compact/node.js'
 
 export const manifestDirectory = '/etc/kubernetes/manifests'
 
@@ -57,7 +58,7 @@ export function componentPod(
       'kube-scheduler': extrasOf(cluster.scheduler),
     },
   })
-  return containerPod(pod)
+  return hostedIfCompact(containerPod(pod), cluster)
 }
 
 export interface EtcdMember {
@@ -90,7 +91,7 @@ export function memberPod(
     version,
     extra: extrasOf(local ?? {}),
   })
-  return containerPod(pod)
+  return hostedIfCompact(containerPod(pod), cluster)
 }
 
 /** Returns the peer URL of the etcd member on the endpoint's host. */

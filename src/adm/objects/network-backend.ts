@@ -1,10 +1,11 @@
 /**
  * Reads whether a cluster uses the built-in pod network, and with which backend. The DaemonSet is the only record of both, because
- * administrators edit and delete it by hand.
+ * administrators edit and delete it by hand. A cluster of compact nodes has none, and stores the backend in the network's ConfigMap.
  */
-import type { UnknownObject } from '../../api/object.js'
+import type { KubeObject, UnknownObject } from '../../api/object.js'
 import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { DaemonSet } from '../../api/types/apps-v1.js'
+import type { ConfigMap } from '../../api/types/core-v1.js'
 import { QuorateError } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
@@ -34,10 +35,21 @@ export async function hasBuiltInNetwork(client: Client): Promise<boolean | undef
 /** Returns undefined if the built-in pod network is not installed. Throws BadConfig if the DaemonSet names an unknown backend. */
 export async function installedBackend(client: Client): Promise<Backend | undefined> {
   const daemonSet = await ignoreNotFound(client.resource<DaemonSet>(resources.daemonSets).get('kube-system', networkName))
-  if (!daemonSet) return undefined
+  if (!daemonSet) return storedBackend(client)
   const backend = backendArgument(daemonSet)
   if (isBackend(backend)) return backend
   throw new QuorateError('BadConfig', `cannot keep the backend of DaemonSet kube-system/${networkName}: unknown backend "${backend}"`, {
     remedy: `Run "kubectl edit -n kube-system daemonset/${networkName}", set --backend to one of ${backends.join(', ')}, and try again.`,
   })
+}
+
+/** Returns the network's objects for a cluster of compact nodes. */
+export function withStoredBackend(objects: readonly KubeObject[], backend: Backend): KubeObject[] {
+  return objects.map((object) => (object.kind === 'ConfigMap' ? { ...object, data: { backend } } : object))
+}
+
+async function storedBackend(client: Client): Promise<Backend | undefined> {
+  const configMap = await ignoreNotFound(client.resource<ConfigMap>(resources.configMaps).get('kube-system', networkName))
+  const backend = configMap?.data?.backend
+  return isBackend(backend) ? backend : undefined
 }

@@ -35,6 +35,7 @@ import { configOption, dryRunOption, addIgnoredOptions, ignoredErrorsOption, lis
 import { printWarning } from './output.js'
 import { addPhases } from './phase-commands.js'
 import { addUpgradePlan, assertOwnVersion, planText } from './upgrade-plan.js'
+import { isCompactNode } from '../../adm/compact/node.js'
 
 interface UpgradeFlags extends UpgradeSettings {
   readonly config?: string
@@ -156,6 +157,10 @@ async function withContext(flags: UpgradeFlags, work: (context: UpgradeContext) 
   if (units.length > 0)
     throw new QuorateError('NotSupported', `cannot upgrade ${name}: systemd runs ${units.join(', ')}, and an upgrade replaces only pods`, {
       remedy: 'To practice upgrades, create a lab without --control-plane services.',
+    })
+  if (isCompactNode(files))
+    throw new QuorateError('NotSupported', `cannot upgrade ${name}: the components of a compact node cannot be replaced one at a time`, {
+      remedy: 'Create the cluster again with the new release. To practice upgrades, create a lab without --control-plane compact.',
     })
   const isControlPlane = endpoint !== undefined
   const client: Client = clusterClient(files, [flags.kubeconfig ?? kubeconfigPath(isControlPlane ? 'admin' : 'kubelet')])

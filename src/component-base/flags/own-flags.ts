@@ -10,6 +10,14 @@ export const permissivePodsFlag: FlagDefinition = {
   help: 'Start simulated pods although a Secret, a ConfigMap or one of their keys is missing. Use it only for testing.',
 }
 
+/** The flag of the kubelet. */
+export const compactNodeFlag: FlagDefinition = {
+  name: 'compact-node',
+  type: 'bool',
+  section: 'Quorate',
+  help: "Run as the process of a compact node, which hosts the node's components. init and join set it for the feature gate CompactNodes.",
+}
+
 /** The flag of kube-apiserver. */
 export const permissiveBackendsFlag: FlagDefinition = {
   ...permissivePodsFlag,

@@ -2,7 +2,7 @@
 import type { FlagDefinition } from '../../component-base/flags/flags.js'
 import definitions from '../../component-base/flags/data/kubelet.json' with { type: 'json' }
 import type { DocumentedFlags } from '../../component-base/flags/usage.js'
-import { permissivePodsFlag } from '../../component-base/flags/own-flags.js'
+import { compactNodeFlag, permissivePodsFlag } from '../../component-base/flags/own-flags.js'
 import { tlsFlags } from '../tls-limits.js'
 
 export const table: DocumentedFlags = {
@@ -12,7 +12,7 @@ export const table: DocumentedFlags = {
   example:
     '--kubeconfig=/etc/kubernetes/kubelet.conf --config=/var/lib/kubelet/config.yaml --container-runtime-endpoint=unix:///run/containerd/containerd.sock',
   reference: 'https://kubernetes.io/docs/reference/command-line-tools-reference/kubelet/',
-  definitions: [...(definitions as readonly FlagDefinition[]), permissivePodsFlag],
+  definitions: [...(definitions as readonly FlagDefinition[]), compactNodeFlag, permissivePodsFlag],
   implemented: new Set([
     'config',
     'config-dir',
@@ -83,6 +83,7 @@ export const table: DocumentedFlags = {
     'make-iptables-util-chains',
     'rotate-certificates',
     'rotate-server-certificates',
+    compactNodeFlag.name,
     permissivePodsFlag.name,
   ]),
 }

@@ -1,7 +1,9 @@
 /**
  * Starts `quorate kubelet`. With a CRI runtime, all pods run in it, including those whose `quorate/NAME` images name Quorate's components.
- * Otherwise static pods of those components run in this process, and other pods run as host processes (the endpoint `process:`) or are simulated.
+ * The exception is a static pod without the annotation `quorate.dev/run-as`, as on a compact node, which runs in this process.
+ * Without a CRI runtime, static pods of those components run in this process, and other pods run as host processes (the endpoint `process:`) or are simulated.
  */
+import { chmodSync } from 'node:fs'
 import { hostname, uptime } from 'node:os'
 import { certificateFiles } from '../../apiserver/http/certificate-files.js'
 import type { Metrics } from '../../base/metrics.js'
@@ -47,7 +49,7 @@ import { sweepRegularly } from '../../kubelet/host/sweep.js'
 import { guardProcess } from '../../kubelet/runtimes/native/guard-process.js'
 import { prepareCodeCaches } from '../../component-base/code-caches.js'
 import { containerComponents, programOf } from '../../component-base/components/programs.js'
-import { permissivePodsFlag } from '../../component-base/flags/own-flags.js'
+import { permissivePodsFlag, compactNodeFlag } from '../../component-base/flags/own-flags.js'
 import { table } from './flags.js'
 import { componentMetrics } from '../../component-base/process-metrics.js'
 import { readFlagPath } from '../../component-base/flags/flag-files.js'
@@ -57,16 +59,14 @@ import { supportedTlsLimits, tlsLimits } from '../tls-limits.js'
 import { flagDocuments } from './config-sources.js'
 import { ignoredKubeletFlags } from './ignored-fields.js'
 import { withPrefix } from './with-prefix.js'
+import { SharedEvents } from '../../client/shared-events.js'
+import { type ControlServer, serveControl } from '../../base/node/control-socket.js'
+import { compactControlSocket } from '../../manifests/host-paths.js'
+import { placeOnCompactNode } from './compact-placement.js'
+import { handleControlRequest, type KubeletControl } from './control.js'
 
 /** A running kubelet, with operations for the process that hosts it. */
-export interface KubeletComponent extends RunningComponent {
-  /** Crashes one static pod component, as SIGKILL would. Returns false if it is not running. */
-  crashComponent(name: string): boolean
-  /** Returns the error of each invalid manifest file. */
-  manifestErrors(): ReadonlyMap<string, string>
-  /** The static pods of the node with their status as the kubelet knows it, whether or not an API server does. */
-  staticPods(): readonly Pod[]
-}
+export type KubeletComponent = RunningComponent & KubeletControl
 
 export const kubelet: ComponentMain = {
   name: 'kubelet',
@@ -112,21 +112,34 @@ export function startKubeletComponent(argv: readonly string[], deps: KubeletDeps
       '--kubeconfig is required: standalone mode is not implemented',
       'Specify a kubeconfig file, for example --kubeconfig=/etc/kubernetes/kubelet.conf.',
     )
+  const hosted = flags.bool(compactNodeFlag.name) ? { ...deps, sharedEvents: new SharedEvents() } : deps
   let parts: Parts | undefined
   const component = running(async (fail, signal) => {
-    const started = await start(flags, deps, { fail, signal })
+    const started = await start(flags, hosted, { fail, signal })
     parts = started
     return started
   })
+  return { ...component, ...controlOf(() => parts) }
+}
+
+/** `started` returns undefined until the kubelet has started. */
+function controlOf(started: () => Parts | undefined): KubeletControl {
   return {
-    ...component,
-    crashComponent: (name) => {
-      const found = [...(parts?.runtime.pods() ?? [])].find(({ containers }) => containers.some((container) => container.name === name))
-      return found !== undefined && (parts?.runtime.crash(found.namespace, found.name, name) ?? false)
+    crashComponent(name) {
+      const runtime = started()?.runtime
+      const found = [...(runtime?.pods() ?? [])].find(({ containers }) => containers.some((container) => container.name === name))
+      return found !== undefined && (runtime?.crash(found.namespace, found.name, name) ?? false)
     },
-    manifestErrors: () => parts?.manifests.errors ?? new Map(),
-    staticPods: () => staticPodsOf(parts?.kubelet),
+    manifestErrors: () => started()?.manifests.errors ?? new Map(),
+    staticPods: () => staticPodsOf(started()?.kubelet),
   }
+}
+
+async function serveCompactControl(socket: string, parts: Parts): Promise<ControlServer> {
+  const control = controlOf(() => parts)
+  const server = await serveControl(socket, (request) => handleControlRequest(control, request))
+  chmodSync(socket, 0o600)
+  return server
 }
 
 /** Starts TLS bootstrapping. Returns undefined if it is not configured or the kubelet already has credentials. */
@@ -198,6 +211,8 @@ async function start(
   const rootDir = resolvePath(flags.string('root-dir'))
   // Until the kubeconfig exists, use the bootstrap kubeconfig, which names the same server.
   const kubeconfig = resolvePath(flags.string(granted ? 'bootstrap-kubeconfig' : 'kubeconfig'))
+  const isCompact = flags.bool(compactNodeFlag.name)
+  if (hasMachine && !isCompact) prepareCodeCaches(containerComponents())
   const real = await otherRuntime(config.runtimeEndpoint, {
     configuration: config.configuration,
     rootDir,
@@ -242,7 +257,7 @@ async function start(
   })
   real?.start(kubelet, mixed)
   // Start the static pods first, because the servers below may depend on one of them.
-  const manifests = followManifests(config, node.name, kubelet, deps)
+  const manifests = followManifests(config, { nodeName: node.name, isCompact }, kubelet, deps)
   const stopSweeping = real ? sweepRegularly(real, kubelet, deps) : () => undefined
   const certificates = kubeletCertificates({
     deps,
@@ -277,6 +292,7 @@ async function start(
     if (api) servers.push(api)
     certificates.start(api)
     if (hasMachine) servers.push(await (await import('../../kubelet/host/pods-api.js')).servePodsApi(rootDir, kubelet))
+    if (isCompact) servers.push(await serveCompactControl(resolvePath(compactControlSocket), { kubelet, runtime, manifests }))
     if (config.healthzPort > 0) servers.push(await serveHealthz(config.healthzBindAddress, config.healthzPort))
   } catch (error) {
     await stop()
@@ -290,7 +306,6 @@ async function otherRuntime(endpoint: string | undefined, options: ProcessNodeOp
   if (endpoint === undefined) return undefined
   if (endpoint === 'process:') return (await import('../../kubelet/host/process-node.js')).openProcessNode(options)
   const components = containerComponents()
-  prepareCodeCaches(components)
   return (await import('../../kubelet/host/cri-node.js')).openCriNode({ ...options, endpoint, components })
 }
 
@@ -307,7 +322,7 @@ function isNativeOnHost(pod: Pod): boolean {
   return isStaticComponent(pod) && pod.spec?.hostNetwork === true
 }
 
-/** Earlier releases wrote manifests without the annotation. They may lack mounts or capabilities, so they do not run in containers. */
+/** The manifests of compact nodes have no annotation. Nor do those of earlier releases, which may lack the mounts for a container. */
 function isUnmarkedControlPlane(pod: Pod): boolean {
   return isNativeOnHost(pod) && pod.metadata.annotations?.[runAsAnnotation] !== 'container'
 }
@@ -364,7 +379,7 @@ async function serveApi(
 
 function followManifests(
   { staticPodPath, fileCheckMs }: KubeletConfig,
-  nodeName: string,
+  { nodeName, isCompact }: { nodeName: string; isCompact: boolean },
   kubelet: Kubelet,
   deps: HostedDeps,
 ): ManifestDirectory {
@@ -375,6 +390,7 @@ function followManifests(
     nodeName,
     directory: resolvePath(staticPodPath || '/etc/kubernetes/manifests'),
     rescanMs: fileCheckMs,
+    adapt: isCompact ? (pod, file) => placeOnCompactNode(pod, file, logger) : undefined,
     onPods: (pods) => kubelet.setStaticPods(pods),
   })
   if (staticPodPath !== '') manifests.start()

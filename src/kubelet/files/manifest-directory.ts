@@ -2,7 +2,7 @@
  * Loads static pods from a manifest directory, which it watches and also rescans periodically. An unreadable or invalid file is skipped,
  * and its error is logged once and stored in `errors`.
  */
-import { type FSWatcher, readdirSync, statSync, watch } from 'node:fs'
+import { type FSWatcher, readdirSync, type Stats, statSync, watch } from 'node:fs'
 import { join } from 'node:path'
 import { yamlFileMaxBytes } from '../../api/codec/yaml/yaml-file.js'
 import type { Cancel, Clock } from '../../base/clock.js'
@@ -19,6 +19,8 @@ export interface ManifestDirectoryOptions {
   readonly logger: Logger
   /** The fileCheckFrequency setting. */
   readonly rescanMs?: number
+  /** Returns the pod to run for a manifest that is new or has changed. */
+  readonly adapt?: ((pod: Pod, file: Stats) => Pod) | undefined
   /** Called with all pods at the start and after each change. */
   onPods(pods: readonly Pod[]): void
 }
@@ -115,17 +117,18 @@ export class ManifestDirectory {
 
   /** True when the file has changed. */
   #read(name: string): boolean {
-    const { directory, nodeName, clock, logger } = this.#options
+    const { directory, nodeName, clock, logger, adapt } = this.#options
     const file = join(directory, name)
     let text = ''
     try {
+      const stats = statSync(file)
       // Opening a named pipe would block the kubelet.
-      if (!statSync(file).isFile()) throw new Error(`${file} is not a regular file`)
+      if (!stats.isFile()) throw new Error(`${file} is not a regular file`)
       text = readTextFile(file, yamlFileMaxBytes)
       if (this.#files.get(name)?.text === text) return false
       const warn = (problem: string) => logger.warn('Ignoring part of a manifest', { problem })
       const pod = staticPodOf(text, { nodeName, file, seenAtMs: clock.now(), warn })
-      this.#files.set(name, { text, pod })
+      this.#files.set(name, { text, pod: adapt?.(pod, stats) ?? pod })
       this.errors.delete(name)
     } catch (error) {
       this.#files.set(name, { text, pod: undefined })

@@ -13,7 +13,7 @@ import { informerFactory } from '../../client/informers/informers.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { resources } from '../../client/resources.js'
 import { connectThrough, connectTo } from '../linux/container-host/tunnel.js'
-import { serveControl } from '../home/control.js'
+import { serveControl } from '../../base/node/control-socket.js'
 import { Forwarder } from './forwarder.js'
 import { clusterForwards, type Forward, loopback, viaNodePort, viaPodPort } from './forwards.js'
 

@@ -9,7 +9,7 @@ import { resources } from '../../client/resources.js'
 import { connectAsAdmin } from '../api/api-access.js'
 import { openCluster } from '../clusters.js'
 import type { LocalContext } from '../context.js'
-import { sendControlRequest } from '../home/control.js'
+import { sendControlRequest } from '../../base/node/control-socket.js'
 import { clusterPaths, servicesSocket } from '../home/paths.js'
 import type { ForwardStatus } from './forwarder.js'
 

@@ -1,7 +1,7 @@
 import type { KubeObject, UnknownObject } from '../../../api/object.js'
 import { dnsManifests } from '../../../dns/manifests.js'
 import { kubeProxyManifests } from '../../../proxy/manifests.js'
-import { networkManifests } from '../../../network/manifests.js'
+import { networkManifests, networkName } from '../../../network/manifests.js'
 import { nativeImage, nativeTag } from '../../../manifests/images.js'
 import type { Backend } from '../../../network/routes/plan.js'
 import { usesBuiltInNetwork } from '../../config/addons.js'
@@ -9,10 +9,12 @@ import { defaultBackend } from '../../config/network.js'
 import { loadBalancerUrl } from '../../endpoint/configuration.js'
 import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { ensureObjects } from '../../objects/ensure.js'
-import { installedBackend } from '../../objects/network-backend.js'
+import { installedBackend, withStoredBackend } from '../../objects/network-backend.js'
 import { joinCommand } from '../../tokens/join-command.js'
 import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext, patched } from './context.js'
+import { hasCompactNodes } from '../../config/feature-gates.js'
+import { type HostedAddon, hostedAddonObjects, writeHostedAddon } from '../../compact/addons.js'
 
 export const addonPhase: Phase<InitContext> = {
   name: 'addon',
@@ -23,8 +25,9 @@ export const addonPhase: Phase<InitContext> = {
       description: 'Install CoreDNS',
       when: ({ cluster }) => cluster.dns.disabled !== true,
       async run(context) {
-        const { client, print } = context
-        await ensureObjects(await client(), dnsObjects(context))
+        const { client, print, cluster } = context
+        // A compact cluster gets its second replica with its second control plane node.
+        await ensureObjects(await client(), dnsObjects(context, hasCompactNodes(cluster) ? 1 : undefined))
         print('[addons] Applied essential addon: CoreDNS')
       },
     },
@@ -33,7 +36,7 @@ export const addonPhase: Phase<InitContext> = {
       description: 'Install kube-proxy',
       when: ({ cluster }) => cluster.proxy.disabled !== true,
       async run(context) {
-        await ensureObjects(await context.client(), kubeProxyObjects(context))
+        await installNodeAddon(context, 'kube-proxy', kubeProxyObjects(context))
         context.print('[addons] Applied essential addon: kube-proxy')
       },
     },
@@ -52,9 +55,22 @@ export const addonPhase: Phase<InitContext> = {
 /** Creates or updates the objects of the built-in pod network. */
 export async function installNetwork(context: InitContext, backend: Backend): Promise<void> {
   const objects = networkManifests({ image: nativeImage('network'), server: serverOfNodes(context), backend, hostPid: true })
-  await ensureObjects(await context.client(), objects)
+  await installNodeAddon(context, networkName, hasCompactNodes(context.cluster) ? withStoredBackend(objects, backend) : objects)
   context.print('[addons] Applied addon: pod network')
   context.print(`[addons] The pod network uses the ${backend} backend`)
+}
+
+/** Installs an addon that runs on every node. Compact nodes have static pods in place of its DaemonSet. */
+async function installNodeAddon(context: InitContext, name: HostedAddon, objects: readonly KubeObject[]): Promise<void> {
+  const { cluster, files, clock, init, dryRun, print } = context
+  const client = await context.client()
+  if (!hasCompactNodes(cluster)) return ensureObjects(client, objects)
+  const shared = objects.filter(({ kind }) => kind !== 'DaemonSet')
+  await ensureObjects(client, shared)
+  // The token controller deletes a Secret whose ServiceAccount does not exist yet.
+  await ensureObjects(client, hostedAddonObjects(name))
+  if (dryRun) return print(`[dryrun] Would write the credentials and the static Pod manifest of ${name}`)
+  await writeHostedAddon(name, { client, files, clock, nodeName: init.nodeRegistration.name, timeout: init.timeouts.kubernetesAPICall })
 }
 
 /** Returns the objects of kube-proxy, with the administrator's patches. */

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { parse } from 'yaml'
 import type { ConfigMap, Node, Secret, Service } from '../../../api/types/core-v1.js'
 import type { DaemonSet } from '../../../api/types/apps-v1.js'
@@ -17,7 +17,7 @@ import { nodeFiles } from '../../machine/node-files.js'
 import { tokenOf } from '../../objects/bootstrap-token.js'
 import { assertShared, writeShared } from '../../objects/kubeadm-certs.js'
 import { readClusterConfiguration } from '../../objects/kubeadm-config.js'
-import { hasBuiltInNetwork } from '../../objects/network-backend.js'
+import { hasBuiltInNetwork, installedBackend } from '../../objects/network-backend.js'
 import { runPhases } from '../phase.js'
 import { upgradeAddonPhase } from '../upgrade/addon.js'
 import type { UpgradeContext } from '../upgrade/context.js'
@@ -26,6 +26,14 @@ import { certsPhase } from './certs.js'
 import { bootstrapTokenPhase, markControlPlanePhase } from './cluster.js'
 import type { InitContext } from './context.js'
 import { uploadCertsPhase, uploadConfigPhase } from './upload.js'
+import { defaultCluster } from '../../config/defaults.js'
+import { realClock } from '../../../base/real-clock.js'
+import { kubeconfigPhase } from './kubeconfig.js'
+import { controlPlanePhase, etcdPhase } from './control-plane.js'
+import { kubeletStartPhase } from './kubelet.js'
+import { hostedAddons } from '../../compact/addons.js'
+import { isCompactNode } from '../../compact/node.js'
+import { manifestDirectory } from '../../manifests/manifests.js'
 
 const nowMs = Date.UTC(2026, 0, 1)
 const text = `
@@ -274,5 +282,31 @@ describe('phases of init that use the API', () => {
     const taints = (spec?.taints ?? []).map(({ key, effect }) => `${key}:${effect}`)
     expect(taints).toEqual(expect.arrayContaining(['example.com/own:NoExecute', 'node-role.kubernetes.io/control-plane:NoSchedule']))
     expect(new Set(taints).size).toBe(taints.length)
+  })
+})
+
+describe('a cluster of compact nodes', () => {
+  it('has hosted static pods with their own tokens in place of DaemonSets', async () => {
+    const base = await context()
+    const cluster = defaultCluster({ featureGates: { CompactNodes: true }, networking: { podSubnet: '10.244.0.0/16' } })
+    const service = { ...base.service, start: async () => undefined }
+    const made: InitContext = { ...base, cluster, service, clock: realClock(), network: { backend: 'host-gw' } }
+    const secrets = api.client.resource<Secret>(resources.secrets)
+    const issueToken = (name: string) =>
+      vi.waitFor(() => secrets.patch('kube-system', `${name}-token`, { type: 'merge', body: { data: { token: btoa(name) } } }), 20_000)
+    await runPhases([kubeconfigPhase, etcdPhase, controlPlanePhase, kubeletStartPhase], made)
+    await Promise.all([runPhases([addonPhase], made), ...hostedAddons.map(issueToken)])
+
+    const { files } = made
+    const manifests = files.list(manifestDirectory).map((name) => files.read(`${manifestDirectory}/${name}`))
+    expect(manifests).toHaveLength(6)
+    expect(manifests.join()).not.toContain('run-as')
+    expect(manifests.join()).toContain('--backend=host-gw')
+    expect(await installedBackend(api.client)).toBe('host-gw')
+    expect(isCompactNode(files)).toBe(true)
+    expect(cluster.encryptionAlgorithm).toBe('ECDSA-P256')
+    for (const name of hostedAddons) expect(files.read(`/var/lib/quorate/${name}/token`)).toBe(name)
+    expect((await api.client.resource(resources.daemonSets).list({})).items).toEqual([])
+    expect(await api.client.resource(resources.deployments).get('kube-system', 'coredns')).toMatchObject({ spec: { replicas: 1 } })
   })
 })

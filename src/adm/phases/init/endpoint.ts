@@ -13,6 +13,7 @@ import { writePod } from '../../manifests/manifests.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext } from './context.js'
+import { hostedIfCompact } from '../../compact/node.js'
 
 const pollMs = 200
 
@@ -39,7 +40,8 @@ export const endpointPhase: Phase<InitContext> = {
       run({ print, files, init, cluster, endpoint }) {
         const address = endpoint?.virtualIP ?? ''
         print(`[endpoint] Creating static Pod manifest for the virtual IP ${address}`)
-        writePod(files, virtualIpPod({ address, caFile: `${cluster.certificatesDir}/ca.crt`, nodeName: init.nodeRegistration.name }))
+        const pod = virtualIpPod({ address, caFile: `${cluster.certificatesDir}/ca.crt`, nodeName: init.nodeRegistration.name })
+        writePod(files, hostedIfCompact(pod, cluster))
       },
     },
   ],

@@ -11,6 +11,8 @@ import type { NodeFiles } from '../../machine/node-files.js'
 import { waitForApi } from '../../machine/wait-for-api.js'
 import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext, patched } from './context.js'
+import { compactFlagsText } from '../../compact/node.js'
+import { hasCompactNodes } from '../../config/feature-gates.js'
 
 export const kubeletStartPhase: Phase<InitContext> = {
   name: 'kubelet-start',
@@ -18,7 +20,8 @@ export const kubeletStartPhase: Phase<InitContext> = {
   async run(context) {
     const { print, cluster, kubelet, files, init, service, hostname } = context
     print(`[kubelet-start] Writing kubelet environment file with flags to file "${kubeletFlagsPath}"`)
-    files.write(kubeletFlagsPath, flagsText(kubeletFlags(init.nodeRegistration, hostname)), 0o600)
+    const flags = kubeletFlags(init.nodeRegistration, hostname)
+    files.write(kubeletFlagsPath, hasCompactNodes(cluster) ? compactFlagsText(flags) : flagsText(flags), 0o600)
     print(`[kubelet-start] Writing kubelet configuration to file "${kubeletConfigPath}"`)
     const own = withHostSettings(kubeletConfiguration(cluster, kubelet), { files, node: init.nodeRegistration })
     files.write(kubeletConfigPath, kubeletConfigurationText(patched(context, 'kubeletconfiguration', own)))

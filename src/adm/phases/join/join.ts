@@ -4,6 +4,7 @@ import type { JoinContext } from './context.js'
 import { controlPlaneJoinPhase, etcdJoinPhase, joinWaitControlPlanePhase, prepareControlPlanePhase } from './control-plane.js'
 import { spreadDnsPhase } from './spread-dns.js'
 import { joinKubeletStartPhase, joinPreflightPhase, kubeletWaitBootstrapPhase } from './worker.js'
+import { compactAddonsPhase } from './compact.js'
 
 export const joinPhases: readonly Phase<JoinContext>[] = [
   joinPreflightPhase,
@@ -11,6 +12,7 @@ export const joinPhases: readonly Phase<JoinContext>[] = [
   joinKubeletStartPhase,
   etcdJoinPhase,
   kubeletWaitBootstrapPhase,
+  compactAddonsPhase,
   controlPlaneJoinPhase,
   joinWaitControlPlanePhase,
   spreadDnsPhase,

@@ -5,12 +5,14 @@
  */
 import { isReady } from '../../../api/conditions.js'
 import { ignoreNotFound } from '../../../api/status.js'
+import type { Deployment } from '../../../api/types/apps-v1.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { messageOf } from '../../../base/errors.js'
 import { poll } from '../../../base/poll.js'
 import { resources } from '../../../client/resources.js'
 import type { Phase } from '../phase.js'
 import type { JoinContext } from './context.js'
+import { hasCompactNodes } from '../../config/feature-gates.js'
 
 const waitMs = 30_000
 const pollMs = 500
@@ -22,12 +24,27 @@ export const spreadDnsPhase: Phase<JoinContext> = {
   when: ({ join }) => join.controlPlane !== undefined,
   would: () => 'move a CoreDNS replica if all replicas run on one node',
   async run(context) {
-    if ((await context.configuration()).dns.disabled === true) return
+    const cluster = await context.configuration()
+    if (cluster.dns.disabled === true) return
+    const act = hasCompactNodes(cluster) ? addSecondReplica : spread
     // The node has joined by now, so a failure here must not make the user reset it.
-    await spread(context).catch((error: unknown) =>
+    await act(context).catch((error: unknown) =>
       context.print(`[spread-coredns] WARNING: cannot spread the CoreDNS replicas: ${messageOf(error)}\n\t${nextStep}`),
     )
   },
+}
+
+/** A cluster of compact nodes starts with one replica. Its anti-affinity sends the second to a node that accepts pods by then. */
+async function addSecondReplica({ admin, clock, join, print }: JoinContext): Promise<void> {
+  const client = await admin()
+  const deployments = client.resource<Deployment>(resources.deployments)
+  const deployment = await ignoreNotFound(deployments.get('kube-system', 'coredns'))
+  if (deployment?.spec?.replicas !== 1) return
+  const readNode = (): Promise<Node> => client.resource<Node>(resources.nodes).get('', join.nodeRegistration.name)
+  // Without an available replica, the cluster may have no pod network yet.
+  if (deployment.status?.availableReplicas) await poll({ clock, timeoutMs: waitMs, intervalMs: pollMs }, readNode, acceptsPods)
+  await deployments.patch('kube-system', 'coredns', { type: 'merge', body: { spec: { replicas: 2 } } })
+  print('[spread-coredns] Scaled CoreDNS to 2 replicas')
 }
 
 async function spread({ admin, clock, join, print }: JoinContext): Promise<void> {

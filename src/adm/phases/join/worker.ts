@@ -33,6 +33,8 @@ import { kubeletFlags, withHostSettings } from '../init/kubelet.js'
 import type { Phase } from '../phase.js'
 import { startOver } from '../setup.js'
 import type { JoinContext } from './context.js'
+import { compactFlagsText } from '../../compact/node.js'
+import { joinsCompactCluster } from './compact.js'
 
 const pollMs = 200
 /** A larger clock skew makes the timestamps in logs and events misleading. */
@@ -62,7 +64,8 @@ export const joinPreflightPhase: Phase<JoinContext> = {
 
 /** Only warns, because the plugins can still be installed after the node has joined. */
 async function checkPodNetwork(context: JoinContext, checked: PreflightContext): Promise<void> {
-  const builtInNetwork = await hasBuiltInNetwork(await context.client())
+  // A cluster of compact nodes has no DaemonSet that would show its pod network.
+  const builtInNetwork = (await joinsCompactCluster(context)) ? undefined : await hasBuiltInNetwork(await context.client())
   // Without that permission, the node may not be allowed to read the configuration either.
   const podSubnet = builtInNetwork === undefined ? undefined : (await context.configuration()).networking.podSubnet
   const families = new Set([...(checked.families ?? []), ...familiesOf([podSubnet])])
@@ -91,7 +94,8 @@ export const joinKubeletStartPhase: Phase<JoinContext> = {
     for (const warning of await kubeletWarnings(own, context.patches)) print(`[kubelet-start] WARNING: ${warning}`)
     files.write(kubeletConfigPath, kubeletConfigurationText(context.patches?.apply('kubeletconfiguration', own) ?? own))
     print(`[kubelet-start] Writing kubelet environment file with flags to file "${kubeletFlagsPath}"`)
-    files.write(kubeletFlagsPath, flagsText(kubeletFlags(join.nodeRegistration, hostname)))
+    const flags = kubeletFlags(join.nodeRegistration, hostname)
+    files.write(kubeletFlagsPath, (await joinsCompactCluster(context)) ? compactFlagsText(flags) : flagsText(flags))
     writeWithBackup(files, join.caCertPath, found.caPem, 0o644)
     files.write(bootstrapKubeconfigPath, bootstrapKubeconfigText(found, token))
     if ((await context.endpoint()).nodeLoadBalancer) await prepareLoadBalancer(context, found)

@@ -1,7 +1,7 @@
 /** The requests that commands send to a node process over its control socket. */
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { LocalContext } from '../../context.js'
-import { sendControlRequest } from '../../home/control.js'
+import { sendControlRequest } from '../../../base/node/control-socket.js'
 import type { ProcessCluster } from './process-cluster.js'
 
 /** The static pods of a node with their status, as its kubelet knows them. */

@@ -3,12 +3,11 @@
  * failure would.
  */
 import type { ComponentDeps, RunningComponent } from '../../../../base/component.js'
-import { QuorateError } from '../../../../base/errors.js'
 import type { HostedDeps } from '../../../../client/hosted.js'
 import { SharedEvents } from '../../../../client/shared-events.js'
 import { running } from '../../../../component-base/components/component.js'
-import { type KubeletComponent, startKubeletComponent } from '../../../../components/kubelet/main.js'
-import { type ControlRequest, serveControl } from '../../../home/control.js'
+import { startKubeletComponent } from '../../../../components/kubelet/main.js'
+import { serveControl } from '../../../../base/node/control-socket.js'
 import { byAddress } from './by-address.js'
 import { resolveOnNode } from './node-root.js'
 import type { Mount } from '../../../config/layout/settings.js'
@@ -16,6 +15,7 @@ import { type ServiceAccessConfig, startServiceAccess } from '../../../services/
 import { nodeNetwork, type TunnelConfig } from './network.js'
 import type { UpstreamNodeConfig } from './upstream/config.js'
 import type { UpstreamNode } from './upstream/upstream-node.js'
+import { handleControlRequest } from '../../../../components/kubelet/control.js'
 
 /** The configuration that `quorate machine --config FILE` reads. */
 export interface MachineConfig {
@@ -71,19 +71,4 @@ export function startMachine(config: MachineConfig, deps: ComponentDeps): Runnin
 /** The code is loaded on demand, so that other nodes do not hold it. */
 async function startUpstream(config: MachineConfig, deps: HostedDeps): Promise<UpstreamNode | undefined> {
   return config.upstream && (await import('./upstream/upstream-node.js')).startUpstreamNode(config, config.upstream, deps)
-}
-
-/** Handles a request on the control socket. */
-function handleControlRequest(kubelet: KubeletComponent, { op, component }: ControlRequest): unknown {
-  switch (op) {
-    case 'pods':
-      return kubelet.staticPods()
-    case 'faults':
-      return Object.fromEntries(kubelet.manifestErrors())
-    case 'kill':
-      if (!kubelet.crashComponent(String(component))) throw new QuorateError('NotRunning', `${String(component)} is not running`)
-      return undefined
-    default:
-      throw new QuorateError('BadRequest', `unknown operation ${op}`)
-  }
 }

@@ -1,8 +1,8 @@
 /** The control socket of a node process. Each request and response is one line of JSON. Only the cluster's owner can connect. */
 import { rmSync } from 'node:fs'
 import { connect, createServer, type Socket } from 'node:net'
-import { messageOf, QuorateError } from '../../base/errors.js'
-import { isPipe } from '../../base/local-socket.js'
+import { messageOf, QuorateError } from '../errors.js'
+import { isPipe } from '../local-socket.js'
 
 export interface ControlRequest {
   readonly op: string
