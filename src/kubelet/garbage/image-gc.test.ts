@@ -3,9 +3,9 @@ import { silentLogger } from '../../base/logger.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { ImageCollector, type StoredImage } from './image-gc.js'
 
-function setUp(more: { maxAgeMs?: number; availableBytes?: number } = {}) {
+function setUp(more: { maxAgeMs?: number; availableBytes?: number; highPercent?: number } = {}) {
   const clock = new VirtualClock()
-  const images: StoredImage[] = ['old', 'middle', 'new', 'used'].map((id) => ({ id, sizeBytes: 10, pinned: false }))
+  const images: StoredImage[] = ['old', 'middle', 'new', 'used'].map((id) => ({ id, sizeBytes: 10, pinned: false, isLoaded: id === 'new' }))
   images.push({ id: 'pause', sizeBytes: 10, pinned: true })
   const used = new Set(['old', 'middle', 'new', 'used'])
   const disk = { capacityBytes: 100, availableBytes: more.availableBytes ?? 10 }
@@ -13,7 +13,7 @@ function setUp(more: { maxAgeMs?: number; availableBytes?: number } = {}) {
   const collector = new ImageCollector({
     clock,
     logger: silentLogger,
-    highPercent: 85,
+    highPercent: more.highPercent ?? 85,
     lowPercent: 80,
     minAgeMs: 120_000,
     maxAgeMs: more.maxAgeMs ?? 0,
@@ -65,6 +65,18 @@ describe('image garbage collection', () => {
     expect(warnings).toEqual([
       'Failed to garbage collect required amount of images. Attempted to free 20 bytes, but only found 0 bytes eligible to free.',
     ])
+  })
+
+  it('ignores a full disk at a threshold of 100, and keeps loaded images under disk pressure', async () => {
+    const { clock, collector, used, warnings, ids } = setUp({ highPercent: 100, availableBytes: 0 })
+    used.clear()
+    await collector.collect()
+    await clock.advance(200_000)
+    await collector.collect()
+    expect(ids()).toHaveLength(5)
+    expect(warnings).toEqual([])
+    await collector.removeUnused()
+    expect(ids()).toEqual(['new', 'pause'])
   })
 
   it('removes images that were unused for the maximum age, regardless of free space (KEP-4210)', async () => {

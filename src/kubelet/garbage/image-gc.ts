@@ -19,12 +19,15 @@ export interface StoredImage {
   readonly sizeBytes: number
   /** A pinned image, such as the sandbox image, is never removed. */
   readonly pinned: boolean
+  /** True if the image came from an archive, so that no registry may have it. */
+  readonly isLoaded?: boolean
 }
 
 export interface ImageCollectorOptions {
   readonly clock: Clock
   readonly logger: Logger
   readonly store: ImageStore
+  /** 100 disables the threshold, and also keeps loaded images under disk pressure. */
   readonly highPercent: number
   readonly lowPercent: number
   readonly minAgeMs: number
@@ -38,6 +41,7 @@ interface ImageRecord {
   lastUsedMs: number
   sizeBytes: number
   pinned: boolean
+  isLoaded: boolean
 }
 
 /** Upstream's imageGCPeriod. */
@@ -83,6 +87,7 @@ export class ImageCollector {
     // Usage from before a restart is unknown, so ages count from the kubelet's start.
     if (maxAgeMs > 0 && nowMs - this.#startedMs > maxAgeMs)
       for (const [id, seen] of this.#imagesInEvictionOrder(used, nowMs)) if (nowMs - seen.lastUsedMs > maxAgeMs) await this.#remove(id)
+    if (highPercent === 100) return
     const disk = await store.fileSystem()
     if (!disk || disk.capacityBytes === 0) return
     const percent = 100 - Math.floor((disk.availableBytes * 100) / disk.capacityBytes)
@@ -99,7 +104,8 @@ export class ImageCollector {
   async removeUnused(): Promise<void> {
     const nowMs = this.#options.clock.now()
     const used = await this.#detect(nowMs)
-    for (const [id] of this.#imagesInEvictionOrder(used, nowMs)) await this.#remove(id)
+    const keepsLoaded = this.#options.highPercent === 100
+    for (const [id, { isLoaded }] of this.#imagesInEvictionOrder(used, nowMs)) if (!(isLoaded && keepsLoaded)) await this.#remove(id)
   }
 
   async #detect(nowMs: number): Promise<ReadonlySet<string>> {
@@ -107,10 +113,10 @@ export class ImageCollector {
     const [images, used] = await Promise.all([store.images(), store.inUse()])
     const present = new Set(images.map(({ id }) => id))
     for (const id of this.#seen.keys()) if (!present.has(id)) this.#seen.delete(id)
-    for (const { id, sizeBytes, pinned } of images) {
-      const seen = this.#seen.get(id) ?? { firstMs: nowMs, lastUsedMs: 0, sizeBytes, pinned }
+    for (const { id, sizeBytes, pinned, isLoaded = false } of images) {
+      const seen = this.#seen.get(id) ?? { firstMs: nowMs, lastUsedMs: 0, sizeBytes, pinned, isLoaded }
       this.#seen.set(id, seen)
-      Object.assign(seen, { sizeBytes, pinned })
+      Object.assign(seen, { sizeBytes, pinned, isLoaded })
       if (used.has(id)) seen.lastUsedMs = nowMs
     }
     return used

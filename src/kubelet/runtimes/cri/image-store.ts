@@ -11,17 +11,28 @@ export interface CriImageStoreOptions {
 export function criImageStore({ client, fileSystem }: CriImageStoreOptions): ImageStore {
   return {
     fileSystem,
-    images: async () => (await client.listImages()).map(({ id, size = 0, pinned = false }) => ({ id, sizeBytes: size, pinned })),
-    async inUse() {
-      const [containers, images, sandboxImage] = await Promise.all([client.listContainers(), client.listImages(), client.sandboxImage()])
-      // A container can refer to its image by ID, digest or tag.
-      const ids = new Map(
-        images.flatMap(({ id, repoTags = [], repoDigests = [] }) => [id, ...repoTags, ...repoDigests].map((name) => [name, id])),
-      )
-      // Older runtimes cannot pin images, so keep the sandbox image, and the demo image, which no registry serves.
-      const used = [sandboxImage, demoImage, ...containers.flatMap(({ image, imageRef }) => [image?.image, imageRef])]
-      return new Set(used.flatMap((name) => (name === undefined ? [] : (ids.get(name) ?? name))))
+    async images() {
+      const images = await client.listImages()
+      return images.map(({ id, size = 0, pinned = false, repoDigests = [] }) => ({
+        id,
+        sizeBytes: size,
+        pinned,
+        isLoaded: repoDigests.length === 0,
+      }))
     },
+    inUse: () => imagesInUse(client),
     remove: (id) => client.removeImage(id),
   }
+}
+
+/** Returns the IDs of the images that the node needs, including those of exited containers. */
+export async function imagesInUse(client: CriImageStoreOptions['client']): Promise<ReadonlySet<string>> {
+  const [containers, images, sandboxImage] = await Promise.all([client.listContainers(), client.listImages(), client.sandboxImage()])
+  // A container can refer to its image by ID, digest or tag.
+  const ids = new Map(
+    images.flatMap(({ id, repoTags = [], repoDigests = [] }) => [id, ...repoTags, ...repoDigests].map((name) => [name, id])),
+  )
+  // Older runtimes cannot pin images, so keep the sandbox image, and the demo image, which no registry serves.
+  const used = [sandboxImage, demoImage, ...containers.flatMap(({ image, imageRef }) => [image?.image, imageRef])]
+  return new Set(used.flatMap((name) => (name === undefined ? [] : (ids.get(name) ?? name))))
 }
