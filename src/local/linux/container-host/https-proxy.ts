@@ -15,6 +15,9 @@ import { connectByProxy } from '../../../client/https/dial.js'
 import { proxyFromEnvironment } from '../../../client/https/proxy-settings.js'
 import { join, type Relay } from '../../relay.js'
 
+/** Node.js abandons an address when it tries the next one, so its default is too short for a distant registry. */
+const attemptTimeoutMs = 5_000
+
 const closed = new BlockList()
 closed.addSubnet('127.0.0.0', 8, 'ipv4')
 closed.addAddress('0.0.0.0', 'ipv4')
@@ -80,10 +83,20 @@ async function tunnel(target: string, client: Socket, head: Buffer, { settings, 
 }
 
 async function connectDirectly({ host, port }: Address): Promise<Socket> {
-  const { address, family } = await lookup(host)
-  if (closed.check(address, family === 6 ? 'ipv6' : 'ipv4'))
-    throw new Error(`the proxy does not connect to ${address}, which is a local address of the host`)
-  const upstream = connect({ host: address, port, allowHalfOpen: true })
-  await once(upstream, 'connect')
+  const addresses = await lookup(host, { all: true })
+  const local = addresses.find(({ address, family }) => closed.check(address, family === 6 ? 'ipv6' : 'ipv4'))
+  if (local) throw new Error(`the proxy does not connect to ${local.address}, which is a local address of the host`)
+  // Like containerd, try each address. A second lookup could return addresses that were not checked.
+  const upstream = connect({
+    host,
+    port,
+    allowHalfOpen: true,
+    autoSelectFamily: true,
+    autoSelectFamilyAttemptTimeout: attemptTimeoutMs,
+    lookup: (_host, _options, done) => process.nextTick(done, null, addresses),
+  })
+  await once(upstream, 'connect').catch((error: unknown) => {
+    throw error instanceof AggregateError ? error.errors[0] : error
+  })
   return upstream
 }

@@ -1,7 +1,7 @@
 /** The `helm` command of a host. It runs the host's own Helm or this machine's, and downloads one if neither exists. */
 import type { ImageFile } from '../../../images/tar.js'
 import { withCredentials } from '../software/commands.js'
-import { proxyFile } from '../software/containerd-service.js'
+import { proxyFile } from '../pull-proxy.js'
 import { scriptFile } from '../software/files.js'
 import { borrowed } from '../software/programs.js'
 
