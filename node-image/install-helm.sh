@@ -1,31 +1,13 @@
 #!/bin/sh
-# Installs Helm from conda-forge, because Debian has no package. The node image's build runs this, and so does a host without that image.
-# micromamba has a pinned checksum, and verifies Helm against the checksum in the channel's index.
+# Installs Helm from conda-forge on a host without the node image, because Debian has no package.
 set -eu
 umask 022
+. "$(dirname "$0")/conda.sh"
 
-helm_version=4.2.0
-micromamba=micromamba-2.9.0-0.tar.bz2
-case $(uname -m) in
-  x86_64) platform=linux-64 micromamba_sha256=8761c382127e6363bd9e0a2451aa3ef90d071a79133f736e2f759a3bf13040dd ;;
-  aarch64) platform=linux-aarch64 micromamba_sha256=e705ffeed90ce0659eb546e4b1e1028c9eaf0bc9cc854867b19ac5ce0ba5852f ;;
-  *) echo 'Helm can be downloaded only for amd64 and arm64.' >&2; exit 1 ;;
-esac
-channel=${QUORATE_CONDA_MIRROR:-https://conda.anaconda.org/conda-forge}
-
-# On the target's file system, the last step is atomic.
 work=$(mktemp -d /usr/local/.helm-XXXXXX)
 trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
 cd "$work"
 
-curl --fail --silent --show-error --location --retry 3 --connect-timeout 30 --speed-time 60 ${SSL_CERT_FILE:+--cacert "$SSL_CERT_FILE"} \
-  --output $micromamba "$channel/$platform/$micromamba"
-echo "$micromamba_sha256  $micromamba" | sha256sum --check
-busybox tar -xjf $micromamba bin/micromamba
-HOME=$PWD bin/micromamba create --yes --no-rc --no-deps --root-prefix "$PWD/mamba" --prefix "$PWD/conda" \
-  ${SSL_CERT_FILE:+--ssl-verify "$SSL_CERT_FILE"} --override-channels --channel "$channel" "kubernetes-helm==$helm_version"
-find mamba -type d -path '*/info/licenses' -exec cp -rT {} /usr/share/doc/helm \;
-install conda/bin/helm helm
-HOME=$PWD ./helm version
-mv helm /usr/local/bin/
+conda_install --no-deps "$helm_package"
+copy_helm

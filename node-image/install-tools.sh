@@ -3,12 +3,22 @@
 set -eu
 umask 022
 cd "$(dirname "$0")"
+. ./conda.sh
 
 packages='
-  bash-completion busybox-static ca-certificates conntrack containerd containernetworking-plugins curl dbus dnsmasq-base etcd-client
-  etcd-server init-system-helpers iproute2 iptables iputils-ping kmod kubectl less net-tools netbase nftables nodejs openssh-client
-  openssh-server openssl procps runc socat sudo systemd systemd-sysv vim wget
+  busybox-static ca-certificates conntrack containerd containernetworking-plugins curl dnsmasq-base etcd-client etcd-server
+  init-system-helpers iproute2 iptables kmod less netbase nfs-common nftables open-iscsi openssl procps runc socat systemd systemd-sysv
 '
+course_packages='bash-completion dbus iputils-ping net-tools openssh-client openssh-server sudo vim wget'
+conda_packages=nodejs=24
+# kubectl supports the API servers that are within one minor version of its own.
+kubectl_minors='36|37|38'
+
+case $QUORATE_NODE_VARIANT in
+  full) packages="$packages $course_packages" conda_packages="$conda_packages $helm_package" ;;
+  compact) ;;
+  *) echo 'QUORATE_NODE_VARIANT must be full or compact.' >&2; exit 1 ;;
+esac
 case $(dpkg --print-architecture) in
   amd64 | arm64) ;;
   *) echo 'The base image must be Debian for amd64 or arm64.' >&2; exit 1 ;;
@@ -46,19 +56,55 @@ install_debian_packages() {
   apt_get install --no-install-recommends --download-only $packages
   step 'installing Debian packages'
   apt_get install --no-install-recommends $packages
-  install -D /usr/bin/node /opt/quorate-lab/bin/node
-  # The upstream distribution installs its own /usr/bin/kubectl.
-  dpkg-divert --local --rename --divert /opt/quorate-lab/bin/kubectl /usr/bin/kubectl
   # A pod network's installer can replace a hard link, but not a symbolic link whose target its container lacks.
   mkdir -p /opt/cni/bin
   cp -lL /usr/lib/cni/* /opt/cni/bin/
 }
 
-install_helm() {
-  step 'downloading Helm'
-  collect_cas
-  SSL_CERT_FILE=$trusted sh install-helm.sh
+# Unpacks the kubectl package in a new directory. The other arguments are options for apt.
+unpack_kubectl() (
+  mkdir "$1" && chown _apt "$1" && cd "$1" && shift && apt_get "$@" download kubectl && dpkg-deb --extract kubectl_*.deb .
+)
+
+# Debian 13's kubectl is too old, so this takes the next release's. apt verifies it, and the node's own sources stay as they are.
+unpack_next_kubectl() {
+  mirror=${QUORATE_APT_MIRROR:-http://deb.debian.org/debian}
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg target=Packages] $mirror forky main" > next.list
+  mkdir -p next-lists/partial
+  set -- -o Dir::Etc::SourceList="$PWD/next.list" -o Dir::Etc::SourceParts=- -o Dir::State::Lists="$PWD/next-lists"
+  apt_get "$@" update --error-on=any && unpack_kubectl kubectl "$@" && kubectl/usr/bin/kubectl version --client
 }
+
+# The upstream distribution installs its own /usr/bin/kubectl.
+install_kubectl() {
+  step 'downloading kubectl from Debian'
+  # A mirror may have only the base image's release.
+  if ! unpack_next_kubectl; then
+    rm -rf kubectl
+    unpack_kubectl kubectl
+  fi
+  install -D kubectl/usr/bin/kubectl /opt/quorate-lab/bin/kubectl
+  install -D -m 644 -t /usr/share/doc/kubectl kubectl/usr/share/doc/kubectl/copyright
+  version=$(dpkg-deb --field kubectl/kubectl_*.deb Version)
+  echo "$version" | grep -Eq "^1\.($kubectl_minors)\." ||
+    step "Warning: the nodes get kubectl ${version%%[+-]*}, because the Debian mirror has none within the supported version skew."
+}
+
+install_conda_packages() (
+  step 'downloading conda-forge packages'
+  collect_cas
+  # conda writes this path into the libraries, so it must be one that only root can create.
+  mkdir /opt/conda-forge
+  cd /opt/conda-forge
+  SSL_CERT_FILE=$trusted
+  conda_install $conda_packages
+  if [ "$QUORATE_NODE_VARIANT" = full ]; then copy_helm; fi
+  install -D conda/bin/node /opt/quorate-lab/bin/node
+  install -D -t /opt/quorate-lab/lib $(ldd conda/bin/node | grep -o "$PWD/[^ ]*")
+  cd /
+  rm -r /opt/conda-forge
+  /opt/quorate-lab/bin/node --version
+)
 
 disable_services() {
   find /etc/systemd/system /etc/systemd/user -type l ! -lname /dev/null -delete
@@ -72,6 +118,14 @@ remove_identity() {
   # If the file were missing instead of empty, systemd would enable every service at the first boot.
   : > /etc/machine-id
   rm -f /var/lib/dbus/machine-id /etc/ssh/ssh_host_*
+  # iscsid.service replaces this line with a random name.
+  echo GenerateName=yes > /etc/iscsi/initiatorname.iscsi
+}
+
+# open-iscsi depends on udev, which never runs on a node.
+remove_hardware_database() {
+  rm -rf /usr/lib/udev/hwdb.d/* /usr/lib/udev/hwdb.bin
+  ln -sf /dev/null /etc/systemd/system/systemd-hwdb-update.service
 }
 
 # The engine copies /var into a volume for each node.
@@ -85,8 +139,10 @@ shrink_var() {
 }
 
 install_debian_packages
-install_helm
+install_kubectl
+install_conda_packages
 disable_services
 remove_identity
+remove_hardware_database
 shrink_var
 step 'saving the image'

@@ -54,7 +54,13 @@ const componentTable = 'component-base/components/mains.ts'
 const v8Tuning = 'component-base/v8-tuning.ts'
 
 /** A provider of local clusters is private, except to the list of providers and to the commands that its processes run. */
-const providerUsers = new Set(['local/clusters.ts', 'cli/machine-command.ts', 'cli/component-command.ts', 'cli/standalone/lab-gateway.ts'])
+const providerUsers = new Set([
+  'local/clusters.ts',
+  'cli/machine-command.ts',
+  'cli/component-command.ts',
+  'cli/standalone/lab-gateway.ts',
+  'cli/standalone/node-image-files.ts',
+])
 const providerOf = (path) => /^local\/providers\/([^/]+)\//.exec(path)?.[1]
 
 /** Returns a path relative to src/, with forward slashes on every system. */

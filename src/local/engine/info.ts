@@ -11,11 +11,14 @@ export interface EngineInfo {
   readonly architecture: Architecture
   readonly memoryBytes: number
   readonly cgroupV2: boolean
+  /** Podman's own report has none. */
+  readonly dockerVersion?: string | undefined
 }
 
 /** The output of `info`. The lowercase fields are Podman's, which can also be installed under the name docker. */
 interface Report {
   readonly ServerErrors?: readonly string[]
+  readonly ServerVersion?: string
   readonly Name?: string
   readonly DockerRootDir?: string
   readonly OSType?: string
@@ -72,7 +75,13 @@ export async function engineInfo(engine: Pick<Engine, 'kind' | 'run'>): Promise<
   // Docker added this field together with cgroup namespaces, which the hosts need.
   if (!cgroupVersion) throw unsupported('is too old', 'Upgrade to Docker 20.10 or later.')
   const id = `${host?.hostname ?? report.Name}:${report.store?.graphRoot ?? report.DockerRootDir}`
-  return { id, architecture, memoryBytes: host?.memTotal ?? report.MemTotal ?? 0, cgroupV2: cgroupVersion.endsWith('2') }
+  return {
+    id,
+    architecture,
+    memoryBytes: host?.memTotal ?? report.MemTotal ?? 0,
+    cgroupV2: cgroupVersion.endsWith('2'),
+    dockerVersion: report.ServerVersion,
+  }
 }
 
 /** Returns whether the engine responds and can run a lab. */

@@ -33,14 +33,14 @@ export async function buildStage(engine: Engine, stage: Stage, { architecture, p
   if (!stage.usesNetwork) args.push('--network=none')
 
   let step = stage.usesNetwork ? 'pulling the base image' : 'adding Quorate'
-  const onOutput = (text: string): void => {
-    // install-tools.sh prints these lines.
-    const next = [...text.matchAll(/==> ([\w ]+)\r?\n/g)].at(-1)?.[1]
-    if (next === undefined) return
-    step = next
-    progress.working(`Building the node image: ${step}`)
-  }
-  progress.working(`Building the node image: ${step}`)
+  // Unlike `working`, `done` also prints without a terminal.
+  const showStep = (): void => progress.done(`Building the node image: ${step}`)
+  const onOutput = messageReader((message) => {
+    if (message.startsWith('Warning:')) return progress.done(message)
+    step = message
+    showStep()
+  })
+  showStep()
   const build = engine.kind === 'docker' ? buildWithDocker : buildWithPodman
   const result = await build(engine, stage, args, { env, signal, onOutput, timeoutMs: downloadTimeoutMs })
   if (result.code === 0) return
@@ -48,6 +48,22 @@ export async function buildStage(engine: Engine, stage: Stage, { architecture, p
   throw new QuorateError('ProgramFailed', `cannot build the node image: \`${engine.kind} build\` failed while ${step}:\n${output}`, {
     remedy: remedyFor(engine, step, output),
   })
+}
+
+/** Returns a function that finds the messages of install-tools.sh in a build's output. BuildKit repeats some after a failure. */
+function messageReader(onMessage: (message: string) => void): (text: string) => void {
+  const seen = new Set<string>()
+  let unfinished = ''
+  return (text) => {
+    const lines = (unfinished + text).split(/\r?\n/)
+    unfinished = lines.pop() ?? ''
+    for (const line of lines) {
+      const message = /==> (\w[\w .,:-]*)$/.exec(line)?.[1]
+      if (message === undefined || seen.has(message)) continue
+      seen.add(message)
+      onMessage(message)
+    }
+  }
 }
 
 /** Sends the context on standard input, because snap's Docker can read neither hidden directories nor /tmp. */

@@ -4,6 +4,7 @@ import type { Engine } from '../engine.js'
 
 /** The fields that Docker and Podman both report. */
 export interface ImageDetails {
+  readonly Id: string
   readonly Architecture: string
   readonly Config?: { readonly Labels?: Readonly<Record<string, string>> | null }
 }

@@ -12,6 +12,7 @@ import { Engine } from '../engine.js'
 import type { ImageDetails } from './inspect.js'
 import { type NodeImageOptions, nodeImage } from './node-image.js'
 import { imageContract } from './prebuilt.js'
+import { stagesOf } from './stages.js'
 
 interface Build {
   readonly args: readonly string[]
@@ -21,7 +22,7 @@ interface Build {
 }
 
 const clock = realClock()
-const valid: ImageDetails = { Architecture: 'amd64', Config: { Labels: { [imageContract.label]: imageContract.version } } }
+const valid: ImageDetails = { Id: '', Architecture: 'amd64', Config: { Labels: { [imageContract.label]: imageContract.version } } }
 const succeeded = (stdout = ''): RunResult => ({ code: 0, stdout, stderr: '' })
 const failed = (stderr: string): RunResult => ({ code: 1, stdout: '', stderr })
 
@@ -36,17 +37,18 @@ class FakeEngine extends Engine {
     const [command = '', last = ''] = [args[0], args.at(-1)]
     this.commands.push(command)
     if (command === 'context') return succeeded('colima\n')
+    if (command === 'tag') this.images.set(last, valid)
     if (command === 'build') {
       const context = stdin instanceof Uint8Array ? Buffer.from(stdin) : readFileSync(join(last, 'Dockerfile'))
       this.builds.push({ args, env, context: context.toString() })
-      onOutput?.(this.buildResult.stderr)
+      for (const character of this.buildResult.stderr) onOutput?.(character)
       if (this.buildResult.code === 0) this.images.set(/--tag=(\S+)/.exec(args.join(' '))?.[1] ?? '', valid)
       return this.buildResult
     }
     const image = (command === 'pull' ? this.registry : this.images).get(last)
     if (!image) return failed(this.kind === 'docker' ? `Error: No such image: ${last}` : `Error: ${last}: image not known`)
     this.images.set(last, image)
-    return succeeded(JSON.stringify([image]))
+    return succeeded(args.includes('--format={{.Id}}') ? last : JSON.stringify([{ ...image, Id: last }]))
   }
 }
 
@@ -65,8 +67,15 @@ function image(options: Partial<NodeImageOptions> = {}): Promise<string> {
   const launcher = { node: process.execPath, entry: join(root, 'bin/quorate.js') }
   const context = { home: join(root, 'home'), platform: thisPlatform(), clock, launcher, kubeconfigVariable: undefined }
   const report = (text: string): void => void reported.push(text)
-  const progress = { working: report, done: report }
-  return nodeImage(context, engine, { architecture: 'amd64', offline: false, progress, signal: new AbortController().signal, ...options })
+  const progress = { working: () => undefined, done: report }
+  return nodeImage(context, engine, {
+    architecture: 'amd64',
+    variant: 'full',
+    offline: false,
+    progress,
+    signal: new AbortController().signal,
+    ...options,
+  })
 }
 
 beforeEach(() => {
@@ -98,7 +107,7 @@ describe('the cache', () => {
   it.each(['dist/quorate.cjs', 'bin/quorate.js', 'dist/dashboard/assets/page.js'])('adds a changed %s offline', async (path) => {
     const first = await image()
     const [tools] = engine.images.keys()
-    write(path, 'second\n')
+    write(path, 'other\n')
     expect(await image({ offline: true })).not.toBe(first)
     expect(engine.builds.slice(2)).toMatchObject([
       { args: expect.arrayContaining(['--network=none']), context: expect.stringContaining(`FROM ${tools}\n`) },
@@ -114,6 +123,11 @@ describe('the cache', () => {
     await image()
     expect(engine.images.size).toBe(8)
     expect(engine.builds[6]?.env).toMatchObject({ QUORATE_BASE_IMAGE: 'registry.example/debian:13' })
+  })
+
+  it('keeps the variants apart', async () => {
+    expect(await image({ variant: 'compact' })).not.toBe(await image())
+    expect(engine.builds.map(({ env }) => env?.QUORATE_NODE_VARIANT)).toEqual(['compact', 'compact', 'full', 'full'])
   })
 
   it('builds once for concurrent commands', async () => {
@@ -133,6 +147,17 @@ describe('the cache', () => {
 })
 
 describe('a build', () => {
+  it('prints each step and warning once, also without a terminal', async () => {
+    engine.buildResult = failed('#6 0.1 ==> downloading kubectl\r\n==> Warning: it is 1.32.\n==> saving\n0.1 ==> downloading kubectl\n')
+    await expect(image()).rejects.toThrow('failed while saving')
+    expect(reported.slice(1)).toEqual([
+      'Building the node image: pulling the base image',
+      'Building the node image: downloading kubectl',
+      'Warning: it is 1.32.',
+      'Building the node image: saving',
+    ])
+  })
+
   it("uses the builder of Docker's context", async () => {
     await image()
     expect(engine.builds.map(({ env }) => env?.BUILDX_BUILDER)).toEqual(['colima', 'colima'])
@@ -172,8 +197,8 @@ describe('a build', () => {
   it.each([
     ['', 'toomanyrequests', 'QUORATE_BASE_IMAGE'],
     ['#6 0.2 ==> downloading Debian packages\n', 'E: Failed to fetch', 'QUORATE_APT_MIRROR'],
-    ['==> downloading Helm\n', 'curl: (22) 404', 'QUORATE_CONDA_MIRROR'],
-    ['==> downloading Helm\n', 'SSL certificate problem', 'NODE_EXTRA_CA_CERTS'],
+    ['==> downloading conda-forge packages\n', 'curl: (22) 404', 'QUORATE_CONDA_MIRROR'],
+    ['==> downloading conda-forge packages\n', 'SSL certificate problem', 'NODE_EXTRA_CA_CERTS'],
     ['==> installing Debian packages\n', 'No space left on device', 'docker system df'],
   ])('explains a failure after %j with %s, and can be repeated', async (steps, cause, remedy) => {
     engine.buildResult = failed(`${steps}${cause} via http://ada:hunter2@proxy.example\n`)
@@ -186,7 +211,46 @@ describe('a build', () => {
   })
 })
 
+describe('a published image', () => {
+  const published = `registry.example/quorate-node@sha256:${'a'.repeat(64)}`
+
+  beforeEach(() => {
+    write('node-image/published.txt', `${stagesOf(root, 'amd64', {}).tools.reference} ${published}\r\n`)
+    engine.registry.set(published, valid)
+  })
+
+  it('replaces the stage that downloads', async () => {
+    await image()
+    expect(engine.images.has(published)).toBe(true)
+    expect(engine.builds).toMatchObject([{ args: expect.arrayContaining(['--network=none']) }])
+  })
+
+  it('is built if the pull fails', async () => {
+    engine.registry.clear()
+    await image()
+    expect(reported.join()).toContain('Warning: the pull failed')
+    expect(engine.builds).toHaveLength(2)
+  })
+
+  it('is not pulled offline, or for another architecture, variant or base image', async () => {
+    await expect(image({ offline: true })).rejects.toThrow('--offline')
+    await image({ architecture: 'arm64' })
+    await image({ variant: 'compact' })
+    vi.stubEnv('QUORATE_BASE_IMAGE', 'registry.example/debian:13')
+    await image()
+    expect(engine.commands).not.toContain('pull')
+  })
+})
+
 describe('a prebuilt image', () => {
+  it("must have the lab's variant", async () => {
+    engine.images.set('earlier', valid)
+    engine.images.set('compact', { ...valid, Config: { Labels: { ...valid.Config?.Labels, 'dev.quorate.node-variant': 'compact' } } })
+    expect(await image({ prebuilt: 'compact', variant: 'compact' })).toBe('compact')
+    await expect(image({ prebuilt: 'compact' })).rejects.toThrow('QUORATE_NODE_VARIANT=full')
+    await expect(image({ prebuilt: 'earlier', variant: 'compact' })).rejects.toThrow('QUORATE_NODE_VARIANT=compact')
+  })
+
   it('is pulled only if the engine lacks it', async () => {
     engine.registry.set('node:ci', valid)
     await image({ prebuilt: 'node:ci' })

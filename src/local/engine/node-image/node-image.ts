@@ -6,11 +6,13 @@ import { makeDirectory, remove } from '../../../base/node/files.js'
 import { type LocalContext, tryLock } from '../../context.js'
 import type { Engine } from '../engine.js'
 import { type BuildOptions, buildStage } from './build.js'
-import { inspectImage } from './inspect.js'
+import { imageId, inspectImage } from './inspect.js'
 import { ensurePrebuilt } from './prebuilt.js'
-import { type Stage, stagesOf } from './stages.js'
+import { pullPublished } from './published.js'
+import { type Stage, stagesOf, type Variant } from './stages.js'
 
 export interface NodeImageOptions extends BuildOptions {
+  readonly variant: Variant
   /** The value of --node-image. */
   readonly prebuilt?: string | undefined
   /** Uses the engine's images, but downloads nothing. */
@@ -19,40 +21,40 @@ export interface NodeImageOptions extends BuildOptions {
 
 const lockPollMs = 250
 
-/** Returns the reference of a node image that the engine has, after building or pulling it if necessary. */
+/** Returns the ID of a node image that the engine has, after building or pulling it if necessary. */
 export async function nodeImage(context: LocalContext, engine: Engine, options: NodeImageOptions): Promise<string> {
   const { architecture, prebuilt, progress, signal } = options
-  if (prebuilt !== undefined) {
-    await ensurePrebuilt(engine, prebuilt, options)
-    return prebuilt
-  }
-  const { tools, node } = stagesOf(resolve(realpathSync(context.launcher.entry), '..', '..'), architecture, process.env)
-  const isBuilt = async ({ reference }: Stage): Promise<boolean> => (await inspectImage(engine, reference, signal)) !== undefined
-  if (await isBuilt(node)) return node.reference
+  if (prebuilt !== undefined) return (await ensurePrebuilt(engine, prebuilt, options)).Id
+  const root = resolve(realpathSync(context.launcher.entry), '..', '..')
+  const { tools, node } = stagesOf(root, architecture, process.env, options.variant)
+  const cached = await inspectImage(engine, node.reference, signal)
+  if (cached) return cached.Id
 
   // The lock only saves work. Commands with different homes can safely build the same image concurrently.
   const lock = join(context.home, `.node-image-${engine.kind}.lock`)
   makeDirectory(context.home)
-  while (!tryLock(lock, context.platform)) {
-    progress.working('Waiting for another command that is building the node image')
-    await context.clock.sleep(lockPollMs, signal)
+  if (!tryLock(lock, context.platform)) {
+    progress.done('Waiting for another command that is building the node image')
+    while (!tryLock(lock, context.platform)) await context.clock.sleep(lockPollMs, signal)
   }
   try {
-    if (await isBuilt(node)) return node.reference
-    if (!(await isBuilt(tools))) await buildTools(engine, tools, options)
-    await buildStage(engine, node, options)
-    progress.done(`Built the node image ${node.reference}`)
-    return node.reference
+    if (!(await inspectImage(engine, node.reference, signal))) {
+      if (!(await inspectImage(engine, tools.reference, signal))) await provideTools(engine, root, tools, options)
+      await buildStage(engine, node, options)
+      progress.done(`Built the node image ${node.reference}`)
+    }
+    return await imageId(engine, node.reference)
   } finally {
     remove(lock)
   }
 }
 
-async function buildTools(engine: Engine, tools: Stage, options: NodeImageOptions): Promise<void> {
+async function provideTools(engine: Engine, root: string, tools: Stage, options: NodeImageOptions): Promise<void> {
   if (options.offline)
     throw new QuorateError('DownloadFailed', `cannot build the node image with --offline: the engine lacks ${tools.reference}`, {
       remedy: 'Run the command once without --offline, with the same base image and mirrors, or pass a prebuilt image with --node-image.',
     })
+  if (await pullPublished(engine, root, tools, options)) return
   options.progress.done('Building the node image, which takes a few minutes the first time')
   await buildStage(engine, tools, options)
 }

@@ -1,10 +1,8 @@
 /** The files that make containerd an enabled systemd service of a host. */
-import { QuorateError } from '../../../../base/errors.js'
+import { patchContainerdConfig } from '../../../config/layout/containerd-config.js'
 import { containerdConfig } from '../../../linux/container-host/containerd.js'
 import type { ImageFile } from '../../../images/tar.js'
-
-/** The proxy is not in a drop-in, because its URL can contain a password and systemd shows units to every user. */
-export const proxyFile = '/etc/default/containerd-proxy'
+import { proxyScriptFile, proxyUnitSettings } from '../pull-proxy.js'
 
 /** Other pod networks install their CNI plugins here, and containerd 1 searches only one directory. */
 export const pluginDirectory = '/opt/cni/bin'
@@ -19,7 +17,7 @@ After=network.target local-fs.target
 
 [Service]
 Type=notify
-EnvironmentFile=-${proxyFile}
+${proxyUnitSettings}
 ExecStart=containerd
 Restart=always
 RestartSec=5
@@ -33,30 +31,20 @@ OOMScoreAdjust=-999
 WantedBy=multi-user.target
 `
 
-/** The loopback addresses, and the default networks and names of hosts, pods and Services. */
-const noProxy = 'localhost,127.0.0.0/8,::1,10.89.0.0/16,10.244.0.0/16,10.96.0.0/12,.svc,.cluster.local'
-
-/** Returns the files, with paths relative to the host's root. */
-export function containerdFiles(systemdCgroups: boolean, canLowerScores: boolean): ImageFile[] {
+/** Returns containerd's configuration with the user's patch, which can contain passwords. */
+export function containerdConfigFile(systemdCgroups: boolean, canLowerScores: boolean, patch: string | undefined): ImageFile {
   const config = containerdConfig(
     { socket, cniDir: pluginDirectory, cgroups: true, rootless: false, unprivilegedPorts: true, systemdCgroups },
     { overlay: true, ownScore: canLowerScores },
   )
-  return [
-    { path: 'etc/containerd/config.toml', content: config },
-    { path: 'etc/cni/net.d/' },
-    { path: 'etc/crictl.yaml', content: `runtime-endpoint: unix://${socket}\n` },
-    { path: unitFile.slice(1), content: unit },
-    { path: 'etc/systemd/system/multi-user.target.wants/containerd.service', target: unitFile },
-  ]
+  return { path: 'etc/containerd/config.toml', content: patchContainerdConfig(config, patch), mode: patch ? 0o600 : 0o644 }
 }
 
-/** Returns the content of the proxy file, which is empty without a proxy. `subnet` is the lab's network in a container engine. */
-export function proxyEnvironment(proxy: string | undefined, subnet?: string): string {
-  if (!proxy) return ''
-  if (/[^!-~]|'/.test(proxy))
-    throw new QuorateError('BadUsage', 'cannot use HTTPS_PROXY: it contains a space, a quote or a character that is not printable ASCII', {
-      remedy: 'Percent-encode these characters in the URL.',
-    })
-  return `HTTPS_PROXY='${proxy}'\nNO_PROXY=${noProxy}${subnet ? `,${subnet}` : ''}\n`
-}
+/** The paths are relative to the host's root. */
+export const containerdServiceFiles: readonly ImageFile[] = [
+  { path: 'etc/cni/net.d/' },
+  { path: 'etc/crictl.yaml', content: `runtime-endpoint: unix://${socket}\n` },
+  { path: unitFile.slice(1), content: unit },
+  proxyScriptFile,
+  { path: 'etc/systemd/system/multi-user.target.wants/containerd.service', target: unitFile },
+]

@@ -6,7 +6,7 @@ import { osReleasePath } from '../../../../base/node/install-advice.js'
 import { pauseProgram } from '../../../linux/container-host/pause-program.js'
 import { quorateSoftware } from '../quorate-distribution.js'
 import { importImages } from './images.js'
-import { prepareHost } from './prepare.js'
+import { clusterFiles, compactImageFiles, prepareHost } from './prepare.js'
 import type { Target } from './target.js'
 
 afterEach(() => {
@@ -40,6 +40,13 @@ it.each([
 
 it.each(['http://a b', "http://a'b", 'http://a\nB=c'])('rejects the proxy %j, which an environment file cannot hold', async (proxy) => {
   await expect(prepareHost(hostWith('prepared\n'), quorateSoftware, { proxy })).rejects.toThrow('cannot use HTTPS_PROXY')
+})
+
+it("keeps a cluster's settings out of the compact image, and a containerd patch private", () => {
+  const shared = compactImageFiles({ binary: new Uint8Array(1), applets: ['sh'], libraries: new Map() }).map(({ path }) => path)
+  const own = clusterFiles(quorateSoftware, { containerdPatch: '[debug]\nlevel = "trace"' })
+  expect(own.filter(({ path }) => shared.includes(path))).toEqual([])
+  expect(own).toContainEqual({ path: 'etc/containerd/config.toml', content: expect.stringContaining('trace'), mode: 0o600 })
 })
 
 describe.each(['amd64', 'arm64'] as const)('a host in an engine on %s', (architecture) => {

@@ -3,11 +3,14 @@
  * only once, so a user's changes to them survive a reboot. Quorate's commands and the proxy setting are refreshed on every call.
  */
 import { type ImageFile, tar } from '../../../images/tar.js'
+import { imageArchitecture } from '../../../linux/container-host/image-archive.js'
 import type { ContainerSettings } from '../lab-state.js'
+import { proxyEnvironment, proxyFile } from '../pull-proxy.js'
 import { hostArchitecture } from './architecture.js'
+import { quorateCommands } from './commands.js'
 import { containerdWrapper, linkContainerdWrapper } from './containerd-defaults.js'
-import { containerdFiles, pluginDirectory, proxyEnvironment, proxyFile } from './containerd-service.js'
-import { demoArchive, pauseArchive } from './demo-image.js'
+import { containerdConfigFile, containerdServiceFiles, pluginDirectory } from './containerd-service.js'
+import { type Busybox, demoArchive, pauseArchive } from './demo-image.js'
 import { isMountedFunction, stateDirectory, unpackFiles } from './files.js'
 import { kernelSettingFiles, kernelSettingsScript } from './kernel-settings.js'
 import { preparedMarker, type Survey, surveyHost } from './survey.js'
@@ -24,7 +27,10 @@ export interface HostSoftware {
 export interface PrepareOptions {
   /** The value of HTTPS_PROXY for containerd. */
   readonly proxy?: string | undefined
+  readonly noProxy?: readonly string[]
   readonly registries?: readonly HostsFile[]
+  /** The user's changes to containerd's configuration, as TOML. */
+  readonly containerdPatch?: string | undefined
   /** Set if the host is a container. */
   readonly containers?: Pick<ContainerSettings, 'architecture' | 'subnet'> | undefined
   /** Whether the host forwards IPv6 in addition to IPv4. */
@@ -84,26 +90,53 @@ ${importBuiltInImages}
 
 /** Call it after each boot. If it fails or is interrupted, the next call starts over. */
 export async function prepareHost(host: Target, software: HostSoftware, options: PrepareOptions = {}): Promise<void> {
-  const { proxy, containers } = options
-  const proxySetting = { path: `${proxyFile.slice(1)}.new`, content: proxyEnvironment(proxy, containers?.subnet), mode: 0o600 }
+  const { proxy, noProxy, containers } = options
+  const proxySetting = { path: `${proxyFile.slice(1)}.new`, content: proxyEnvironment(proxy, containers?.subnet, noProxy), mode: 0o600 }
   const survey = await surveyHost(host, containers ? 'image' : 'machine')
   const files = [...software.commands, proxySetting, ...(survey ? firstFiles(survey, software, options) : [])]
   await host.must(['sh', '-ec', script, 'prepare', survey?.cniDir ?? pluginDirectory], { stdin: tar(files) })
 }
 
-function firstFiles(
-  { busybox, canLowerScores }: Survey,
-  { systemdCgroups }: HostSoftware,
-  { registries = [], containers, ipv6 = false }: PrepareOptions,
-): ImageFile[] {
-  const architecture = hostArchitecture({ containers })
+/** Returns the files that the build adds to the compact node image. */
+export function compactImageFiles(busybox: Busybox): ImageFile[] {
+  return [...quorateCommands, ...commonFiles(busybox, imageArchitecture)]
+}
+
+/** Returns the files that the compact node image lacks. A host that has them at its first boot does not need `prepareHost`. */
+export function clusterFiles(software: HostSoftware, options: PrepareOptions): ImageFile[] {
+  const { proxy, noProxy, containers } = options
+  // This suits every host: it limits the pods' OOM scores to containerd's own, which is lower than any of them if the host allows that.
+  const canLowerScores = false
   return [
-    ...containerdFiles(systemdCgroups, canLowerScores),
+    ...settingFiles(canLowerScores, software, options),
+    { path: proxyFile.slice(1), content: proxyEnvironment(proxy, containers?.subnet, noProxy), mode: 0o600 },
+    { path: preparedMarker.slice(1) },
+  ]
+}
+
+function firstFiles({ busybox, canLowerScores }: Survey, software: HostSoftware, options: PrepareOptions): ImageFile[] {
+  return [
+    ...commonFiles(busybox, hostArchitecture(options)),
+    ...settingFiles(canLowerScores, software, options),
     containerdWrapper(canLowerScores),
     ...kernelSettingFiles,
-    ...registries.map(({ path, content }) => ({ path: path.slice(1), content })),
-    { path: sysctlFile.slice(1), content: `net.ipv4.ip_forward=1\n${ipv6 ? 'net.ipv6.conf.all.forwarding=1\n' : ''}` },
+  ]
+}
+
+/** Returns the files that are the same in every cluster. */
+function commonFiles(busybox: Busybox, architecture: string): ImageFile[] {
+  return [
+    ...containerdServiceFiles,
     { path: `${stateDirectory.slice(1)}/pause.tar`, content: pauseArchive(busybox, architecture) },
     { path: `${stateDirectory.slice(1)}/demo.tar`, content: demoArchive(busybox, architecture) },
+  ]
+}
+
+function settingFiles(canLowerScores: boolean, { systemdCgroups }: HostSoftware, options: PrepareOptions): ImageFile[] {
+  const { registries = [], containerdPatch, ipv6 = false } = options
+  return [
+    containerdConfigFile(systemdCgroups, canLowerScores, containerdPatch),
+    ...registries.map(({ path, content }) => ({ path: path.slice(1), content })),
+    { path: sysctlFile.slice(1), content: `net.ipv4.ip_forward=1\n${ipv6 ? 'net.ipv6.conf.all.forwarding=1\n' : ''}` },
   ]
 }

@@ -3,17 +3,17 @@ import { join } from 'node:path'
 import { QuorateError } from '../../../../../base/errors.js'
 import { pollUntil } from '../../../../../base/poll.js'
 import { engineInfo } from '../../../../engine/info.js'
-import { imageId, inspectImage } from '../../../../engine/node-image/inspect.js'
+import { inspectImage } from '../../../../engine/node-image/inspect.js'
 import { nodeImage } from '../../../../engine/node-image/node-image.js'
 import { isListening } from '../../../../home/port-allotment.js'
-import { proxySettingsOf } from '../../../../linux/container-host/https-proxy.js'
 import { gatewayAddresses } from '../../addresses.js'
 import { allSettled } from '../../all-settled.js'
 import type { HostDriver, StartingGateway, StoredLab, Work } from '../../driver.js'
-import { checkApiPort } from '../../gateway/api-port.js'
+import { checkApiPort, isApiPublishedHere } from '../../gateway/api-port.js'
 import { gatewayProcess, type InnerGatewayConfig, type InnerSettings, sockets } from '../../gateway/config.js'
 import { containerSettings, type LabHost } from '../../lab-state.js'
-import { gatewayBootScript, gatewayFile } from './boot-scripts.js'
+import { recordProxy } from '../../pull-proxy.js'
+import { gatewayBootScript, gatewayFile, untilSocket } from './boot-scripts.js'
 import { Container } from './container.js'
 import { gatewayFlags } from './flags.js'
 import { ContainerHost } from './host.js'
@@ -65,8 +65,9 @@ export class ContainerDriver implements HostDriver {
     const settings = containerSettings(state)
     if ((await this.#inventory.list()).length > 0 || (await inspectImage(engine, settings.image, work.signal))) return
     const { architecture, prebuiltImage: prebuilt } = settings
-    const reference = await nodeImage(context, engine, { ...work, architecture, prebuilt, offline: state.offline })
-    this.#lab.save({ containers: { ...settings, image: await imageId(engine, reference) } })
+    const variant = state.settings?.compact ? 'compact' : 'full'
+    const image = await nodeImage(context, engine, { ...work, architecture, variant, prebuilt, offline: state.offline })
+    this.#lab.save({ containers: { ...settings, image } })
   }
 
   host(entry: LabHost): ContainerHost {
@@ -79,7 +80,9 @@ export class ContainerDriver implements HostDriver {
 
   startNetwork(): Promise<void> {
     recordOwner(this.#lab)
-    return createNetwork(this.#inventory, this.#lab.state)
+    // New hosts may boot before the gateway has started.
+    recordProxy(this.#lab, process.env)
+    return createNetwork(this.#inventory, this.#lab)
   }
 
   /** The engine's network stays, so that no other one takes its subnet. */
@@ -96,8 +99,7 @@ export class ContainerDriver implements HostDriver {
 
   async startGateway(settings: InnerSettings): Promise<StartingGateway> {
     const { state, context, paths } = this.#lab
-    if (!state.offline && proxySettingsOf(process.env).httpsProxy)
-      this.#lab.save({ containers: { ...containerSettings(state), isProxied: true } })
+    recordProxy(this.#lab, process.env)
     const found = await this.#gateway.find()
     if (!found) await this.#gateway.create(gatewayAddresses(state), gatewayFlags(state))
     if (found?.power === 'paused') await this.#gateway.apply('unpause')
@@ -107,6 +109,7 @@ export class ContainerDriver implements HostDriver {
         kind: 'container',
         inboundCommand: this.#gateway.socketCommand(`${socketDirectory}/${sockets.inbound}`),
         outboundCommand: this.#gateway.socketCommand(`${socketDirectory}/${sockets.outbound}`),
+        api: (await isApiPublishedHere(this.#lab)) ? undefined : { port: state.apiPort, gateway: settings.address },
       },
       isReady: () => isListening(context.platform.socketAddress(join(paths.run, sockets.tunnel))),
     }
@@ -120,13 +123,13 @@ export class ContainerDriver implements HostDriver {
     await this.#gateway.apply('start')
     const waiting = { clock: context.clock, timeoutMs: portTimeoutMs, intervalMs: pollMs }
     // The engine accepts connections on a published port before the container does.
-    const probe = [...this.#gateway.execArgs(false), 'test', '-S', `${socketDirectory}/${sockets.inbound}`]
+    const probe = [...this.#gateway.execArgs(false), 'bash', '-c', untilSocket(`${socketDirectory}/${sockets.inbound}`)]
     const hasStarted = await pollUntil(waiting, async () => (await this.#inventory.engine.run(probe)).code === 0)
-    if (hasStarted && (await pollUntil(waiting, () => isListening(state.apiPort)))) return
-    const cause = hasStarted ? `the engine did not publish its port on 127.0.0.1:${state.apiPort}` : await this.#gateway.lastOutput()
+    if (hasStarted) return
+    const cause = await this.#gateway.lastOutput()
     await this.#gateway.kill()
     throw new QuorateError('StartFailed', `the gateway of cluster "${state.name}" did not start: ${cause}`, {
-      remedy: 'Check that the engine runs on this machine, or in a VM that forwards published ports to it.',
+      remedy: 'Check that the engine has free memory and disk space, and try again.',
     })
   }
 

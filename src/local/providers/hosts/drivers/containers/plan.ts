@@ -3,8 +3,7 @@ import { randomBytes } from 'node:crypto'
 import type { ProviderOptions } from '../../../../config/options.js'
 import type { LocalContext } from '../../../../context.js'
 import { Engine, type EngineKind } from '../../../../engine/engine.js'
-import { engineInfo } from '../../../../engine/info.js'
-import { imageId } from '../../../../engine/node-image/inspect.js'
+import { type EngineInfo, engineInfo } from '../../../../engine/info.js'
 import { nodeImage } from '../../../../engine/node-image/node-image.js'
 import { gatewayProcess } from '../../gateway/config.js'
 import type { ContainerSettings, LabState } from '../../lab-state.js'
@@ -27,14 +26,14 @@ export async function planContainers(
   const taken = names.find((name) => existing.includes(name))
   if (taken) throw nameTaken(engine, 'container', taken)
   const network = await planNetwork(engine, state, options)
-  const reference = await nodeImage(context, engine, {
+  const image = await nodeImage(context, engine, {
     architecture: info.architecture,
+    variant: state.settings?.compact ? 'compact' : 'full',
     prebuilt: options.nodeImage,
     offline,
     progress,
     signal,
   })
-  const image = await imageId(engine, reference)
   return {
     engine: kind,
     engineId: info.id,
@@ -44,12 +43,14 @@ export async function planContainers(
     prebuiltImage: options.nodeImage,
     kindNames,
     ...network,
-    missingCapabilities: await missingCapabilities(engine, image),
+    missingCapabilities: await missingCapabilities(engine, info, image),
   }
 }
 
 /** An engine that runs in a sandbox may lack this capability, and then fails to start a container that asks for it. */
-async function missingCapabilities(engine: Engine, image: string): Promise<string[]> {
+async function missingCapabilities(engine: Engine, { dockerVersion = '' }: EngineInfo, image: string): Promise<string[]> {
+  // From this version, "ALL" means the capabilities that Docker has.
+  if (Number.parseInt(dockerVersion, 10) >= 23) return []
   const { code, stderr } = await engine.run(['run', '--rm', '--network=none', '--cap-add=SYS_RESOURCE', image, 'true'])
   // Newer versions of Docker know that they lack it, and reject even a request to drop it.
   return code === 0 || stderr.includes('not available in the current environment') ? [] : ['SYS_RESOURCE']

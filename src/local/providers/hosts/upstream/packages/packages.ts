@@ -33,7 +33,7 @@ export async function publishPackages(host: Target, version: string, architectur
   await host.must(['sh', '-ec', buildScript, 'sh', repositoryOf(version)], { stdin: tar(files) })
 }
 
-/** The flags replace the machine's own packages of these programs. The node image diverts Debian's kubectl. */
+/** The flags replace the machine's own packages of these programs. Earlier node images divert Debian's kubectl. */
 const installScript = `${unpackFiles}
 dpkg-divert --no-rename --remove /usr/bin/kubectl
 dpkg --force-overwrite,confnew,confmiss,conflicts,unsafe-io --install "$1"/*_"$2"_*.deb`
