@@ -1,4 +1,4 @@
-/** The commands that change the runtime's state: `stop`, `rm`, `stopp`, `rmp`, `pull` and `rmi`. */
+/** The commands that change the runtime's state: `stop`, `rm`, `stopp`, `rmp` and `pull`. */
 import type { Command } from 'commander'
 import { messageOf, QuorateError } from '../base/errors.js'
 import { GrpcError, grpcCode } from '../base/node/grpc/status.js'
@@ -6,7 +6,7 @@ import { escapeLine } from '../base/terminal-text.js'
 import { withExamples } from '../component-base/help-examples.js'
 import type { CriClient } from '../kubelet/runtimes/cri/api/client.js'
 import { containerState, sandboxState } from '../kubelet/runtimes/cri/api/types.js'
-import { findContainer, findImage, findPod, withRuntime } from './runtime.js'
+import { findContainer, findPod, withRuntime } from './runtime.js'
 import { wholeNumber } from './whole-number.js'
 
 interface Flags {
@@ -41,10 +41,6 @@ export function addChanges(crictl: Command): void {
     .argument(...ids)
     .option('-f, --force', 'Also remove running pod sandboxes')
   add('pull', 'Pull an image without credentials', pullImage, ['busybox:1.36', 'Pull an image']).argument('<image>', 'Name of the image')
-  add('rmi', 'Remove images, each with all of its tags', removeImage, ['busybox:1.36', 'Remove an image']).argument(
-    '<image...>',
-    'Names, IDs or ID prefixes',
-  )
 }
 
 const stopContainer: Change = async (client, prefix, { timeout = 0 }) => {
@@ -86,12 +82,6 @@ const pullImage: Change = async (client, image) => {
       cause: error,
     })
   }
-}
-
-const removeImage: Change = async (client, reference) => {
-  const { id, repoTags = [] } = await findImage(client, reference)
-  await client.removeImage(id)
-  return (repoTags.length > 0 ? repoTags : [id]).map((name) => `Deleted: ${name}`)
 }
 
 function stillRunning(object: string, stop: string): QuorateError {

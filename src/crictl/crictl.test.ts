@@ -1,7 +1,7 @@
 /** Covers formatting and bad input. test/system/host-software.test.ts runs the commands against containerd. */
 import { expect, it } from 'vitest'
 import { createProgram } from '../cli/program.js'
-import { containerTable, imageTable, podTable } from './format.js'
+import { containerTable, imageTable, podTable, statsJson, statsTable } from './format.js'
 import { byIdPrefix } from './runtime.js'
 
 const cells = (text: string): string[][] => text.split('\n').map((line) => line.split(/ {2,}/))
@@ -44,6 +44,17 @@ it('lists an image once for each tag, or by its digest if it has none', () => {
   ])
 })
 
+it('derives CPU use from two samples, and prints 64-bit integers as strings', () => {
+  const sample = (timestamp: number, value: number) => ({
+    attributes: { id: 'a', metadata: { name: 'web' } },
+    cpu: { timestamp, usageCoreNanoSeconds: { value } },
+    memory: { workingSetBytes: { value: 2e6 }, rssBytes: {} },
+  })
+  expect(cells(statsTable([sample(3e9, 6e8)], [sample(1e9, 1e8)]))[1]).toEqual(['a', 'web', '25.00', '2MB', '0B', '0'])
+  expect(cells(statsTable([sample(3e9, 6e8)], []))[1]?.[2]).toBe('0.00')
+  expect(statsJson(sample(1, 2))).toMatchObject({ cpu: { usageCoreNanoSeconds: { value: '2' } }, memory: { rssBytes: { value: '0' } } })
+})
+
 it('accepts an ID prefix only if it matches exactly one object', () => {
   const find = (prefix: string, ids: readonly string[]) =>
     byIdPrefix(
@@ -60,6 +71,8 @@ it('accepts an ID prefix only if it matches exactly one object', () => {
 
 it.each([
   [['runp', '--runtime', 'runc', 'pod.json'], 'does not support the command "runp"'],
+  [['rmi'], 'no image was specified'],
+  [['rmi', '--prune', 'app:1'], 'takes no image names'],
   [['-r', 'tcp://localhost:1', 'ps'], 'is not a Unix socket'],
 ])('rejects %j', async (args, message) => {
   await expect((await createProgram()).parseAsync(['crictl', ...args], { from: 'user' })).rejects.toMatchObject({

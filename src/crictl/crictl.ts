@@ -7,6 +7,8 @@ import { addExec } from './exec.js'
 import { addInspections } from './inspect.js'
 import { addLists } from './lists.js'
 import { addLogs } from './logs.js'
+import { addImageRemoval } from './remove-images.js'
+import { addStats } from './stats.js'
 
 export function addCrictl(program: Command): void {
   const crictl = program
@@ -22,7 +24,7 @@ export function addCrictl(program: Command): void {
         .env('CRI_CONFIG_FILE')
         .default('/etc/crictl.yaml'),
     )
-  for (const add of [addLists, addInspections, addLogs, addExec, addChanges, addConfig]) add(crictl)
+  for (const add of [addLists, addStats, addInspections, addLogs, addExec, addChanges, addImageRemoval, addConfig]) add(crictl)
   crictl.on('command:*', ([name]: string[]) => {
     throw new QuorateError('BadUsage', `"quorate crictl" does not support the command "${name}"`, {
       remedy: `Use one of ${crictl.commands.map((each) => each.name()).join(', ')}, or install crictl from the cri-tools project.`,

@@ -1,6 +1,6 @@
 /** Formats the runtime's objects with crictl's columns and JSON keys. */
 import { table } from '../base/table.js'
-import type { CriContainer, CriImage, PodSandbox } from '../kubelet/runtimes/cri/api/types.js'
+import type { CriContainer, CriContainerStats, CriImage, PodSandbox } from '../kubelet/runtimes/cri/api/types.js'
 import { label } from '../kubelet/runtimes/cri/names.js'
 
 /** The states by their value in the CRI. */
@@ -63,6 +63,26 @@ export function imageTable(images: readonly CriImage[], { trunc }: Pick<TableOpt
   return table([['IMAGE', 'TAG', 'IMAGE ID', 'SIZE'], ...rows])
 }
 
+/** CPU use is the mean since the earlier sample, in percent of one core. */
+export function statsTable(stats: readonly CriContainerStats[], earlier: readonly CriContainerStats[]): string {
+  const earlierCpu = new Map(earlier.map(({ attributes, cpu }) => [attributes?.id, cpu]))
+  const rows = stats.map(({ attributes, cpu, memory, writableLayer }) => [
+    idText(attributes?.id ?? '', true),
+    attributes?.metadata?.name ?? '',
+    cpuPercent(earlierCpu.get(attributes?.id), cpu).toFixed(2),
+    sizeText(memory?.workingSetBytes?.value ?? 0),
+    sizeText(writableLayer?.usedBytes?.value ?? 0),
+    String(writableLayer?.inodesUsed?.value ?? 0),
+  ])
+  return table([['CONTAINER', 'NAME', 'CPU %', 'MEM', 'DISK', 'INODES'], ...rows])
+}
+
+function cpuPercent(before: CriContainerStats['cpu'], after: CriContainerStats['cpu']): number {
+  if (!before?.timestamp || !after?.timestamp || after.timestamp <= before.timestamp) return 0
+  const usedNs = (after.usageCoreNanoSeconds?.value ?? 0) - (before.usageCoreNanoSeconds?.value ?? 0)
+  return (100 * Math.max(0, usedNs)) / (after.timestamp - before.timestamp)
+}
+
 function idText(id: string, trunc: boolean): string {
   return trunc ? id.replace(/^sha256:/, '').slice(0, 13) : id
 }
@@ -108,6 +128,18 @@ export function podJson(pod: PodSandbox): object {
 export function imageJson(image: CriImage): object {
   const uid = image.uid && { value: String(image.uid.value ?? 0) }
   return { repoTags: [], repoDigests: [], username: '', pinned: false, ...image, size: String(image.size ?? 0), uid }
+}
+
+export function statsJson({ attributes, cpu, memory, writableLayer }: CriContainerStats): object {
+  return { attributes, cpu: integersJson(cpu), memory: integersJson(memory), writableLayer: integersJson(writableLayer) }
+}
+
+/** All numbers of a usage message have 64 bits. A wrapped zero is decoded as an empty object. */
+function integersJson(value: unknown): unknown {
+  if (typeof value === 'number') return String(value)
+  if (typeof value !== 'object' || value === null) return value
+  const fields = Object.entries(value)
+  return fields.length === 0 ? { value: '0' } : Object.fromEntries(fields.map(([key, field]) => [key, integersJson(field)]))
 }
 
 export function printJson(value: unknown): void {

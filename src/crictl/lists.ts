@@ -25,12 +25,14 @@ interface ListFlags {
   readonly output: 'table' | 'json'
 }
 
+export type Labels = readonly (readonly [key: string, value: string])[]
+
 interface FilterFlags extends ListFlags {
   readonly id?: string
   readonly name?: RegExp
   readonly namespace?: RegExp
   readonly state?: string
-  readonly label?: readonly (readonly [key: string, value: string])[]
+  readonly label?: Labels
 }
 
 export function addLists(crictl: Command): void {
@@ -78,7 +80,7 @@ function parsePattern(text: string): RegExp {
   }
 }
 
-function addLabel(text: string, earlier: FilterFlags['label'] = []): FilterFlags['label'] {
+export function addLabel(text: string, earlier: Labels = []): Labels {
   const at = text.indexOf('=')
   if (at < 1) throw new InvalidArgumentError('Specify the label as KEY=VALUE.')
   return [...earlier, [text.slice(0, at), text.slice(at + 1)]]

@@ -152,6 +152,11 @@ describe.skipIf(why !== undefined)(`a prepared host (skipped: ${why ?? 'no'})`, 
     expect(await crictl('--runtime-endpoint', 'unix:///run/containerd/containerd.sock', 'version')).toContain('RuntimeName:  containerd\n')
   })
 
+  it('reports resource use with crictl', async () => {
+    expect(rows(await crictl('stats', '--seconds=0')).map(([, name]) => name)).toEqual(['NAME', 'server'])
+    expect(JSON.parse(await crictl('stats', '-o', 'json', server.slice(0, 6))).stats).toMatchObject([{ attributes: { id: server } }])
+  })
+
   it('stops and removes with crictl, and the demo image exits on SIGTERM', async () => {
     expect(await host.exec(['crictl', 'rm', server])).toMatchObject({ code: 2, stderr: expect.stringContaining('it is running') })
     await crictl('stop', '--timeout', '30', server)
@@ -175,6 +180,13 @@ describe.skipIf(why !== undefined)(`a prepared host (skipped: ${why ?? 'no'})`, 
       code: 1,
       stderr: expect.stringMatching(/cannot pull .*127\.0\.0\.1:9/),
     })
+  })
+
+  it('prunes unused images, but not the built-in ones', async () => {
+    const name = 'example.test/unused:1'
+    await importImages(host, busyboxImage(name), imageArchitecture)
+    await expect.poll(() => client.imageStatus(name), soon).toBeDefined()
+    expect(await crictl('rmi', '--prune')).toBe(`Deleted: ${name}\n`)
   })
 
   it("comes back after a power cut, and preparing again keeps the user's changes but updates the proxy", async () => {
