@@ -8,7 +8,7 @@ export interface ImageFile {
   readonly target?: string
 }
 
-const blockSize = 512
+export const blockSize = 512
 /** The size of the header's fields for a path and for a link's target. */
 const nameBytesMax = 100
 

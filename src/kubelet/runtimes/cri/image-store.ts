@@ -8,6 +8,9 @@ export interface CriImageStoreOptions {
   fileSystem: ImageStore['fileSystem']
 }
 
+/** `ctr images import --digests`, which kind's clients run, invents such a name. */
+const importDigest = /(?:^|\/)import-\d{4}-\d\d-\d\d@/
+
 export function criImageStore({ client, fileSystem }: CriImageStoreOptions): ImageStore {
   return {
     fileSystem,
@@ -17,7 +20,7 @@ export function criImageStore({ client, fileSystem }: CriImageStoreOptions): Ima
         id,
         sizeBytes: size,
         pinned,
-        isLoaded: repoDigests.length === 0,
+        isLoaded: repoDigests.every((name) => importDigest.test(name)),
       }))
     },
     inUse: () => imagesInUse(client),

@@ -4,12 +4,15 @@ import { basename, dirname } from 'node:path'
 import { programPath } from '../container-needs.js'
 import { imageArchitecture } from './image-archive.js'
 
-/** The archive: the absolute path of a file, "-" for this process's standard input, or the content itself. */
+/** The archive: the absolute path of a file, or the content itself. */
 export type Archive = string | Uint8Array
 
+/** In place of an architecture, this value imports every platform of an archive. */
+export const allArchitectures = 'all'
+
 /** Returns the names of the imported images, which are none if the archive names none. Rejects with the error that ctr printed. */
-export async function importImages(socket: string, archive: Archive): Promise<string[]> {
-  const flags = importFlags(await ctr(socket, ['images', 'import', '--help']))
+export async function importImages(socket: string, archive: Archive, architecture?: string): Promise<string[]> {
+  const flags = importFlags(await ctr(socket, ['images', 'import', '--help']), architecture)
   return importedNames(await ctr(socket, ['images', 'import', ...flags, typeof archive === 'string' ? archive : '-'], archive))
 }
 
@@ -21,7 +24,8 @@ export async function importImages(socket: string, archive: Archive): Promise<st
  * also requires the other platforms that the CPU can run, such as linux/386 on amd64.
  */
 export function importFlags(help: string, architecture: string = imageArchitecture): string[] {
-  return [...(/^\s*--local\b/m.test(help) ? ['--local'] : []), '--platform', `linux/${architecture}`]
+  const platforms = architecture === allArchitectures ? ['--all-platforms'] : ['--platform', `linux/${architecture}`]
+  return [...(/^\s*--local\b/m.test(help) ? ['--local'] : []), ...platforms]
 }
 
 /** A local import prints one such line for every name in the archive, even if the node already has the image. */
@@ -36,16 +40,15 @@ function ctr(socket: string, args: readonly string[], archive?: Archive): Promis
     const child = spawn('ctr', ['--address', address, '--namespace', 'k8s.io', ...args], {
       cwd: dirname(socket),
       env: { ...process.env, PATH: programPath(process.env.PATH) },
-      stdio: [archive === '-' ? 'inherit' : 'pipe', 'pipe', 'pipe'],
     })
     let [stdout, stderr] = ['', '']
-    child.stdout?.setEncoding('utf8').on('data', (text: string) => (stdout += text))
-    child.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr += text))
+    child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text))
+    child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text))
     child.once('error', reject)
     child.once('close', (code, signal) =>
       code === 0 ? resolve(stdout) : reject(new Error(stderr.trim() || `ctr exited with ${signal ?? `code ${code}`}`)),
     )
     // If ctr exits before it has read everything, its own error says why.
-    child.stdin?.on('error', () => undefined).end(typeof archive === 'string' ? undefined : archive)
+    child.stdin.on('error', () => undefined).end(typeof archive === 'string' ? undefined : archive)
   })
 }

@@ -2,16 +2,21 @@
 import { join, resolve } from 'node:path'
 import { QuorateError } from '../../../base/errors.js'
 import { commandOn, type LocalContext } from '../../context.js'
+import { clusterPaths } from '../../home/paths.js'
 import { checkedImport } from '../../images/checked-import.js'
+import { admitOtherArchitectures } from '../../images/other-architectures.js'
 import { socketNames } from '../../linux/container-host/config.js'
 import { importImages } from '../../linux/container-host/ctr.js'
+import { imageArchitecture } from '../../linux/container-host/image-archive.js'
 import { checkNotPaused } from './pause.js'
 import { openProcessCluster } from './process-cluster.js'
 
 /** The returned function takes an archive of `docker save` or in the OCI layout, or "-" for standard input. */
 export function realNodeLoader(context: LocalContext, name: string): (archive: string) => Promise<string[]> {
   const socket = containerdSocket(context, name)
-  return (archive) => checkedImport(archive, () => importImages(socket, archive === '-' ? '-' : resolve(archive)))
+  const directory = resolve(clusterPaths(context.home, name).dir)
+  return (archive) =>
+    checkedImport(archive, directory, (copy) => importImages(socket, copy, admitOtherArchitectures(copy, imageArchitecture)))
 }
 
 /** Throws QuorateError if the cluster has no running containerd. */

@@ -1,0 +1,54 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { importFlags } from '../linux/container-host/ctr.js'
+import { admitOtherArchitectures } from './other-architectures.js'
+import { tar } from './tar.js'
+
+const annotations = { 'io.containerd.image.name': 'localhost/app:1' }
+const json = (path: string, value: unknown) => ({ path, content: JSON.stringify(value) })
+const descriptor = (architecture: string, os = 'linux') => ({ digest: `sha256:${architecture}`, platform: { os, architecture } })
+
+/** Returns an image layout that has the layers of the pulled architectures only. */
+function layout(pulled: readonly string[], image: object = { digest: 'sha256:index' }): Uint8Array {
+  return tar([
+    json('./oci-layout', {}),
+    json('index.json', { manifests: [{ ...image, annotations }] }),
+    json('blobs/sha256/index', {
+      manifests: [descriptor('unknown', 'unknown'), descriptor('386'), descriptor('amd64'), descriptor('arm64')],
+    }),
+    ...['unknown', 'amd64', 'arm64'].map((name) => json(`blobs/sha256/${name}`, { layers: [{ digest: `sha256:${name}-layer` }] })),
+    ...['unknown', ...pulled].map((name) => json(`blobs/sha256/${name}-layer`, '')),
+  ])
+}
+
+function onArm64(archive: Uint8Array): { flags: string[]; content: Buffer } {
+  const directory = mkdtempSync(join(tmpdir(), 'quorate-architectures-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const path = join(directory, 'image.tar')
+  writeFileSync(path, archive)
+  return { flags: importFlags('', admitOtherArchitectures(path, 'arm64')), content: readFileSync(path) }
+}
+
+it("imports all platforms from Docker's older format", () => {
+  expect(onArm64(tar([json('manifest.json', [])])).flags).toEqual(['--all-platforms'])
+})
+
+it.each([
+  ['an index', layout(['amd64'])],
+  ['a manifest with a platform', layout(['amd64'], descriptor('amd64'))],
+])('names the manifest of another architecture in place of %s', (_, archive) => {
+  const index = tar([json('index.json', { manifests: [{ digest: 'sha256:amd64', annotations }] })])
+  expect(onArm64(archive).content).toEqual(Buffer.concat([archive.subarray(0, -1024), index]))
+})
+
+it.each([
+  ["has the node's architecture", layout(['amd64', 'arm64'])],
+  ['has only an attestation', layout([])],
+  ['is truncated', layout(['amd64']).subarray(0, 3000)],
+  ['has a malformed index', tar([json('oci-layout', {}), json('index.json', { manifests: [null] })])],
+  ['is text', Buffer.from('text'.repeat(500))],
+])('does not change an archive that %s', (_, archive) => {
+  expect(onArm64(archive)).toEqual({ flags: ['--platform', 'linux/arm64'], content: archive })
+})
