@@ -8,8 +8,8 @@ export function skip(reason: string): void {
 }
 
 /** Prints a figure with its requirement, and makes the benchmark fail if the figure misses it. */
-export function check(name: string, value: number, unit: string, bound: 'at most' | 'under', limit: number): void {
-  const met = bound === 'under' ? value < limit : value <= limit
+export function check(name: string, value: number, unit: string, bound: 'at most' | 'under' | 'at least', limit: number): void {
+  const met = { under: value < limit, 'at most': value <= limit, 'at least': value >= limit }[bound]
   console.log(`${figureLine(name, value, unit.padEnd(11))}  ${bound} ${limit}: ${met ? 'met' : 'MISSED'}`)
   if (!met) process.exitCode ??= missedStatus
 }

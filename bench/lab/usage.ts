@@ -7,7 +7,7 @@ import { clock, secondsSince, total } from '../processes.js'
 const memorySamples = 5
 
 /** Returns the CPU time of a group and its descendants, or NaN if the group does not exist or its hierarchy does not count CPU time. */
-function groupCpuSeconds(group: string): number {
+export function groupCpuSeconds(group: string): number {
   const nanoseconds = readControl(join(group, 'cpuacct.usage'))
   return nanoseconds ? Number(nanoseconds) / 1e9 : Number(/^usage_usec (\d+)/m.exec(readControl(join(group, 'cpu.stat')))?.[1]) / 1e6
 }
