@@ -94,6 +94,7 @@ export const guards = {
   'src/availability/': onlyCi,
   'src/copy/': [rehearsals],
   'src/adm/': [recovery('init')],
+  'src/adm/compact/': [docker('compact')],
   'src/adm/etcd/': [recovery('etcd-recovery'), recovery('external-etcd'), interrupted('hosts')],
   'src/adm/phases/': [recovery('init'), interrupted('hosts')],
   'src/adm/phases/reset/': [recovery('lifecycle'), interrupted('hosts')],
@@ -155,7 +156,7 @@ export const guards = {
   'src/cli/standalone/': [recovery('three-hosts')],
 
   'bin/': [install, wine],
-  'node-image/': [docker('contract'), whole('podman')],
+  'node-image/': [docker('contract'), docker('compact'), whole('podman')],
   'action.yml': [install],
   '.npmrc': [install],
   'package.json': [install, wine],

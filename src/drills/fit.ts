@@ -11,6 +11,8 @@ export function whyUnfit(drill: Drill, cluster: LocalCluster): string | undefine
   const runsOn = runsOnOf(drill)
   if (runsOn === 'hosts' && !cluster.capabilities.hosts) return 'it needs a cluster with --runtime hosts'
   if (runsOn === 'simulated' && !cluster.capabilities.simulatedWorkers) return 'it needs simulated workers'
+  if (runsOn === 'hosts' && cluster.state.settings?.compact)
+    return 'it needs nodes with separate components, and the lab was created with --control-plane compact'
   if (drill.needsEmptyHosts && !cluster.isNoInit) return 'it needs a lab that was created with --no-init'
   if (drill.needsOwnComponents && cluster.state.settings?.upstream)
     return "it needs Quorate's own components, not the upstream distribution"

@@ -56,9 +56,9 @@ cat > "$new"; chmod "$2" -- "$new"; mv -fT -- "$new" "$1"`
     outputOf(`writing ${path} on host ${this.name}`, result)
   }
 
-  /** Returns whether systemd has finished a boot that began at the monotonic time `startMs`. */
-  protected async hasBooted(clock: Clock, startMs: number): Promise<boolean> {
-    const { stdout } = await this.exec(['systemctl', 'is-system-running'], { timeoutMs: unitsTimeoutMs })
+  /** Returns whether systemd has finished a boot that began at the monotonic time `startMs`. `query` prints systemd's state. */
+  protected async hasBooted(clock: Clock, startMs: number, query = ['systemctl', 'is-system-running']): Promise<boolean> {
+    const { stdout } = await this.exec(query, { timeoutMs: unitsTimeoutMs })
     if (/^(running|degraded|maintenance)$/m.test(stdout)) return true
     return stdout.trim() === 'starting' && clock.monotonic() - startMs > scaled(unitsTimeoutMs)
   }

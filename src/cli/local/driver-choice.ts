@@ -17,6 +17,7 @@ export interface DriverFlags {
   readonly hostRoot?: string
   readonly nodeImage?: string
   readonly subnet?: string
+  readonly allowKernelModules?: true
 }
 
 /** Returns undefined if the defaults or the existing cluster decide. Throws QuorateError if the flags do not fit the driver. */
@@ -41,12 +42,13 @@ export async function chooseDriver(
   return driver
 }
 
-function checkFlags({ hostRoot, nodeImage, subnet }: DriverFlags, driver: DriverKind | undefined): void {
+function checkFlags({ hostRoot, nodeImage, subnet, allowKernelModules }: DriverFlags, driver: DriverKind | undefined): void {
   if (isEngine(driver) && hostRoot !== undefined)
     throw new QuorateError('BadUsage', `--host-root does not work with --driver ${driver}, whose hosts start from an image`, {
       remedy: 'Omit one of the flags.',
     })
-  const flag = nodeImage === undefined ? subnet && '--subnet' : '--node-image'
+  const ofEngines = { '--node-image': nodeImage, '--subnet': subnet, '--allow-kernel-modules': allowKernelModules }
+  const [flag] = Object.entries(ofEngines).find(([, value]) => value !== undefined) ?? []
   if (!isEngine(driver) && flag)
     throw new QuorateError('BadUsage', `${flag} works only with nodes that are containers`, {
       remedy: `Add --driver docker or --driver podman, or omit ${flag}.`,

@@ -27,3 +27,5 @@ export function terminalProgress(clock: Clock, out: NodeJS.WriteStream): Progres
     end: clear,
   }
 }
+
+export const silentProgress: Progress & { end(): void } = { working: () => undefined, done: () => undefined, end: () => undefined }

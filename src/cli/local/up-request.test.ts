@@ -85,3 +85,11 @@ it.each(['dual', 'ipv6'])('gives --runtime process IPv4 for a file with ipFamily
   expect(ignored.map(({ field }) => field)).toEqual(['networking.ipFamily', 'networking.podSubnet (fd01::/56)'])
   await expect(request({}, { runtime: 'process', ipFamily })).rejects.toThrow('is not available with --runtime process')
 })
+
+it.each([
+  [{ runtime: 'cri' }, 'works only with --runtime hosts'],
+  [{ driver: 'docker', init: false }, 'has no effect if you run init and join yourself'],
+  [{ driver: 'docker', kubernetesVersion: '1.34' }, "needs Quorate's own API server"],
+])('rejects --control-plane compact with %j', async (flags, problem) => {
+  await expect(request({}, { controlPlane: 'compact', ...flags })).rejects.toThrow(problem)
+})

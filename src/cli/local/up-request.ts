@@ -37,7 +37,7 @@ export interface UpFlags extends DistributionFlags, DriverFlags {
   readonly config?: string
   readonly from?: readonly string[]
   readonly controlPlanes?: number
-  readonly controlPlane?: 'pods' | 'services'
+  readonly controlPlane?: 'pods' | 'services' | 'compact'
   readonly workers?: number
   readonly zones?: string[]
   readonly etcd?: StoreKind
@@ -128,6 +128,8 @@ export async function upRequest(
     ...family.settings,
     upstream,
     controlPlaneServices: flags.controlPlane === 'services' ? (true as const) : undefined,
+    compact: flags.controlPlane === 'compact' ? (true as const) : undefined,
+    kernelModules: flags.allowKernelModules,
     zones: flags.zones,
     permissive: flags.permissive,
     faults: flags.faults,
@@ -191,11 +193,16 @@ function checkUnchanged(name: string, flags: UpFlags, stored: ClusterSettings, i
   const differences = [
     ...releaseDifferences(flags, stored.upstream, image),
     ...flagDifferences({
-      'control-plane': [flags.controlPlane, stored.controlPlaneServices ? 'services' : 'pods'],
+      'control-plane': [flags.controlPlane, controlPlaneOf(stored)],
       'ip-family': [flags.ipFamily, stored.ipFamily ?? 'ipv4'],
     }),
   ]
   if (differences.length > 0) throw clusterDiffers(name, differences)
+}
+
+function controlPlaneOf({ compact, controlPlaneServices }: ClusterSettings): UpFlags['controlPlane'] {
+  if (compact) return 'compact'
+  return controlPlaneServices ? 'services' : 'pods'
 }
 
 /** Returns the request for the binaries of the lab's machine. The default is a version whose kubelet runs there. */
@@ -207,7 +214,8 @@ function labRequest(request: ReleaseRequest, machine: LabMachine, { progress }: 
   return { version, target }
 }
 
-function checkUpstream({ faults, permissive, etcd }: UpFlags): void {
+function checkUpstream({ faults, permissive, etcd, controlPlane }: UpFlags): void {
+  if (controlPlane === 'compact') throw needsOwnApiServer('--control-plane compact')
   const flag = (faults && '--faults') || (permissive && '--permissive') || (etcd === 'embedded' && '--etcd embedded')
   if (flag) throw needsOwnApiServer(flag)
 }

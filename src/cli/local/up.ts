@@ -6,7 +6,7 @@ import { withExamples } from '../../component-base/help-examples.js'
 import { runtimes } from '../../local/capabilities.js'
 import { upCluster } from '../../local/clusters.js'
 import { createMountSource } from '../../local/config/kind/mounts.js'
-import { driverKinds, type Progress } from '../../local/config/options.js'
+import { driverKinds } from '../../local/config/options.js'
 import { defaultClusterName } from '../../local/context.js'
 import { storeKinds, apiUrl, contextName } from '../../local/home/cluster-state.js'
 import type { UpOutcome } from '../../local/providers/provider.js'
@@ -18,7 +18,7 @@ import { withDistributionOptions } from './distribution-options.js'
 import { labSubnet } from './driver-choice.js'
 import { registryAddress, registryMirrors, zoneList } from './layout-values.js'
 import { outputOption } from './output.js'
-import { terminalProgress } from './progress.js'
+import { silentProgress, terminalProgress } from './progress.js'
 import { type KindFile, readKindFile, type UpFlags, type UpRequest, upRequest } from './up-request.js'
 import { portNumber, waitOption, wholeNumber } from './values.js'
 
@@ -96,6 +96,10 @@ export function addUp(program: Command): void {
     )
     .option('--node-image <image>', 'With Docker or Podman, a prebuilt node image to use instead of building one')
     .option('--subnet <cidr>', 'With Docker or Podman, the /24 network of the hosts (default: a free one in 10.89.0.0/16)', labSubnet)
+    .option(
+      '--allow-kernel-modules',
+      "With Docker or Podman, let pods have the SYS_MODULE capability, with which they can load code into the kernel of the engine's machine",
+    )
     .addOption(controlPlaneOption())
     .option('--no-init', 'With --runtime hosts, leave the hosts prepared but empty, so that you can run init and join yourself')
     .option('--no-pod-network', 'With --runtime hosts, leave out the built-in pod network, so that you can install another one')
@@ -116,6 +120,7 @@ export function addUp(program: Command): void {
     ['quorate up --etcd stacked', 'Replicate the data with an etcd member on each control plane node'],
     ['quorate up --kubernetes-version 1.34', 'Download Kubernetes 1.34 and run its own control plane'],
     ['quorate up --driver docker', 'Run real containers, on nodes in Docker'],
+    ['quorate up --driver docker --control-plane compact --control-planes 1 --workers 0', 'Start one compact node in Docker'],
     ['quorate up --runtime cri', 'Run real containers on Linux, without Docker'],
     ['quorate up --permissive', 'Install Helm charts on simulated pods'],
     ['quorate up --zones 3', 'Spread the nodes over zone-a, zone-b and zone-c'],
@@ -129,10 +134,11 @@ export function addUp(program: Command): void {
 
 /** Returns --control-plane. A number as its value is most likely a typo of --control-planes. */
 function controlPlaneOption(): Option {
-  const kinds = ['pods', 'services']
+  const kinds = ['pods', 'services', 'compact']
   return new Option(
     '--control-plane <kind>',
-    'With --runtime hosts, whether the API server, controller manager, scheduler and kube-proxy run as pods or as systemd services (default: pods)',
+    'With --runtime hosts, how the API server, controller manager, scheduler and kube-proxy run: as pods, as systemd services, ' +
+      'or in the process of the kubelet ("compact"), which starts fastest (default: pods)',
   )
     .choices(kinds)
     .argParser((value) => {
@@ -180,6 +186,9 @@ export async function startCluster(
       : await (await import('./up-from.js')).copyRequest(context, name, flags, work)
     progress.end()
     for (const { field, reason } of ignored) console.error(escapeLine(`Warning: ${field} is not honored: ${reason.replace(/\.$/, '')}.`))
+    const apiAddress = requested.layout?.settings?.apiAddress
+    if (apiAddress && apiAddress !== '::1' && !apiAddress.startsWith('127.'))
+      console.error(`Warning: networking.apiServerAddress publishes the API on ${apiAddress}, where other machines may reach it.`)
     const release = requested.layout?.settings?.upstream
     if (release) await obtainRelease(context, release, binaries, work)
     for (const directory of missingDirectories) {
@@ -196,8 +205,6 @@ export async function startCluster(
     if (interrupted.signal.aborted) process.exitCode = 130
   }
 }
-
-const silentProgress: Progress & { end(): void } = { working: () => undefined, done: () => undefined, end: () => undefined }
 
 function outcomeJson({ cluster: { state, paths }, created, started, renewed, nodes, ignored, applied }: Outcome): string {
   return JSON.stringify({

@@ -7,4 +7,5 @@ const why = missingForHosts('nft', 'conntrack', 'etcd', 'etcdctl', 'systemctl', 
 
 describe.skipIf(why !== undefined)(`a lab (skipped: ${why ?? 'no'})`, () => {
   clusterContract('namespaces', { runtime: 'hosts', offline: true })
+  clusterContract('compact nodes in namespaces', { runtime: 'hosts', offline: true, layout: { settings: { compact: true } } })
 })

@@ -15,4 +15,5 @@ describe.skipIf(why !== undefined)(`a lab (skipped: ${why ?? 'no'})`, () => {
   }, timeoutMs)
   afterAll(() => engine?.close(), timeoutMs)
   clusterContract('docker', { runtime: 'hosts', driver: 'docker' })
+  clusterContract('compact nodes in docker', { runtime: 'hosts', driver: 'docker', layout: { settings: { compact: true } } })
 })

@@ -2,6 +2,7 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
 import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { compactNodesGate } from '../../../src/adm/config/feature-gates.js'
 import { messageOf } from '../../../src/base/errors.js'
 import { makeCluster } from '../../support/hosts/adm-cluster.js'
 import { packageDir, quorate } from '../../support/hosts/control-plane.js'
@@ -42,7 +43,11 @@ export interface ConformanceCluster {
 }
 
 /** Aborting the signal while the cluster is being created closes it. */
-export async function openCluster(images: readonly TestImage[], signal: AbortSignal): Promise<ConformanceCluster> {
+export async function openCluster(
+  images: readonly TestImage[],
+  signal: AbortSignal,
+  { compact = false } = {},
+): Promise<ConformanceCluster> {
   const fabric = await openFabric({ binds: [packageDir] })
   const ends = new Set<() => void>()
   let closed: Promise<void> | undefined
@@ -83,7 +88,8 @@ export async function openCluster(images: readonly TestImage[], signal: AbortSig
         for (const name of names.slice(1)) await host.must(['ctr', '-n', 'k8s.io', 'images', 'tag', names[0], name])
       }
     }
-    const { kubeconfig, stop } = await makeCluster(fabric, { controlPlanes: [controlPlane], workers, nodeFlags })
+    const flags = compact ? [`--feature-gates=${compactNodesGate}=true`] : []
+    const { kubeconfig, stop } = await makeCluster(fabric, { controlPlanes: [controlPlane], workers, flags, nodeFlags })
     ends.add(stop)
     const apply = async (stdin: string) => {
       await fabric.must([binaryPath('kubectl'), `--kubeconfig=${kubeconfig}`, 'apply', '-f', '-'], { stdin })

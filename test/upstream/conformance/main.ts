@@ -1,6 +1,7 @@
 /**
  * `make suite NAME=conformance`: runs the Kubernetes conformance tests against Quorate on namespace hosts. FOCUS is a regular expression
- * for test names, and PROCS sets the parallelism. Only the logs and the report in .conformance remain afterward.
+ * for test names, PROCS sets the parallelism, and CONTROL_PLANE=compact makes the nodes compact.
+ * Only the logs and the report in .conformance remain afterward.
  */
 import { join } from 'node:path'
 import { packageDir } from '../../support/hosts/control-plane.js'
@@ -12,11 +13,13 @@ import { buildSuite, readReport, runMain, runSuite } from './suite.js'
 const directory = join(packageDir, '.conformance')
 const focus = process.env['FOCUS'] || '.'
 const procs = Number(process.env['PROCS'] || 4)
+const controlPlane = process.env['CONTROL_PLANE'] || 'pods'
 
 runMain(async (signal) => {
+  if (!['pods', 'compact'].includes(controlPlane)) throw new Error(`CONTROL_PLANE is ${controlPlane}, but must be pods or compact.`)
   buildSuite()
   console.log('Starting three hosts')
-  const cluster = await openCluster(await testImages(), signal)
+  const cluster = await openCluster(await testImages(), signal, { compact: controlPlane === 'compact' })
   try {
     const { logFile, report } = await runSuite(cluster, { directory, labels: 'Conformance', focus: [focus], procs, signal })
     const results = readReport(report)

@@ -10,15 +10,35 @@ import type { Host } from './driver.js'
 import { proxyPort } from './gateway/config.js'
 import { connectToLab } from './kubeconfig.js'
 import type { Lab } from './lab.js'
+import { directTargets } from './pull-proxy.js'
 import { recordMounts } from './software/files.js'
-import { prepareHost } from './software/prepare.js'
-import { installTools } from './tools/install.js'
+import { clusterFiles, type PrepareOptions, prepareHost } from './software/prepare.js'
+import { compactToolFiles, installTools } from './tools/install.js'
 
 /** A host that is already running is only resumed and prepared again, in case an earlier command was interrupted. */
 export async function bootHosts(lab: Lab, hosts: readonly Host[]): Promise<void> {
-  await allSettled(hosts.map((host) => bootHost(lab, host)))
+  const changed: Host[] = []
+  await allSettled(
+    hosts.map(async (host) => {
+      if (await bootPrepared(lab, host)) return
+      await bootHost(lab, host)
+      changed.push(host)
+    }),
+  )
   await lab.distribution.install?.(hosts, () => connectToLab(lab))
-  await allSettled(hosts.map(async (host) => host.saveRoot?.()))
+  await allSettled(changed.map(async (host) => host.saveRoot?.()))
+}
+
+/**
+ * Boots a new host of the compact image with the few files that it lacks, which saves entering it. Returns false for any other host, and
+ * for one with mounts, which can hide the image's files and must not be overwritten.
+ */
+async function bootPrepared(lab: Lab, host: Host): Promise<boolean> {
+  if (!lab.state.settings?.compact || !host.bootWith || lab.entry(host.name).settings?.mounts?.length) return false
+  const files = [...clusterFiles(lab.distribution.software, prepareOptions(lab)), ...compactToolFiles(lab, host)]
+  const scale = timeoutScaleText()
+  if (scale) files.push({ path: hostScaleFile.path.slice(1), content: scale, mode: hostScaleFile.mode })
+  return host.bootWith(files, startLimitMs(lab.context, bootTimeoutMs))
 }
 
 async function bootHost(lab: Lab, host: Host): Promise<void> {
@@ -28,13 +48,19 @@ async function bootHost(lab: Lab, host: Host): Promise<void> {
   await host.setPeers(lab.hosts())
   if (lab.isStock) return
   await recordMounts(host, lab.entry(host.name).settings?.mounts ?? [])
+  await prepareHost(host, lab.distribution.software, prepareOptions(lab))
+  await installTools(lab, host)
+}
+
+function prepareOptions(lab: Lab): PrepareOptions {
   const { settings } = lab.state
   const gateway = gatewayAddresses(lab.state).ip
-  await prepareHost(host, lab.distribution.software, {
+  return {
     proxy: lab.driver.pullsThroughProxy ? `http://${gateway}:${proxyPort}` : undefined,
+    noProxy: directTargets(lab.state),
+    containerdPatch: settings?.containerdPatch,
     registries: hostsFiles(settings, gateway),
     containers: lab.state.containers,
     ipv6: familiesOf(settings).includes('IPv6'),
-  })
-  await installTools(lab, host)
+  }
 }

@@ -60,7 +60,7 @@ export async function workingControlPlane(lab: Lab, except?: string): Promise<Ho
 }
 
 async function setUp<T>(lab: Lab, entry: LabHost, role: SetupRole, options: Work, act: (host: Host) => Promise<T>): Promise<T> {
-  const host = await lab.activeHost(entry.name)
+  const host = lab.isNew ? lab.host(entry.name) : await lab.activeHost(entry.name)
   if (entry.setup === 'started') {
     checkReset(lab, entry)
     await runInstaller(lab, host, ['reset', '--force'], options.signal)
@@ -109,9 +109,13 @@ async function init(lab: Lab, host: Host, { progress, signal }: Work): Promise<J
   const etcdFile = `${etcdDirectory}/control-planes/kubeadm.yaml`
   const base = isExternal ? parseYamlFile(await host.read(etcdFile), etcdFile) : undefined
   const documents = initDocuments(lab.state, lab.distribution.kubeadmSettings(), labNode(lab, host), base)
-  await host.write(configFile, documents.map((document) => writeYaml(document)).join('---\n'))
+  const config = documents.map((document) => writeYaml(document)).join('---\n')
   const args = ['init', `--config=${configFile}`, '--upload-certs', ignoredChecks(lab, host)]
-  const printed = await lab.distribution.init(host, (flags) => runInstaller(lab, host, [...args, ...flags], signal), signal)
+  const printed = await lab.distribution.init(
+    host,
+    (flags) => run(lab, host, lab.distribution.installer, [...args, ...flags], { signal, config }),
+    signal,
+  )
   progress.done(`Ran ${lab.distribution.installer} init on ${host.name}`)
   return joinSecretsIn(printed)
 }
@@ -154,23 +158,38 @@ async function join(lab: Lab, host: Host, secrets: JoinSecrets, { progress, sign
     discovery: { bootstrapToken: { apiServerEndpoint: `${virtualIpOf(lab.state)}:6443`, token, caCertHashes: [caCertHash] } },
     ...(lab.entry(host.name).role === 'control-plane' ? { controlPlane: { certificateKey, localAPIEndpoint: apiEndpoint(node) } } : {}),
   }
-  await host.write(configFile, writeYaml(configuration))
-  await runInstaller(lab, host, ['join', `--config=${configFile}`, ignoredChecks(lab, host)], signal)
+  const args = ['join', `--config=${configFile}`, ignoredChecks(lab, host)]
+  await run(lab, host, lab.distribution.installer, args, { signal, config: writeYaml(configuration) })
   if (configuration.controlPlane) await lab.distribution.afterControlPlaneJoin?.(host)
   progress.done(`Ran ${lab.distribution.installer} join on ${host.name}`)
 }
 
 export function runQuorate(lab: Lab, host: Host, args: readonly string[], signal?: AbortSignal): Promise<string> {
-  return run(lab, host, 'quorate', args, signal)
+  return run(lab, host, 'quorate', args, { signal })
 }
 
 export function runInstaller(lab: Lab, host: Host, args: readonly string[], signal?: AbortSignal): Promise<string> {
-  return run(lab, host, lab.distribution.installer, args, signal)
+  return run(lab, host, lab.distribution.installer, args, { signal })
 }
 
+interface RunSettings {
+  readonly signal: AbortSignal | undefined
+  /** The content of `configFile`. The same call writes it, because entering a host is slow. */
+  readonly config?: string
+}
+
+const writingConfig = ['sh', '-ec', `new=$(mktemp ${configFile}.XXXXXX); cat > "$new"; mv -fT "$new" ${configFile}; exec "$@"`, 'sh']
+
 /** Returns the command's standard output. An error quotes only standard error, because the output can contain secrets. */
-async function run(lab: Lab, host: Host, program: Installer, args: readonly string[], signal?: AbortSignal): Promise<string> {
-  const { code, stdout, stderr } = await host.exec(inTurn(program, args), {
+async function run(
+  lab: Lab,
+  host: Host,
+  program: Installer,
+  args: readonly string[],
+  { signal, config = '' }: RunSettings,
+): Promise<string> {
+  const { code, stdout, stderr } = await host.exec([...(config ? writingConfig : []), ...inTurn(program, args)], {
+    stdin: config,
     timeoutMs: startLimitMs(lab.context, commandTimeoutMs),
     ...(signal ? { signal } : {}),
   })

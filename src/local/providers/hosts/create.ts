@@ -16,7 +16,7 @@ import { packageLayer } from '../../linux/namespaces/package-layer.js'
 import { checkLabRelease, type LabMachine, labMachine } from '../../linux/upstream-needs.js'
 import type { UpstreamRelease } from '../../upstream/release.js'
 import { planContainers } from './drivers/containers/plan.js'
-import { type HostRole, type LabHost, type LabState, planHosts } from './lab-state.js'
+import { type HostRole, type LabHost, type LabState, planHosts, withRole } from './lab-state.js'
 import { Lab } from './lab.js'
 import { hostPrograms } from './software/programs.js'
 
@@ -47,7 +47,7 @@ export async function createLab(context: LocalContext, options: ProviderOptions)
   const root = driver === 'namespaces' ? await chooseRoot(context, options) : undefined
   const claim = await claimFreeBlock(clusterPaths(context.home, name).dir, reservedBlocks(context.home))
   const state: LabState = {
-    version: 2,
+    version: formatOf(options),
     runtime: 'hosts',
     name,
     createdAt: timestamp(context.clock.now()),
@@ -57,20 +57,38 @@ export async function createLab(context: LocalContext, options: ProviderOptions)
     offline,
     init,
     ...(root ? { root } : {}),
-    hosts,
+    hosts: init ? withoutLoneTaint(hosts) : hosts,
     mergedInto: [],
     ...settingsField(settings),
   }
   try {
     const containers = driver === 'namespaces' ? undefined : await planContainers(context, driver, state, options)
-    const lab = new Lab(context, containers ? { ...state, version: 3, containers } : state)
-    await checkInotify(context.clock, lab.state, options)
+    const lab = new Lab(context, containers ? { ...state, containers } : state, { isNew: true })
+    if (!defersInotifyCheck(lab.state)) await checkInotify(context.clock, lab.state, options)
     lab.save()
     return { lab, claim }
   } catch (error) {
     await claim.release()
     throw error
   }
+}
+
+/** The check takes a container of its own, and one compact node needs few instances. Such a lab is checked only if it fails to start. */
+export function defersInotifyCheck({ settings, containers, hosts }: LabState): boolean {
+  return settings?.compact === true && containers !== undefined && hosts.length === 1
+}
+
+/** Returns the oldest format that can describe the lab. */
+function formatOf({ layout, driver = 'namespaces' }: ProviderOptions): LabState['version'] {
+  if (layout?.settings?.compact) return 4
+  return driver === 'namespaces' ? 2 : 3
+}
+
+/** As in kind, the only node of a cluster has no control plane taint, so that it runs ordinary pods. */
+function withoutLoneTaint(hosts: readonly LabHost[]): readonly LabHost[] {
+  const [first, second] = withRole(hosts, 'control-plane', 'worker')
+  if (second) return hosts
+  return hosts.map((host) => (host === first ? { ...host, settings: { taints: [], ...host.settings } } : host))
 }
 
 function checkUpstream({ version }: UpstreamRelease, machine: LabMachine, { hostRoot }: ProviderOptions): void {

@@ -3,6 +3,7 @@ import type { CommandHost, Peer } from '../../command-host.js'
 import type { Progress } from '../../config/options.js'
 import type { LocalContext } from '../../context.js'
 import type { ClusterPaths } from '../../home/paths.js'
+import type { ImageFile } from '../../images/tar.js'
 import type { LogsOptions } from '../../logs/logs.js'
 import type { GatewayLink, InnerSettings } from './gateway/config.js'
 import type { LabHost, LabState } from './lab-state.js'
@@ -14,6 +15,8 @@ export interface StoredLab {
   readonly context: LocalContext
   readonly paths: ClusterPaths
   readonly state: LabState
+  /** Whether this command is creating the lab. A part of it then exists only if this command has created that part. */
+  readonly isNew: boolean
   save(change: Partial<LabState>): void
 }
 
@@ -61,6 +64,8 @@ export interface Host extends CommandHost {
   power(): Promise<Power>
   /** Creates the host if it is new, and resolves when systemd accepts requests. It resumes a paused host. */
   boot(timeoutMs: number): Promise<void>
+  /** Boots a new host with additional files, whose paths are relative to its root. It does nothing and returns false if the host exists. */
+  bootWith?(files: readonly ImageFile[], timeoutMs: number): Promise<boolean>
   /** `stop` lets systemd stop its units for a limited time, and `kill` cuts the power. The disk stays. */
   turnOff(how: 'stop' | 'kill'): Promise<void>
   /** Copies the running host's root to lasting storage, if it is not there already. Call it before recording a change as done. */

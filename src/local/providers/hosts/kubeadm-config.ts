@@ -5,7 +5,7 @@ import type { ControlPlaneComponentName } from '../../../manifests/control-plane
 import { type ComponentArgs, componentExtras } from '../../config/layout/components.js'
 import { kubeletArgsOf, type NodeSettings } from '../../config/layout/settings.js'
 import { labSubnets } from './addresses.js'
-import { balancerName } from './drivers/containers/internal-api.js'
+import { apiNames } from './drivers/containers/internal-api.js'
 import type { LabState } from './lab-state.js'
 import { merged } from '../../../kubelet/configuration/read.js'
 
@@ -48,11 +48,12 @@ export function initDocuments(
     apiServer: { ...section('kube-apiserver'), certSANs: certSansOf(state) },
     controllerManager: section('kube-controller-manager'),
     scheduler: section('kube-scheduler'),
+    ...(settings?.noKubeProxy ? { proxy: { disabled: true } } : {}),
   }
   return [
     { apiVersion: kubeadmApi, kind: 'InitConfiguration', nodeRegistration: nodeRegistration(node), localAPIEndpoint: apiEndpoint(node) },
     { ...(base as object), ...cluster },
-    merged(kubeletConfiguration, settings?.kubelet ?? {}),
+    merged(state.containers ? withoutDiskEviction : kubeletConfiguration, settings?.kubelet ?? {}),
     ...documents,
   ]
 }
@@ -60,7 +61,7 @@ export function initDocuments(
 /** Returns the additional names of the API servers. Scripts for kind copy a kubeconfig's server and CA without its tls-server-name. */
 function certSansOf(state: LabState): readonly string[] | undefined {
   const given = state.settings?.certSans
-  return state.containers ? [...new Set([...(given ?? []), balancerName(state), 'localhost', '127.0.0.1'])] : given
+  return state.containers ? [...new Set([...(given ?? []), ...apiNames(state)])] : given
 }
 
 /** A kubelet finds the IPv4 address of the default route, and needs --node-ip for any other. */
@@ -82,3 +83,9 @@ export const sharedDiskSettings = {
   imageGCHighThresholdPercent: 100,
 }
 const kubeletConfiguration = { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', ...sharedDiskSettings }
+
+/** As in kind, an engine's full disk causes no evictions, before which upstream's kubelet would delete the images that were loaded. */
+const withoutDiskEviction = {
+  ...kubeletConfiguration,
+  evictionHard: { ...sharedDiskSettings.evictionHard, 'nodefs.available': '0%', 'imagefs.available': '0%' },
+}

@@ -15,7 +15,8 @@ const adminConf = '/etc/kubernetes/admin.conf'
 
 /** Copies the credentials from the first control plane node that has usable ones. Returns whether the lab has a kubeconfig now. */
 export async function refreshKubeconfig(lab: Lab): Promise<boolean> {
-  for (const host of await withPower(lab.hosts('control-plane'), 'on')) {
+  const hosts = lab.hosts('control-plane')
+  for (const host of lab.isNew ? hosts : await withPower(hosts, 'on')) {
     // The file is missing before `init`, and a user who practices repairs may have broken it.
     const text = await host
       .read(adminConf)

@@ -10,7 +10,7 @@ import { thisPlatform } from '../../home/platform.js'
 import { listClusters } from '../../list.js'
 import { openProcessCluster } from '../processes/process-cluster.js'
 import { virtualIpOf } from './addresses.js'
-import { driverOf, fabricDirectory, isLab, planHosts, readLabState } from './lab-state.js'
+import { driverOf, fabricDirectory, isLab, ownerFile, planHosts, readLabState } from './lab-state.js'
 import { Lab, openLab } from './lab.js'
 import { parseLabTarget } from './targets.js'
 
@@ -61,6 +61,17 @@ it('opens a cluster.json of format 3 without root, with the addresses that its c
   expect(virtualIpOf(lab.state)).toBe('10.89.49.5')
 })
 
+it('opens a cluster.json of format 4, and never takes its containers for namespaces', () => {
+  const paths = save(readFileSync(join(import.meta.dirname, 'testdata/cluster-format-4.json'), 'utf8'))
+  const { state } = openLab(context, 'lab')
+  expect([driverOf(state), state.settings?.compact]).toEqual(['docker', true])
+
+  save(JSON.stringify({ ...state, containers: undefined }))
+  expect(driverOf(readLabState(paths, 'lab'))).toBe('namespaces')
+  writeFileAtomically(ownerFile(paths), '{}')
+  expect(() => readLabState(paths, 'lab')).toThrow(withCode('StateDamaged'))
+})
+
 it('points commands that cannot act on a lab to quorate ssh', () => {
   save(fixture)
   expect(() => openProcessCluster(context, 'lab')).toThrow(
@@ -72,7 +83,8 @@ it.each([
   ['{"version": 2, "runt', 'StateDamaged'],
   ['{"version": 2, "runtime": "hosts"}', 'StateDamaged'],
   ['{"version": 3, "runtime": "hosts", "hosts": []}', 'StateDamaged'],
-  ['{"version": 4}', 'StateTooNew'],
+  ['{"version": 4, "runtime": "hosts", "hosts": [], "containers": {}}', 'StateDamaged'],
+  ['{"version": 5}', 'StateTooNew'],
 ])('recognizes a lab whose state file is %s', (text, code) => {
   const paths = save(text)
   makeDirectory(fabricDirectory(paths))

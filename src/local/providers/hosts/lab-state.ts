@@ -11,8 +11,11 @@ import type { UpstreamRelease } from '../../upstream/release.js'
 import type { Architecture } from '../../upstream/target.js'
 
 export interface LabState extends CommonState {
-  /** Format 3 is format 2 with `containers`. A release that ignored the field would start empty hosts in namespaces. */
-  readonly version: 2 | 3
+  /**
+   * Format 3 is format 2 with `containers`. A release that ignored the field would start empty hosts in namespaces. Format 4 is either of
+   * them with `settings.compact`, whose nodes an earlier release cannot run.
+   */
+  readonly version: 2 | 3 | 4
   readonly runtime: 'hosts'
   readonly store: 'stacked' | 'external'
   /** Whether the hosts have no outbound network access. */
@@ -55,6 +58,8 @@ export interface ContainerSettings extends EngineOwner {
   readonly missingCapabilities: readonly string[]
   /** Set once the lab has started on a machine that has an HTTPS proxy. */
   readonly isProxied?: true
+  /** The registries that the hosts of such a lab reach without the proxy, in the format of NO_PROXY. */
+  readonly noProxy?: string
 }
 
 export function containerSettings({ containers }: LabState): ContainerSettings {
@@ -130,13 +135,19 @@ export function isLab(paths: ClusterPaths): boolean {
   }
 }
 
+/** A lab that has lost its `containers` must not pass for one in namespaces. */
+function hasDriver({ version, containers }: Partial<LabState>, paths: ClusterPaths): boolean {
+  const hasEngine = version === 3 || containers !== undefined || existsSync(ownerFile(paths))
+  return !hasEngine || Boolean(containers?.id)
+}
+
 /** Throws QuorateError: StateDamaged, or StateTooNew for a later format. */
 export function readLabState(paths: ClusterPaths, name: string): LabState {
   const remedy = `Restore the file, or run \`quorate delete ${name}\`.`
   const state = parseState(paths, remedy) as Partial<LabState> | null | undefined
-  if (hasLabFormat(state) && Array.isArray(state?.hosts) && (state.version === 2 || state.containers?.id)) return state as LabState
+  if (hasLabFormat(state) && Array.isArray(state?.hosts) && hasDriver(state, paths)) return state as LabState
   const version: unknown = state?.version
-  if (typeof version === 'number' && version > 3)
+  if (typeof version === 'number' && version > 4)
     throw new QuorateError('StateTooNew', `${paths.state} has format version ${version}: upgrade Quorate to use the cluster`, {
       remedy: 'A newer release of Quorate wrote the file. The cluster has not been changed.',
     })

@@ -19,9 +19,11 @@ export class Lab implements DistributionLab {
   readonly processes: ProcessTable
   readonly driver: HostDriver
   readonly distribution: Distribution
+  readonly isNew: boolean
   #state: LabState
 
-  constructor(context: LocalContext, state: LabState) {
+  constructor(context: LocalContext, state: LabState, { isNew = false } = {}) {
+    this.isNew = isNew
     this.context = context
     this.#state = state
     this.paths = clusterPaths(context.home, state.name)

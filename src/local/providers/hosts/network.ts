@@ -20,12 +20,20 @@ const pollMs = 50
 
 /** Returns whether the gateway had to be started. */
 export async function startNetwork(lab: Lab): Promise<boolean> {
-  if (!(await lab.driver.hasNetwork())) {
-    // A gateway that outlived its network is connected to nothing.
-    await lab.processes.kill(gatewayProcess)
-    await lab.driver.startNetwork()
-    await reconnect(lab)
-  }
+  await ensureNetwork(lab)
+  return ensureGateway(lab)
+}
+
+export async function ensureNetwork(lab: Lab): Promise<void> {
+  if (!lab.isNew && (await lab.driver.hasNetwork())) return
+  // A gateway that outlived its network is connected to nothing.
+  await lab.processes.kill(gatewayProcess)
+  await lab.driver.startNetwork()
+  await reconnect(lab)
+}
+
+/** Returns whether the gateway had to be started. */
+export async function ensureGateway(lab: Lab): Promise<boolean> {
   if (await isGatewayOn(lab)) return false
   await lab.processes.kill(gatewayProcess)
   await startGateway(lab)

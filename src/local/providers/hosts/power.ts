@@ -4,6 +4,7 @@ import { scaled } from '../../../base/timeout-scale.js'
 import { containerState } from '../../../kubelet/runtimes/cri/api/types.js'
 import { type LocalContext, withClusterLock } from '../../context.js'
 import { bootHosts } from './boot.js'
+import { killHostedComponent } from './compact-node.js'
 import { newestContainer, withRuntime } from './containers.js'
 import { isActive } from './driver.js'
 import { type Lab, openLab } from './lab.js'
@@ -44,7 +45,7 @@ export const stopTarget: TargetAction = onTarget(async (lab, target, text) => {
     if ((await host.power()) === 'off') return `${text} is already stopped.`
     await host.turnOff('stop')
   }
-  return `Stopped ${text}.`
+  return `Stopped ${text}.${hostedNote(lab, target)}`
 })
 
 export const startTarget: TargetAction = onTarget(async (lab, target, text) => {
@@ -98,19 +99,30 @@ async function systemctl(lab: Lab, { node, name }: Omit<Component, 'kind'>, ...a
 async function killService(lab: Lab, { node, name }: Component): Promise<string> {
   // Without this limit, systemd would also kill containerd's shims.
   await systemctl(lab, { node, name }, 'kill', '--kill-who=main', '--signal=KILL')
-  return `Killed ${name}/${node}. systemd will restart it.`
+  return `Killed ${name}/${node}. systemd will restart it.${hostedNote(lab, { kind: 'service', node, name })}`
 }
 
 async function killContainer(lab: Lab, { node, name }: Component): Promise<string> {
-  await withRuntime(await lab.activeHost(node), lab.context.clock, scaled(runtimeTimeoutMs), async (runtime) => {
+  const host = await lab.activeHost(node)
+  const { compact } = lab.state.settings ?? {}
+  const outcome = `Killed ${name}/${node}. The kubelet on ${node} will restart it.`
+  if (compact && (await killHostedComponent(host, name, scaled(runtimeTimeoutMs)))) return outcome
+  await withRuntime(host, lab.context.clock, scaled(runtimeTimeoutMs), async (runtime) => {
     const container = newestContainer(await runtime.listContainers(), name)
     if (container?.state !== containerState.running)
       throw new QuorateError('NotRunning', `${name} is not running on ${node}`, {
-        remedy: `Run \`${lab.command(`ssh ${node}`)} -- crictl ps -a\` to list the node's containers.`,
+        remedy: compact
+          ? `Run \`${lab.command(`logs kubelet/${node}`)}\` to see the log of the node's kubelet.`
+          : `Run \`${lab.command(`ssh ${node}`)} -- crictl ps -a\` to list the node's containers.`,
       })
     await runtime.stopContainer(container.id, 0)
   })
-  return `Killed ${name}/${node}. The kubelet on ${node} will restart it.`
+  return outcome
+}
+
+function hostedNote({ state }: Lab, target: LabTarget): string {
+  const hostsOthers = state.settings?.compact && target.kind === 'service' && target.name === 'kubelet'
+  return hostsOthers ? " The node's other components stop and start with it, because the node is compact." : ''
 }
 
 function notRunning(lab: Lab, target: string): QuorateError {

@@ -5,7 +5,9 @@ import type { CriClient } from '../../../kubelet/runtimes/cri/api/client.js'
 import { type CriContainer, containerState } from '../../../kubelet/runtimes/cri/api/types.js'
 import { zoneOf } from '../../config/layout/zones.js'
 import { healthOfStatus, type MemberHealth } from '../../status/etcd-health.js'
+import { hostedComponents } from '../../status/hosted-components.js'
 import type { ClusterProbes, HostedComponent, NodeStatus } from '../../status/probes.js'
+import { staticPodReport } from './compact-node.js'
 import { newestContainer, withRuntime } from './containers.js'
 import { type ComponentState, serviceState } from './control-plane-services/state.js'
 import type { Host } from './driver.js'
@@ -92,7 +94,7 @@ async function componentsOf(lab: Lab, node: NodeStatus, health: Readonly<Record<
   const stateOf = async (name: string): Promise<ComponentState> => {
     if (node.machine === 'off' || node.paused) return { state: node.paused ? 'Paused' : 'Off', restarts: 0 }
     if (runsAsService(lab.state, name)) return serviceState(host, name, 2 * timeoutMs)
-    containers ??= containerStates(lab, host, names)
+    containers ??= lab.state.settings?.compact ? hostedStates(host, names) : containerStates(lab, host, names)
     return (await containers).get(name) as ComponentState
   }
   return Promise.all(
@@ -101,6 +103,15 @@ async function componentsOf(lab: Lab, node: NodeStatus, health: Readonly<Record<
       return { name, node: host.name, ...found, ready: found.state === 'Running' && (health[name] ?? true) }
     }),
   )
+}
+
+/** While the kubelet of a compact node is down, its components have the state of its service. */
+async function hostedStates(host: Host, names: readonly string[]): Promise<ReadonlyMap<string, ComponentState>> {
+  const report = await staticPodReport(host, scaled(2 * timeoutMs)).catch(() => undefined)
+  const kubelet = report ? undefined : await serviceState(host, 'kubelet', 2 * timeoutMs)
+  if (kubelet && kubelet.state !== 'Running')
+    return new Map(names.map((name) => [name, { ...kubelet, message: 'it runs in the kubelet service, which is down' }]))
+  return new Map(hostedComponents(host.name, names, report).map((component) => [component.name, component]))
 }
 
 function containerStates(lab: Lab, host: Host, names: readonly string[]): Promise<ReadonlyMap<string, ComponentState>> {

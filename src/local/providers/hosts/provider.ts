@@ -7,6 +7,7 @@ import { clusterPaths } from '../../home/paths.js'
 import type { ClusterSummary, Provider } from '../provider.js'
 import { isActive } from './driver.js'
 import { internalApiUrl } from './drivers/containers/internal-api.js'
+import { hasVanished } from './drivers/containers/vanished.js'
 import { gatewayProcess } from './gateway/config.js'
 import { labConnection, requireKubeconfig } from './kubeconfig.js'
 import { driverOf, type HostRole, isLab, type LabHost, readLabState, withRole } from './lab-state.js'
@@ -21,7 +22,7 @@ import { labProbes } from './probes.js'
 import { labStatus } from './status.js'
 import { labStore } from './store.js'
 import { downLab, removeLab } from './teardown.js'
-import { emptyLabNote, labNote, podNetworkNote } from './up-note.js'
+import { emptyLabNote, labNote, newLabNotes, podNetworkNote } from './up-note.js'
 import { upLab } from './up.js'
 import { loadRelease } from './upstream/load-release.js'
 
@@ -34,6 +35,7 @@ export const hostsProvider: Provider = {
   runtimes: ['hosts'],
   owns: isLab,
   open,
+  hasVanished,
   delete: (context, name) => removeLab(context, name).then(() => true),
   async summarize(context, name) {
     const lab = new Lab(context, readLabState(clusterPaths(context.home, name), name))
@@ -42,7 +44,8 @@ export const hostsProvider: Provider = {
   },
   async up(context, options) {
     const { lab, ...report } = await upLab(context, options)
-    const note = report.hasKubeconfig ? labNote(lab) + (report.needsPodNetwork ? podNetworkNote(lab) : '') : emptyLabNote(lab)
+    const nextSteps = (report.created ? newLabNotes(lab) : '') + (report.needsPodNetwork ? podNetworkNote(lab) : '')
+    const note = report.hasKubeconfig ? labNote(lab) + nextSteps : emptyLabNote(lab)
     return { ...report, cluster: lab, renewed: [], nodes: lab.state.hosts, note }
   },
 }

@@ -1,4 +1,5 @@
 /** The distribution of Quorate's own components. Every host already has them, and `quorate init` sets up the virtual IP and most add-ons. */
+import { compactNodesGate } from '../../../adm/config/feature-gates.js'
 import { kubeletSpec } from '../../../adm/service/kubelet-service.js'
 import { unitText } from '../../../adm/service/systemd.js'
 import { defaultStorageClass } from '../../../controllers/host-path-provisioner/manifests.js'
@@ -45,6 +46,7 @@ export function quorateDistribution(lab: DistributionLab): Distribution {
     bootMessage: 'Starting the hosts',
     kubeadmSettings: () => ({
       componentArgs: addOnArgs(loadBalancerCidr('hosts', lab.state.portBlock)),
+      clusterFields: lab.state.settings?.compact ? { featureGates: { [compactNodesGate]: true } } : {},
       documents: [
         ...(lab.state.settings?.noPodNetwork ? [disabledNetwork] : []),
         ...(lab.state.containers ? [nodePortsOnAllAddresses] : []),

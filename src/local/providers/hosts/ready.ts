@@ -13,7 +13,7 @@ import type { Progress } from '../../config/options.js'
 import { quotedLines } from '../../logs/log-excerpt.js'
 import { whyNotReady } from '../../status/status.js'
 import { type Host, withPower } from './driver.js'
-import { connectToLab } from './kubeconfig.js'
+import { labConnection } from './kubeconfig.js'
 import type { Lab } from './lab.js'
 
 export interface ReadyOptions {
@@ -27,25 +27,35 @@ export interface ReadyOptions {
 
 const shownMax = 5
 const pollMs = 500
+/** A compact node is Ready within a second or two of its `init` or `join`. */
+const compactPollMs = 100
 const requestTimeoutMs = 3_000
 
 export async function untilReady(lab: Lab, { nodes, systemPods, waitMs, progress, signal }: ReadyOptions): Promise<void> {
   const { clock } = lab.context
-  const bootIds = new Map<string, string>()
-  for (const host of nodes) bootIds.set(host.name, (await host.read('/proc/sys/kernel/random/boot_id')).trim())
+  const { compact, noKubeProxy = false } = lab.state.settings ?? {}
+  const bootIds = new Map<string, string | undefined>()
+  for (const host of nodes) bootIds.set(host.name, lab.isNew ? undefined : (await host.read('/proc/sys/kernel/random/boot_id')).trim())
   const withoutNetwork = await needsPodNetwork(lab)
+  // A compact cluster gets its second DNS replica with its second control plane node.
+  const dnsNodesMax = compact && lab.hosts('control-plane').length === 1 ? 1 : 2
+  const expectation = { systemPods, withoutNetwork, withoutServices: withoutNetwork || noKubeProxy, dnsNodesMax }
+  const { client } = labConnection(lab)
   let isLate = false
   const limit = progressLimit(clock, waitMs, () => {
     isLate = true
   })
   const check = async (): Promise<Missing[]> => {
-    const found = await findMissing(lab, bootIds, { systemPods, withoutNetwork })
+    const found = await findMissing(client, bootIds, expectation)
     limit.reached(`${found.length} ${found[0]?.kind}`)
     if (found.length > 0) progress.working(`Waiting for ${namesOf(found)}`)
     return found
   }
-  const polling = { clock, timeoutMs: Number.POSITIVE_INFINITY, intervalMs: pollMs, signal }
-  const missing = await poll(polling, check, (found) => found.length === 0 || isLate).finally(limit.cancel)
+  const polling = { clock, timeoutMs: Number.POSITIVE_INFINITY, intervalMs: compact ? compactPollMs : pollMs, signal }
+  const missing = await poll(polling, check, (found) => found.length === 0 || isLate).finally(() => {
+    limit.cancel()
+    return client.close()
+  })
   if (missing.length === 0) return
   const causes = quotedLines(
     'Last status',
@@ -80,15 +90,16 @@ interface Missing {
 interface Expectation {
   readonly systemPods: boolean
   readonly withoutNetwork: boolean
+  /** Without Services, only the pods in the host's network can become ready. */
+  readonly withoutServices: boolean
+  readonly dnsNodesMax: number
 }
 
-/** Connects again each time, because the virtual IP can move. */
-async function findMissing(
-  lab: Lab,
-  bootIds: ReadonlyMap<string, string>,
-  { systemPods, withoutNetwork }: Expectation,
-): Promise<Missing[]> {
-  const client = connectToLab(lab)
+/** The ID of each node's current boot, or undefined if the node has had no other. */
+type BootIds = ReadonlyMap<string, string | undefined>
+
+async function findMissing(client: Client, bootIds: BootIds, expectation: Expectation): Promise<Missing[]> {
+  const { systemPods, withoutNetwork } = expectation
   const signal = AbortSignal.timeout(scaled(requestTimeoutMs))
   try {
     const { items } = await client.resource<Node>(resources.nodes).list({ signal })
@@ -99,29 +110,38 @@ async function findMissing(
         cause: whyNotReady(items.find(({ metadata }) => metadata.name === name)),
       }),
     )
-    return nodes.length > 0 || !systemPods ? nodes : await unreadyPods(client, items.length, withoutNetwork, signal)
+    return nodes.length > 0 || !systemPods ? nodes : await unreadyPods(client, items.length, expectation, signal)
   } catch (error) {
-    return [{ kind: 'api', name: `the API (${messageOf(error)})` }]
-  } finally {
+    // The next check connects again, because the virtual IP may have moved.
     await client.close()
+    return [{ kind: 'api', name: `the API (${messageOf(error)})` }]
   }
 }
 
 /** A Ready condition from before the host's last boot does not count. Without a pod network, a node only has to report its status. */
-export function unreadyNodes(nodes: readonly Node[], bootIds: ReadonlyMap<string, string>, withoutNetwork = false): string[] {
-  const isCurrent = ({ metadata, status }: Node): boolean => status?.nodeInfo?.bootID === bootIds.get(metadata.name ?? '')
+export function unreadyNodes(nodes: readonly Node[], bootIds: BootIds, withoutNetwork = false): string[] {
+  const isCurrent = ({ metadata, status }: Node): boolean => {
+    const bootId = bootIds.get(metadata.name ?? '')
+    return bootId === undefined || bootId === status?.nodeInfo?.bootID
+  }
   const ready = new Set(nodes.filter((node) => (withoutNetwork || isReady(node)) && isCurrent(node)).map(({ metadata }) => metadata.name))
   return [...bootIds.keys()].filter((name) => !ready.has(name))
 }
 
-async function unreadyPods(client: Client, nodeCount: number, withoutNetwork: boolean, signal: AbortSignal): Promise<Missing[]> {
+async function unreadyPods(
+  client: Client,
+  nodeCount: number,
+  { withoutServices, dnsNodesMax }: Expectation,
+  signal: AbortSignal,
+): Promise<Missing[]> {
   const { items } = await client.resource<Pod>(resources.pods).list({ namespace: 'kube-system', signal })
-  const pods = items.filter(({ metadata, spec }) => metadata.deletionTimestamp === undefined && (!withoutNetwork || spec?.hostNetwork))
+  const pods = items.filter(({ metadata, spec }) => metadata.deletionTimestamp === undefined && (!withoutServices || spec?.hostNetwork))
   const unready = pods.filter((pod) => !isReady(pod))
   if (unready.length > 0) return unready.map((pod) => ({ kind: 'pod', name: `pod ${pod.metadata.name}`, cause: whyPodNotReady(pod) }))
-  if (withoutNetwork) return []
+  if (withoutServices) return []
   const dnsNodes = new Set(pods.filter(({ metadata }) => metadata.labels?.['k8s-app'] === 'kube-dns').map(({ spec }) => spec?.nodeName))
-  return dnsNodes.size < Math.min(2, nodeCount) ? [{ kind: 'pod', name: 'the CoreDNS replicas to run on separate nodes' }] : []
+  if (dnsNodes.size === 0) return [{ kind: 'pod', name: 'CoreDNS' }]
+  return dnsNodes.size < Math.min(dnsNodesMax, nodeCount) ? [{ kind: 'pod', name: 'the CoreDNS replicas to run on separate nodes' }] : []
 }
 
 function whyPodNotReady({ status }: Pod): string | undefined {

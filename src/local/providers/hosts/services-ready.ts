@@ -23,6 +23,8 @@ const labelSelector = 'k8s-app in (kube-dns,kube-proxy,quorate-network)'
 type BootTimes = ReadonlyMap<string, number>
 
 export async function untilServicesWork(lab: Lab, { nodes, waitMs, progress, signal }: Omit<ReadyOptions, 'systemPods'>): Promise<void> {
+  // The user may not have installed kube-proxy's replacement yet.
+  if (lab.state.settings?.noKubeProxy) return
   const bootTimes = new Map(await Promise.all(nodes.map(async (host) => [host.name, await bootTimeOf(host)] as const)))
   const check = async (): Promise<string[]> => {
     const found = await findMissing(lab, nodes, bootTimes)

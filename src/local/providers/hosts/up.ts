@@ -10,17 +10,19 @@ import { clusterUnknown, type LocalContext, withClusterLock } from '../../contex
 import { forgetInterruptedAdditions } from '../../home/addition-record.js'
 import { parseState } from '../../home/cluster-state.js'
 import { clusterPaths } from '../../home/paths.js'
+import { checkInotify } from '../../linux/inotify-needs.js'
+import { allSettled } from './all-settled.js'
 import { bootHosts } from './boot.js'
 import { bootstrap } from './bootstrap.js'
 import { installServices } from './control-plane-services/install.js'
-import { createLab } from './create.js'
+import { createLab, defersInotifyCheck } from './create.js'
 import { withPower } from './driver.js'
 import { checkMachine } from './drivers/namespaces/driver.js'
 import { gatewayProcess } from './gateway/config.js'
 import { connectToLab, refreshKubeconfig } from './kubeconfig.js'
 import { driverOf, isLab, withRole } from './lab-state.js'
 import { type Lab, openLab } from './lab.js'
-import { startNetwork } from './network.js'
+import { ensureGateway, ensureNetwork } from './network.js'
 import { needsPodNetwork, untilReady } from './ready.js'
 import { untilServicesWork } from './services-ready.js'
 import { removeLab } from './teardown.js'
@@ -51,6 +53,7 @@ export async function upLab(context: LocalContext, options: ProviderOptions): Pr
     if (!bootstrapped && !report.needsPodNetwork) await untilServicesWork(lab, { nodes, waitMs, progress, signal })
   } catch (error) {
     if (signal.aborted) throw new QuorateError('Interrupted', `interrupted: cluster "${name}" is running, but may not be Ready yet`)
+    await warnOfInotify(lab, options)
     throw error
   }
   progress.done(`All nodes ${report.needsPodNetwork ? 'have registered' : 'are Ready'} (${nodes.length})`)
@@ -79,7 +82,10 @@ async function openAndStart(context: LocalContext, options: ProviderOptions): Pr
   try {
     return { lab, created: !exists, ...(await start(lab, options)) }
   } catch (error) {
-    if (!signal.aborted) throw error
+    if (!signal.aborted) {
+      await warnOfInotify(lab, options)
+      throw error
+    }
     if (!exists) await removeLab(context, name)
     const outcome = exists ? `run \`quorate up ${name}\` to continue` : 'the new cluster has been deleted'
     throw new QuorateError('Interrupted', `interrupted: ${outcome}`)
@@ -88,11 +94,23 @@ async function openAndStart(context: LocalContext, options: ProviderOptions): Pr
   }
 }
 
+/** Runs the check that `createLab` has deferred. It must not hide the error that it may explain. */
+async function warnOfInotify({ context, state }: Lab, options: ProviderOptions): Promise<void> {
+  if (!defersInotifyCheck(state)) return
+  await checkInotify(context.clock, state, options).catch((error: unknown) => {
+    if (error instanceof QuorateError && error.code === 'RuntimeMissing')
+      options.progress.done(`Warning: ${error.message}. ${error.remedy}`)
+  })
+}
+
 async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport, 'lab' | 'created'>> {
   const { progress, signal } = options
-  await lab.driver.recover?.(lab.state.hosts, options)
+  if (!lab.isNew) await lab.driver.recover?.(lab.state.hosts, options)
   progress.working(lab.distribution.bootMessage)
-  const startedGateway = await startNetwork(lab)
+  await ensureNetwork(lab)
+  // New compact nodes pull no images. Their gateway starts during `init`, which keeps only one CPU busy.
+  const defersGateway = lab.isNew && lab.state.settings?.compact === true
+  const startedGateway = defersGateway || (await ensureGateway(lab))
   const booted = (await withPower(lab.hosts(), 'off')).map((host) => host.name)
   await bootHosts(lab, lab.hosts())
   progress.done(booted.length === 0 ? 'All hosts are already running' : `Started hosts: ${booted.join(', ')}`)
@@ -101,7 +119,8 @@ async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport
   forgetInterruptedAdditions(lab.paths, lab.context.platform)
   if (lab.state.init && lab.state.hosts.some(({ setup }) => setup !== 'done')) lab.save({ needsAddOns: true })
   const bootstrapped = lab.state.needsAddOns === true
-  if (bootstrapped) await bootstrap(lab, options)
+  if (defersGateway) await allSettled([bootstrap(lab, options), ensureGateway(lab)])
+  else if (bootstrapped) await bootstrap(lab, options)
   const hasKubeconfig = await refreshKubeconfig(lab)
   if (hasKubeconfig) await writeContext(lab.context, lab, options.kubeconfig)
   if (bootstrapped) {

@@ -1,8 +1,7 @@
 /** Implements `ClusterProbes` for a cluster whose nodes are processes of this machine. */
 import { readFileSync } from 'node:fs'
 import { Agent } from 'node:https'
-import { basename, join } from 'node:path'
-import type { Pod } from '../../../api/types/core-v1.js'
+import { join } from 'node:path'
 import { socketUrl } from '../../../base/local-socket.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import { type ReadyzCheck, readyzCheck } from '../../../lb/readyz.js'
@@ -10,7 +9,8 @@ import type { NodeSettings, WithSettings } from '../../config/layout/settings.js
 import { zoneOf } from '../../config/layout/zones.js'
 import type { LocalContext } from '../../context.js'
 import { healthOfStatus, type MemberHealth, memberHealth } from '../../status/etcd-health.js'
-import type { ClusterProbes, ComponentStatus, HostedComponent, NodeStatus, ProcessStatus } from '../../status/probes.js'
+import { hostedComponents } from '../../status/hosted-components.js'
+import type { ClusterProbes, HostedComponent, NodeStatus, ProcessStatus } from '../../status/probes.js'
 import { pausedWorkers } from './fleet-nodes.js'
 import { kwokNodesOf } from './kwok-nodes.js'
 import { machinePods, manifestErrors } from './machine-access.js'
@@ -147,26 +147,5 @@ async function componentsOf(
     machinePods(context, cluster, node, scaled(timeoutMs)),
     manifestErrors(context, cluster, node, scaled(timeoutMs)),
   ]).catch(() => undefined)
-  const [pods, errors = {}] = asked ?? []
-  return names.map((name) => {
-    const pod = pods?.find(({ metadata }) => metadata.labels?.component === name)
-    const problem = Object.entries(errors).find(([file]) => basename(file) === `${name}.yaml`)?.[1]
-    const state = stateOf(pod, asked !== undefined)
-    return { name, node, ...state, ...(problem ? { state: pod ? state.state : 'BadManifest', message: problem } : {}) }
-  })
-}
-
-function stateOf(pod: Pod | undefined, answers: boolean): Pick<ComponentStatus, 'state' | 'ready' | 'restarts' | 'message'> {
-  const container = pod?.status?.containerStatuses?.[0]
-  if (!pod) return { state: answers ? 'NoManifest' : 'Unknown', ready: false, restarts: 0 }
-  if (!container) return { state: 'Pending', ready: false, restarts: 0 }
-  const { state = {}, lastState, ready, restartCount } = container
-  const ended = state.terminated ?? lastState?.terminated
-  const why = state.running ? undefined : (ended?.message ?? state.waiting?.message)
-  return {
-    state: state.running ? 'Running' : (state.waiting?.reason ?? state.terminated?.reason ?? 'Pending'),
-    ready,
-    restarts: restartCount,
-    ...(why ? { message: why.trim() } : {}),
-  }
+  return hostedComponents(node, names, asked)
 }

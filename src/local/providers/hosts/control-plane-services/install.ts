@@ -40,13 +40,15 @@ export async function installServices(lab: Lab, { progress, signal }: Work): Pro
     if (lab.entry(host.name).setup === 'done' && !(await host.has(marker))) hosts.push(host)
   if (hosts.length === 0) return
   progress.working('Replacing pods with systemd services')
-  const proxyFiles = await replaceAddon(lab, signal)
+  const proxyFiles = lab.state.settings.noKubeProxy ? [] : await replaceAddon(lab, signal)
   await allSettled(hosts.map((host) => convert(lab, host, proxyFiles, signal)))
   progress.done(`Started the systemd services on ${hosts.map(({ name }) => name).join(', ')}`)
 }
 
 async function convert(lab: Lab, host: Host, proxyFiles: readonly ImageFile[], signal: AbortSignal): Promise<void> {
-  const names = lab.entry(host.name).role === 'control-plane' ? serviceComponents : (['kube-proxy'] as const)
+  const ofRole: readonly ServiceComponent[] = lab.entry(host.name).role === 'control-plane' ? serviceComponents : ['kube-proxy']
+  const names = ofRole.filter((name) => name !== 'kube-proxy' || !lab.state.settings?.noKubeProxy)
+  if (names.length === 0) return host.write(marker, '')
   await lab.distribution.installServiceBinaries(host, names)
   const units = await Promise.all(names.map((name) => unitFile(host, name)))
   const files = [...units.flat(), ...proxyFiles]

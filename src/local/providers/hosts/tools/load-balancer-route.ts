@@ -8,7 +8,7 @@ import type { ImageFile } from '../../../images/tar.js'
 const unit = 'quorate-lab-load-balancers.service'
 const path = `etc/systemd/system/${unit}`
 
-/** Returns the unit that adds the route at each boot, or nothing if all Services share 127.0.0.1. */
+/** Returns the enabled unit that adds the route at each boot, or nothing if all Services share 127.0.0.1. */
 export function loadBalancerRouteFiles(cidr: string, hostIp: string): ImageFile[] {
   const content = `[Unit]
 Description=Route to the LoadBalancer addresses of a Quorate lab
@@ -21,7 +21,12 @@ ExecStart=ip route replace local ${cidr} dev lo src ${hostIp}
 [Install]
 WantedBy=multi-user.target
 `
-  return cidr.endsWith('/32') ? [] : [{ path, content }]
+  return cidr.endsWith('/32')
+    ? []
+    : [
+        { path, content },
+        { path: `etc/systemd/system/multi-user.target.wants/${unit}`, target: `/${path}` },
+      ]
 }
 
-export const loadBalancerRouteScript = `if [ -e /${path} ]; then systemctl enable --no-reload --now ${unit}; fi`
+export const loadBalancerRouteScript = `if [ -e /${path} ]; then systemctl start ${unit}; fi`

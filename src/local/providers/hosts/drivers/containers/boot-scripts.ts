@@ -1,6 +1,6 @@
 /** The first processes of a lab's containers. They run again when the engine restarts, so they need nothing from this machine. */
 import { shellWord } from '../../../../../base/shell-word.js'
-import { systemPath } from '../../../../command-host.js'
+import { peersText, systemPath } from '../../../../command-host.js'
 import { familiesOf } from '../../../../config/layout/subnets.js'
 import type { ImageFile } from '../../../../images/tar.js'
 import { shareClaimsScript } from '../../../../linux/mounted-claims.js'
@@ -15,6 +15,8 @@ import { copyCommand, installedMarker, labDirectory } from './root-copy.js'
 
 export const bootFile = `${labDirectory}/boot.sh`
 export const partitionFile = `${labDirectory}/partition.nft`
+/** An archive that a host unpacks at its first boot. Files that the engine copies in would count as the image's, and never be saved. */
+export const firstFilesArchive = `${labDirectory}/first-files.tar`
 export const gatewayFile = `${labDirectory}/gateway.json`
 
 /** If the engine has assigned another address, the lab's goes in front of it, so that programs choose the lab's. */
@@ -80,13 +82,15 @@ if [ ! -e ${installedMarker} ]; then
   for file in $ENGINE_FILES; do
     case $file in
       /etc/hostname) echo "$HOSTNAME" ;;
-      /etc/hosts) printf '127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n' ;;
+      /etc/hosts) printf '127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n%s' "$PEERS" ;;
       /etc/resolv.conf) echo "nameserver $GATEWAY" ;;
     esac > "$file"
     chmod 644 "$file"
   done
   mkdir -p /var/log/journal /var/log/pods
+  [ ! -e ${firstFilesArchive} ] || tar -x -m -f ${firstFilesArchive} -C /
   : > ${installedMarker}
+  rm -f ${firstFilesArchive}
 fi
 ${copyCommand} enable`
 
@@ -111,6 +115,8 @@ for type in proc sysfs; do mount --mkdir -t "$type" "$type" "/run/unmasked/$type
 const hostScript = `${kernel}
 ${unmasked}
 ${cgroups}
+(${maskUnits}) &
+masking=$!
 if [ -n "$RELAYS_NAMES" ]; then
 ${nameRelayScript}
 fi
@@ -118,7 +124,7 @@ ${files}
 ${shareClaimsScript}
 ${addresses}
 ${routes}
-${maskUnits}
+wait $masking
 mount --make-rshared /
 exec env -i container=quorate PATH="$PATH" SYSTEMD_COLORS=0 /lib/systemd/systemd --unit=multi-user.target $systemd_arguments`
 
@@ -129,7 +135,12 @@ if [ -n "$OFFLINE" ]; then
 else
   dnsmasq --conf-file=/dev/null --no-hosts --cache-size=0 --bind-interfaces --listen-address="$IP"
 fi
-exec ${borrowed.node} ${borrowed.package}/bin/quorate.js machine --config ${gatewayFile}`
+exec ${borrowed.node} ${borrowed.package}/bin/quorate.js "$COMMAND" --config ${gatewayFile}`
+
+/** Returns Bash commands that wait up to five seconds for a socket. Polling through the engine would cost far more. */
+export function untilSocket(path: string): string {
+  return `for _ in {1..100}; do [ -S ${path} ] && break; sleep 0.05; done; [ -S ${path} ]`
+}
 
 export function hasIpv6({ settings }: LabState): boolean {
   return familiesOf(settings).includes('IPv6')
@@ -140,13 +151,16 @@ export function hostBootScript(state: LabState, entry: LabHost, router = ''): Im
   const notMounted = engineFiles.filter((file) => !entry.settings?.mounts?.some(({ target }) => target === file))
   return bootScript(hostScript, state, hostAddresses(state, entry), {
     ROUTER: router,
+    PEERS: peersText([entry, ...state.hosts].map((host) => ({ name: host.name, ip: hostAddresses(state, host).ip }))),
     ENGINE_FILES: notMounted.join(' '),
     RELAYS_NAMES: !state.offline && notMounted.includes('/etc/resolv.conf') ? 'yes' : '',
   })
 }
 
 export function gatewayBootScript(state: LabState): ImageFile {
-  return bootScript(gatewayScript, state, gatewayAddresses(state))
+  // The image of another lab may be older than the gateway's own bundle.
+  const { compact } = state.settings ?? {}
+  return bootScript(gatewayScript, state, gatewayAddresses(state), { COMMAND: compact ? 'lab-gateway' : 'machine' })
 }
 
 function bootScript(script: string, state: LabState, { ip, ipv6, mac }: Addresses, additional: Record<string, string> = {}): ImageFile {

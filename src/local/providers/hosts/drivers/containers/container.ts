@@ -48,6 +48,7 @@ export class Container {
   }
 
   async find(): Promise<ListedContainer | undefined> {
+    if (this.#lab.isNew && !this.wasCreated) return undefined
     const containers = await this.#inventory.list()
     const savedId = this.id
     const found = containers.find(({ id, name }) => id === savedId || name === this.name)

@@ -9,7 +9,7 @@ import { isListening } from '../../../../home/port-allotment.js'
 import { gatewayAddresses } from '../../addresses.js'
 import { allSettled } from '../../all-settled.js'
 import type { HostDriver, StartingGateway, StoredLab, Work } from '../../driver.js'
-import { checkApiPort, isApiPublishedHere } from '../../gateway/api-port.js'
+import { checkApiPort, isApiPublishedHere, withApiAddressAdvice } from '../../gateway/api-port.js'
 import { gatewayProcess, type InnerGatewayConfig, type InnerSettings, sockets } from '../../gateway/config.js'
 import { containerSettings, type LabHost } from '../../lab-state.js'
 import { recordProxy } from '../../pull-proxy.js'
@@ -120,7 +120,9 @@ export class ContainerDriver implements HostDriver {
     await checkApiPort(this.#lab)
     const config: InnerGatewayConfig = { ...settings, kind: 'inner-gateway', dir: socketDirectory, isContainer: true }
     await this.#gateway.copyIn([gatewayBootScript(state), { path: gatewayFile, content: JSON.stringify(config) }])
-    await this.#gateway.apply('start')
+    await this.#gateway.apply('start').catch((error: unknown) => {
+      throw withApiAddressAdvice(this.#lab, error)
+    })
     const waiting = { clock: context.clock, timeoutMs: portTimeoutMs, intervalMs: pollMs }
     // The engine accepts connections on a published port before the container does.
     const probe = [...this.#gateway.execArgs(false), 'bash', '-c', untilSocket(`${socketDirectory}/${sockets.inbound}`)]

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { QuorateError } from '../../../../../base/errors.js'
 import { makeDirectory, remove } from '../../../../../base/node/files.js'
-import { pollUntil } from '../../../../../base/poll.js'
+import { poll } from '../../../../../base/poll.js'
 import { scaled, slowMachineHint } from '../../../../../base/timeout-scale.js'
 import {
   assignments,
@@ -17,7 +17,7 @@ import {
   shutDownTimeoutMs,
 } from '../../../../command-host.js'
 import { commandStream } from '../../../../engine/command-stream.js'
-import type { ImageFile } from '../../../../images/tar.js'
+import { type ImageFile, tar } from '../../../../images/tar.js'
 import { serveConnections } from '../../../../relay.js'
 import { printOutput } from '../../../../logs/command-log.js'
 import { copyLogs } from '../../../../logs/copy-logs.js'
@@ -26,7 +26,7 @@ import { outputOf, type RunOptions, type RunResult, runTimeoutMs } from '../../.
 import { findInterface, hostAddresses } from '../../addresses.js'
 import { type Host, isActive, type Power, type StoredLab } from '../../driver.js'
 import type { LabHost } from '../../lab-state.js'
-import { hostBootScript, partitionFile } from './boot-scripts.js'
+import { firstFilesArchive, hostBootScript, partitionFile, untilSocket } from './boot-scripts.js'
 import { archiveOf, Container } from './container.js'
 import { hostFlags } from './flags.js'
 import type { Inventory } from './inventory.js'
@@ -37,6 +37,9 @@ import { copyScriptFile, saveScript } from './root-copy.js'
 import { HostVolume, type RootCopy } from './volume.js'
 
 const bootPollMs = 250
+/** Waits a few seconds for the boot to finish, and prints systemd's state. */
+const bootStateScript = `${untilSocket('/run/systemd/private')}
+timeout 5 systemctl is-system-running --wait || systemctl is-system-running`
 const saveTimeoutMs = 600_000
 /** Some versions of runc start a command with the umask 0. */
 const inHome = ['/bin/sh', '-c', 'umask 022; cd /root; exec "$@"', 'sh']
@@ -72,24 +75,39 @@ export class ContainerHost extends CommandHost implements Host {
 
   async boot(timeoutMs: number): Promise<void> {
     const found = await this.#container.find()
-    if (!found) await this.#create()
+    if (!found) {
+      await this.#create()
+      await this.#start()
+    }
     if (found?.power === 'paused') await this.resume()
+    await this.#untilBooted(timeoutMs, !found)
+  }
+
+  async bootWith(files: readonly ImageFile[], timeoutMs: number): Promise<boolean> {
+    if (this.#container.wasCreated || (await this.#container.find())) return false
+    await this.#create()
+    await this.#start([{ path: firstFilesArchive, content: tar(files), mode: 0o600 }])
+    await this.#untilBooted(timeoutMs, true)
+    return true
+  }
+
+  /** A host that this command has not started may be off, or may be finishing the shutdown of an interrupted command. */
+  async #untilBooted(timeoutMs: number, wasStarted: boolean): Promise<void> {
     const { clock } = this.#lab.context
     const startMs = clock.monotonic()
-    // The host may be off, or may be finishing the shutdown of an interrupted command.
-    let hasStarted = false
-    const isSettled = async (): Promise<boolean> => {
+    let hasStarted = wasStarted
+    const check = async (): Promise<'booted' | 'booting' | 'exited'> => {
       try {
-        return await this.hasBooted(clock, startMs)
+        return (await this.hasBooted(clock, startMs, ['bash', '-c', bootStateScript])) ? 'booted' : 'booting'
       } catch (error) {
         if (!(error instanceof QuorateError) || error.code !== 'NotRunning') throw error
-        if (hasStarted) return true
+        if (hasStarted) return 'exited'
         hasStarted = true
         await this.#start()
-        return false
+        return 'booting'
       }
     }
-    if ((await pollUntil({ clock, timeoutMs, intervalMs: bootPollMs }, isSettled)) && (await isActive(this))) return
+    if ((await poll({ clock, timeoutMs, intervalMs: bootPollMs }, check, (state) => state !== 'booting')) === 'booted') return
     const output = await this.#container.lastOutput()
     // The engine would otherwise restart it forever. A host that was already running keeps its power.
     if (hasStarted) await this.#container.kill()
@@ -110,9 +128,9 @@ export class ContainerHost extends CommandHost implements Host {
     return this.#container.wasCreated && !(await this.#container.find()) ? this.#volume.rootCopy() : undefined
   }
 
-  async #start(): Promise<void> {
+  async #start(files: readonly ImageFile[] = []): Promise<void> {
     const rules = partitionRules(this.#lab.state, readPartitions(this.#lab), this.name)
-    await this.#container.copyIn([...(await this.#scripts()), { path: partitionFile, content: rules }])
+    await this.#container.copyIn([...(await this.#scripts()), { path: partitionFile, content: rules }, ...files])
     await this.#container.apply('start')
   }
 
@@ -122,7 +140,8 @@ export class ContainerHost extends CommandHost implements Host {
   }
 
   async saveRoot(): Promise<void> {
-    const result = await this.exec(['sh', '-ec', saveScript], { stdin: archiveOf(await this.#scripts()), timeoutMs: saveTimeoutMs })
+    const stdin = this.#lab.isNew ? '' : archiveOf(await this.#scripts())
+    const result = await this.exec(['sh', '-ec', saveScript], { stdin, timeoutMs: saveTimeoutMs })
     outputOf(`copying the files of host ${this.name} to its volume`, result)
   }
 

@@ -6,6 +6,7 @@ import type { Engine } from '../../../../engine/engine.js'
 import { listNetworks } from '../../../../engine/networks.js'
 import { blockSize, firstBlock } from '../../../../home/port-allotment.js'
 import { addressesEndingIn, addressPrefix, gatewayAddresses, hostAddresses, labSubnets } from '../../addresses.js'
+import type { StoredLab } from '../../driver.js'
 import { type ContainerSettings, containerSettings, type LabState } from '../../lab-state.js'
 import { hasIpv6 } from './boot-scripts.js'
 import { containerName } from './container.js'
@@ -59,11 +60,12 @@ export function nameTaken({ kind }: Engine, type: 'network' | 'container', name:
 }
 
 /** Does nothing if the network exists. */
-export async function createNetwork(inventory: Inventory, state: LabState): Promise<void> {
+export async function createNetwork(inventory: Inventory, { state, isNew }: StoredLab): Promise<void> {
   const { engine } = inventory
   const { network, kindNames, isForeignNetwork } = containerSettings(state)
   const exists = async (): Promise<boolean> => (await engine.run(['network', 'inspect', network])).code === 0
-  if (await exists()) return
+  const mayExist = kindNames || !isNew
+  if (mayExist && (await exists())) return
   const flags = kindNames ? sharedFlags(state) : ownFlags(inventory, state)
   // The engine's firewall drops IPv6 in a network without it. Its subnet differs from the lab's, so that no addresses collide.
   const ipv6 = hasIpv6(state) ? ['--ipv6', `--subnet=${addressesEndingIn(state, 0).ipv6.replace('::', ':0:1::')}/64`] : []
@@ -71,6 +73,7 @@ export async function createNetwork(inventory: Inventory, state: LabState): Prom
   await engine.must(['network', 'create', ...flags, ...ipv6, ...(await mtuFlags(engine)), network]).catch(async (error: unknown) => {
     if (!kindNames || !(await exists())) throw (await subnetTaken(engine, state)) ?? error
   })
+  if (isNew) return
   // `network prune` removes the network of a stopped lab, and Docker's containers then still refer to the old one.
   for (const { id, name } of await inventory.list()) {
     const host = state.hosts.find((each) => containerName(state, containerSettings(state), each.name) === name)

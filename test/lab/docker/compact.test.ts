@@ -1,0 +1,64 @@
+/** A compact lab in Docker, which grows from one node to three control plane nodes and a worker. The tests run in order. */
+import { beforeAll, expect, it, vi } from 'vitest'
+import type { ClusterStatus } from '../../../src/local/status/status.js'
+import { demoImage } from '../../../src/manifests/images.js'
+import { describeLaptop, engineObjects, expectE2e, soon } from '../../support/engine/as-user.js'
+
+describeLaptop('docker', 'a compact lab in Docker', (laptop) => {
+  const quorate = (...args: string[]) => laptop.user.quorate(...args)
+  const kubectl = (...args: string[]) => laptop.user.must('kubectl', args, { timeoutMs: 60_000 })
+  const status = async (): Promise<ClusterStatus> => JSON.parse((await laptop.user.run('quorate', ['status', '-o', 'json'])).stdout)
+  const untilServiceAnswers = () =>
+    vi.waitFor(async () => expect(await kubectl('exec', 'web', '--', 'timeout', '5', 'wget', '-qO-', 'web.default')).toBe('web\n'), soon)
+
+  beforeAll(async () => {
+    await quorate('up', '--driver=docker', '--control-plane=compact', '--control-planes=1', '--workers=0')
+  })
+
+  it('runs an ordinary pod on its only node, and shows the logs of system pods', async () => {
+    await kubectl('run', 'web', `--image=${demoImage}`, '--expose', '--port=80')
+    await untilServiceAnswers()
+    expect(await kubectl('logs', '--namespace=kube-system', 'kube-apiserver-cp-1')).toContain('Serving securely')
+  })
+
+  it('passes `quorate e2e`', () => expectE2e(laptop))
+
+  it('rejects a drill that needs separate components, and another --control-plane', async () => {
+    await expect(quorate('drill', 'start', 'sorting')).rejects.toThrow('it needs nodes with separate components')
+    await expect(quorate('up', '--control-plane=pods')).rejects.toThrow('--control-plane is compact, not pods')
+  })
+
+  it('reports that the components stop with the kubelet', async () => {
+    expect(await quorate('stop', 'kubelet/cp-1')).toContain('other components')
+    expect((await status()).components.map(({ state }) => state)).toEqual(Array(4).fill('Stopped'))
+    await quorate('start', 'kubelet/cp-1')
+    await untilServiceAnswers()
+  })
+
+  it.each([{ hard: false }, { hard: true }])('returns with DNS and Services after a restart of the engine: %j', async (how) => {
+    await laptop.engine.restart(how)
+    await untilServiceAnswers()
+  })
+
+  it('restores removed containers from the volume', async () => {
+    await laptop.engine.run(['rm', '--force', 'quorate-default-cp-1', 'quorate-default-gateway'])
+    expect(await quorate('up')).toContain('Restoring the removed container of cp-1')
+    await untilServiceAnswers()
+  })
+
+  it('grows to three control plane nodes, and survives the loss of the first', async () => {
+    await quorate('node', 'add')
+    await quorate('node', 'add', '--control-plane', '--count=2')
+    await vi.waitFor(async () => expect(await status()).toMatchObject({ state: 'Running', survives: { losses: 1 } }), soon)
+    await quorate('kill', 'cp-1')
+    await vi.waitFor(() => kubectl('label', 'namespace', 'default', 'written=yes', '--overwrite', '--request-timeout=5s'), soon)
+    await kubectl('cordon', 'cp-1')
+    await kubectl('create', 'deployment', 'later', `--image=${demoImage}`)
+    await vi.waitFor(() => kubectl('rollout', 'status', 'deployment/later', '--timeout=30s'), soon)
+  })
+
+  it('is deleted completely', async () => {
+    await quorate('delete')
+    expect(await engineObjects(laptop)).toEqual([])
+  })
+})
