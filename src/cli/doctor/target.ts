@@ -15,9 +15,10 @@ import { localHosts } from '../../doctor/host/local-hosts.js'
 import type { KubectlTarget } from '../../doctor/kubectl.js'
 import { kubeconfigFiles } from '../../local/api/kubeconfig-merge.js'
 import { openCluster } from '../../local/clusters.js'
-import { kindContextName } from '../../local/config/kind/context-entries.js'
+import { kindApiUrl, kindContextName } from '../../local/config/kind/context-entries.js'
 import type { LocalContext } from '../../local/context.js'
-import { listClusterNames, reservedPorts, contextName } from '../../local/home/cluster-state.js'
+import { apiUrl, contextName, listClusterNames, parseState } from '../../local/home/cluster-state.js'
+import { clusterPaths } from '../../local/home/paths.js'
 import { thisMachine } from './real-hosts.js'
 
 /** The time for which a request may make no progress. */
@@ -94,12 +95,19 @@ export function clientOf(context: LocalContext, access: ContextAccess, component
 
 /** Returns the name of the local cluster that has this context's name. A context kind-NAME can also be a real kind cluster's. */
 export function localClusterOf(context: LocalContext, access: ContextAccess): string | undefined {
-  return (
-    listClusterNames(context.home).find((name) => contextName(name) === access.name) ??
-    reservedPorts(context.home).find(
-      (each) => kindContextName(each.cluster) === access.name && `https://127.0.0.1:${each.apiPort}` === access.server,
-    )?.cluster
+  return listClusterNames(context.home).find(
+    (name) => contextName(name) === access.name || (kindContextName(name) === access.name && servesApiAt(context, name, access.server)),
   )
+}
+
+function servesApiAt({ home }: LocalContext, name: string, server: string): boolean {
+  try {
+    const state = parseState(clusterPaths(home, name))
+    return state ? [apiUrl(state), kindApiUrl(state)].includes(server) : false
+  } catch {
+    // A damaged state file must not prevent the diagnosis of a real kind cluster.
+    return false
+  }
 }
 
 export async function patientOf(context: LocalContext, access: ContextAccess): Promise<DoctorTarget> {

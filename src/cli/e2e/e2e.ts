@@ -9,6 +9,7 @@ import type { Disruption } from '../../e2e/disruption.js'
 import { type E2eReport, runE2e } from '../../e2e/e2e.js'
 import { junitXml } from '../../e2e/junit.js'
 import { openCluster } from '../../local/clusters.js'
+import { kindApiUrl } from '../../local/config/kind/context-entries.js'
 import type { LocalContext } from '../../local/context.js'
 import { apiUrl } from '../../local/home/cluster-state.js'
 import { examineTarget } from '../doctor/examine.js'
@@ -95,7 +96,7 @@ function disruptionOf(context: LocalContext, access: ContextAccess): Disruption 
   const name = localClusterOf(context, access)
   const cluster = name === undefined ? undefined : openCluster(context, name)
   // The context of another cluster can have the same name.
-  if (!cluster || apiUrl(cluster.state) !== access.server)
+  if (!cluster || ![apiUrl(cluster.state), kindApiUrl(cluster.state)].includes(access.server))
     throw new QuorateError('BadUsage', `--disruptive needs a cluster that \`quorate up\` created, but context ${access.name} is not one`, {
       remedy: 'Select a local cluster with --cluster, or omit --disruptive.',
     })

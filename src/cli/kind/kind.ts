@@ -11,8 +11,8 @@ import { withExamples } from '../../component-base/help-examples.js'
 import { type ClusterFiles, ownKubeconfig } from '../../local/api/user-kubeconfig.js'
 import { openCluster } from '../../local/clusters.js'
 import { withKindEntries } from '../../local/config/kind/context-entries.js'
-import { listClusterNames } from '../../local/home/cluster-state.js'
 import { exportLogs } from '../../local/logs/export-logs.js'
+import { existingClusterNames, isVanished } from '../../local/vanished.js'
 import { localContext } from '../local/context.js'
 import { loadWithProgress } from '../local/load.js'
 import { addCreate, addDelete } from './create.js'
@@ -36,8 +36,8 @@ export function addKind(program: Command): void {
 
 function addGet(kind: Command): void {
   const get = kindCommand(kind, 'get', 'List clusters or nodes, or print a kubeconfig')
-  const clusters = kindCommand(get, 'clusters', 'List the names of all local clusters').action((_: unknown, command: Command) => {
-    const names = listClusterNames(localContext().home)
+  const clusters = kindCommand(get, 'clusters', 'List the names of all local clusters').action(async (_: unknown, command: Command) => {
+    const names = await existingClusterNames(localContext())
     if (names.length > 0) console.log(names.join('\n'))
     else inform(command, 'No local clusters found.')
   })
@@ -45,9 +45,11 @@ function addGet(kind: Command): void {
   const nodes = kindCommand(get, 'nodes', "List the names of a cluster's nodes")
     .addOption(nameOption())
     .option('-A, --all-clusters', 'List the nodes of all local clusters')
-    .action(async (flags: KindFlags & { allClusters?: true }) => {
+    .action(async (flags: KindFlags & { allClusters?: true }, command: Command) => {
       const context = localContext()
-      for (const name of flags.allClusters ? listClusterNames(context.home) : [nameOf(flags)])
+      if (!flags.allClusters && (await isVanished(context, nameOf(flags))))
+        return inform(command, 'The nodes of the cluster have been removed.')
+      for (const name of flags.allClusters ? await existingClusterNames(context) : [nameOf(flags)])
         for (const node of (await openCluster(context, name).status()).nodes) console.log(node.name)
     })
   withExamples(nodes, [['quorate kind get nodes --name e2e', 'Print the nodes of the cluster "e2e"']])
@@ -57,7 +59,7 @@ function addGet(kind: Command): void {
     .action(async (flags: KubeconfigFlags) => {
       const server = serverOf(flags)
       const { state, paths } = await filesOf(flags)
-      process.stdout.write(writeYaml(withKindEntries(ownKubeconfig(paths, server), state.name)))
+      process.stdout.write(writeYaml(withKindEntries(ownKubeconfig(paths, server), state, server)))
     })
   withExamples(kubeconfig, [['quorate kind get kubeconfig --name e2e > e2e.conf', 'Save the kubeconfig to a file']])
 }

@@ -31,3 +31,13 @@ it('falls back to the first engine that responds, and reports why', async () => 
 it('falls back only to the engine that KIND_EXPERIMENTAL_PROVIDER names', async () => {
   expect((await choose({}, ['docker'], { KIND_EXPERIMENTAL_PROVIDER: 'podman' })).driver).toBe('podman')
 })
+
+it('prefers an engine for the options of a lab', async () => {
+  const surroundings = {
+    env: {},
+    criObstacle: () => undefined,
+    isUsable: async (engine: string) => engine === 'podman',
+    inform: () => undefined,
+  }
+  expect(await chooseNodes({}, surroundings, true)).toEqual({ driver: 'podman' })
+})

@@ -13,17 +13,25 @@ export interface Surroundings {
   inform(message: string): void
 }
 
-/** Returns the user's choice, or else `cri` where it can run, or else an engine. Without an engine, `cri` reports its missing needs. */
-export async function chooseNodes(given: NodeChoice, surroundings: Surroundings): Promise<NodeChoice> {
-  const { QUORATE_DRIVER: driver, KIND_EXPERIMENTAL_PROVIDER: provider } = surroundings.env
-  if (given.runtime || given.driver || driver) return given
+/**
+ * Returns the user's choice, or else `cri` where it can run, or else an engine. Without an engine, `cri` reports its missing needs.
+ * With `needsLab`, an engine comes first, because kind's clients find only containers.
+ */
+export async function chooseNodes(given: NodeChoice, surroundings: Surroundings, needsLab = false): Promise<NodeChoice> {
+  if (given.runtime || given.driver || surroundings.env.QUORATE_DRIVER) return given
+  // If no engine responds, Docker's error is the most helpful one.
+  if (needsLab) return { driver: (await findEngine(surroundings)) ?? 'docker' }
   const obstacle = surroundings.criObstacle()
-  if (obstacle === undefined) return { runtime: 'cri' }
-  for (const engine of isEngine(provider) ? [provider] : engineKinds) {
-    // If the user has named the engine, its own error is the most helpful one.
-    if (engine !== provider && !(await surroundings.isUsable(engine))) continue
-    surroundings.inform(`Using ${engineNames[engine]} (--driver ${engine}), because --runtime cri cannot run here: ${obstacle}`)
-    return { driver: engine }
-  }
-  return { runtime: 'cri' }
+  const engine = obstacle === undefined ? undefined : await findEngine(surroundings)
+  if (!engine) return { runtime: 'cri' }
+  surroundings.inform(`Using ${engineNames[engine]} (--driver ${engine}), because --runtime cri cannot run here: ${obstacle}`)
+  return { driver: engine }
+}
+
+async function findEngine(surroundings: Surroundings): Promise<EngineKind | undefined> {
+  const provider = surroundings.env.KIND_EXPERIMENTAL_PROVIDER
+  // If the user has named the engine, its own error is the most helpful one.
+  if (isEngine(provider)) return provider
+  for (const engine of engineKinds) if (await surroundings.isUsable(engine)) return engine
+  return undefined
 }

@@ -60,7 +60,7 @@ export async function writeContext(
   const file = resolve(userKubeconfig(context, given))
   const entriesFile = resolve(userKubeconfigs(context, given).find((each) => defines(each, own['current-context'])) ?? file)
   const hasCopies = asKind || kindEntriesOwner(entriesFile, state.name) === 'quorate'
-  const added = { ...(hasCopies ? withKindEntries(own, state.name) : own), 'current-context': name }
+  const added = { ...(hasCopies ? withKindEntries(own, state, server) : own), 'current-context': name }
   const mergedInto = [...new Set([...state.mergedInto, file, entriesFile])]
   const hasNewFile = mergedInto.length > state.mergedInto.length
   // The files are recorded first, so that `delete` also finds the credentials that an interrupted command merged.

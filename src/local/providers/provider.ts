@@ -16,6 +16,8 @@ export interface Provider {
   open(context: LocalContext, name: string): LocalCluster
   /** Describes a cluster without calling its API and without root. */
   summarize(context: LocalContext, name: string): Promise<ClusterSummary>
+  /** Returns whether another program has removed all nodes and their data, so that the cluster can only be deleted. */
+  hasVanished?(context: LocalContext, name: string): Promise<boolean>
   /** Creates a cluster or starts its stopped parts, and waits until it is usable. */
   up(context: LocalContext, options: ProviderOptions): Promise<UpOutcome>
   /** Returns false if the cluster does not exist. The caller holds the cluster's lock. */

@@ -47,6 +47,7 @@ describe('an existing cluster', () => {
     expect(releaseDifferences({ kubernetesDir: 'k' }, stored)).toEqual([`--kubernetes-dir is not set, not ${resolve('k')}`])
     expect(releaseDifferences({ distribution: 'quorate' }, stored)).toEqual(['--distribution is upstream, not quorate'])
     expect(releaseDifferences({ kubernetesVersion: '1.34' }, undefined)).toEqual(['--distribution is quorate, not upstream'])
+    expect(releaseDifferences({}, stored, 'kindest/node:v1.34.0')).toEqual([])
     expect(releaseDifferences({}, undefined, image)).toEqual([])
   })
 

@@ -24,12 +24,19 @@ export function requestedRelease(flags: DistributionFlags, env: NodeJS.ProcessEn
   return { version, directory }
 }
 
+/** Returns whether a flag or a variable selects either distribution. */
+export function isDistributionChosen(flags: DistributionFlags, env: NodeJS.ProcessEnv): boolean {
+  return distributionOfFlags(flags) !== undefined || Boolean(env.QUORATE_DISTRIBUTION) || distributionOfEnvironment(env) === 'upstream'
+}
+
 /** Returns a phrase for each flag that contradicts an existing cluster. The environment chooses only for new clusters. */
 export function releaseDifferences(flags: DistributionFlags, stored: UpstreamRelease | undefined, image?: string): string[] {
   const [given, actual] = [distributionOfFlags(flags), stored ? 'upstream' : 'quorate']
   if (given !== undefined && given !== actual) return [`--distribution is ${actual}, not ${given}`]
   if (!stored) return []
-  const version = versionOfFlags(flags) ?? versionOfImage(image, stored.directory)
+  const ofImage = flags.kubernetesVersion === undefined ? versionOfImage(image, stored.directory) : undefined
+  // The image's own patch release may have been unavailable when the cluster was created.
+  const version = ofImage && minorOf(ofImage) !== minorOf(stored.version) ? ofImage : versionOfFlags(flags)
   const directory = flags.kubernetesDir && resolve(flags.kubernetesDir)
   return [
     ...(version && !satisfies(stored.version, version) ? [`the Kubernetes version is ${stored.version}, not ${version}`] : []),

@@ -47,6 +47,7 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
         containerdConfigPatches: [
           `[${registry}]\nconfig_path = "/etc/containerd/certs.d"`,
           `[${registry}.mirrors."localhost:5999"]\nendpoint = ["http://kind-registry:5000"]`,
+          'plugins."io.containerd.grpc.v1.cri".max_concurrent_downloads = 7',
         ],
         nodes: [
           { role: 'control-plane', extraPortMappings: [{ containerPort: 30_080 }] },
@@ -72,6 +73,12 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
       expect(await sh('docker exec kind-control-plane kubectl get nodes -o name')).toBe('node/kind-control-plane\nnode/kind-worker')
       expect(await sh('docker exec kind-control-plane crictl ps')).toContain('kube-apiserver')
       expect(await sh('docker exec kind-worker ctr -n k8s.io images ls -q')).toContain(demoImage)
+    })
+
+    it("has the labels that kind's clients look for, and the patched containerd", async () => {
+      const roles = await sh(`docker ps --filter label=io.x-k8s.kind.cluster=kind --format '{{.Label "io.x-k8s.kind.role"}}' | sort`)
+      expect(roles).toBe('control-plane\nexternal-load-balancer\nworker')
+      expect(await sh('docker exec kind-worker crictl info')).toContain('"maxConcurrentDownloads": 7')
     })
 
     it("mounts paths of this machine and of the engine's VM", async () => {
@@ -155,6 +162,19 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
       const kubeconfig = await sh('quorate-kind export kubeconfig --name ha --internal --kubeconfig internal.conf; cat internal.conf')
       expect(kubeconfig).toContain('https://ha-external-load-balancer:6443')
       await expect.poll(() => readinessWith(kubeconfig, 'ha-control-plane2'), soon).toBe('ok')
+    })
+
+    it('lists the cluster until its volumes are removed too', async () => {
+      await sh('docker rm --force $(docker ps --all --quiet --filter label=io.x-k8s.kind.cluster=ha)')
+      expect(await sh('quorate-kind get clusters')).toBe('ha')
+      await sh('docker volume rm $(docker volume ls --quiet --filter name=ha-control-plane)')
+      expect(await sh('quorate-kind get clusters')).toBe('')
+    })
+
+    it('leaves a real kind cluster of the same name alone', async () => {
+      await sh(`docker create --name ha-control-plane --label io.x-k8s.kind.cluster=ha ${baseImage} true`)
+      await expect(create({ name: 'ha' })).rejects.toThrow('does not belong to this cluster')
+      expect(await sh('quorate-kind delete cluster --name ha; docker rm ha-control-plane')).toBe('ha-control-plane')
     })
 
     it('removes the network with the last cluster', async () => {

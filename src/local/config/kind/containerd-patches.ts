@@ -1,62 +1,100 @@
-/** Converts the `containerdConfigPatches` with which scripts for kind point the nodes at a registry container. */
-import { parse, TomlError } from 'smol-toml'
-import { isRecord } from '../../../base/record.js'
+/**
+ * Converts the containerd patches of a kind configuration. The mirrors and TLS settings of registries become hosts.toml files, because
+ * containerd rejects them together with `config_path`. The other settings go into config.toml.
+ */
+import { criPlugin, mergeTables, type TomlTable, tomlText } from '../layout/containerd-config.js'
 import { hostsDirectory } from '../layout/registries.js'
 import type { ClusterSettings, RegistryMirror } from '../layout/settings.js'
 import type { KindConfig } from './config-file.js'
+import { type ContainerdField, containerdFields } from './containerd-patch-fields.js'
 import type { Review } from './review.js'
 
-/** The plugins that pull images in containerd 1 and 2. */
-const imagePlugins = ['io.containerd.grpc.v1.cri', 'io.containerd.cri.v1.images']
-const unpatchable = 'containerd cannot be patched. For a registry, use --registry or --registry-mirror'
+type ContainerdSettings = Pick<ClusterSettings, 'directMirrors' | 'registryTls' | 'containerdPatch'>
 
-interface Setting {
-  readonly path: readonly string[]
-  readonly value: unknown
-}
+const configFile = '/etc/containerd/config.toml'
+const unpatchable = 'containerd can be patched only with --driver docker or podman. For a registry, use --registry or --registry-mirror'
+/** The kubelet and the node's other files depend on these settings. */
+const reserved = ['root', 'state', 'grpc.address']
+const tlsTypes = new Map([
+  ['insecure_skip_verify', 'boolean'],
+  ['ca_file', 'string'],
+  ['cert_file', 'string'],
+  ['key_file', 'string'],
+])
+/** A registry's name becomes that of a directory. */
+const registryName = /^[\w[][\w.:\]-]*$/
 
-/** Returns the mirrors in the patches. They become hosts.toml files, because containerd rejects `mirrors` together with `config_path`. */
-export function containerdSettings(config: KindConfig, review: Review): Pick<ClusterSettings, 'directMirrors'> {
-  const { containerdConfigPatches: patches = [] } = config
-  if (patches.length > 0 && !review.hasEngine) review.ignore('containerdConfigPatches', unpatchable)
-  if (config.containerdConfigPatchesJSON6902?.length) review.ignore('containerdConfigPatchesJSON6902', unpatchable)
-  if (!review.hasEngine) return {}
+export function containerdSettings(config: KindConfig, review: Review): ContainerdSettings {
+  if (!review.hasEngine) {
+    if (config.containerdConfigPatches?.length) review.ignore('containerdConfigPatches', unpatchable)
+    if (config.containerdConfigPatchesJSON6902?.length) review.ignore('containerdConfigPatchesJSON6902', unpatchable)
+    return {}
+  }
   const mirrors = new Map<string, RegistryMirror[]>()
-  for (const [index, patch] of patches.entries()) {
-    const place = `containerdConfigPatches[${index}]`
-    for (const { path, value } of readPatch(patch, place, review)) {
-      const field = `${place}.${path.join('.')}`
-      const [key, registry = '', option] = withinRegistry(path)
-      const isAlreadySet = path[0] === 'version' || (key === 'config_path' && value === hostsDirectory)
-      if (key === 'mirrors' && option === 'endpoint') mirrors.set(registry, mirrorsOf(registry, value, field, review))
-      else if (!isAlreadySet) review.ignore(field, `only registry.mirrors, and ${hostsDirectory} as registry.config_path, are supported`)
-    }
+  const tls: ContainerdField[] = []
+  const others: ContainerdField[] = []
+  for (const setting of containerdFields(config, review)) {
+    const [key, registry = '', option] = withinRegistry(setting.path)
+    if (key === 'mirrors' && option === 'endpoint') mirrors.set(registry, mirrorsOf(registry, setting.value, setting.field, review))
+    else if (key === 'mirrors') review.ignore(setting.field, 'a mirror has only the setting endpoint')
+    else if (key === 'configs' && option === 'tls') tls.push(setting)
+    else others.push(setting)
   }
-  return mirrors.size > 0 ? { directMirrors: [...mirrors.values()].flat() } : {}
-}
-
-function readPatch(patch: string, field: string, review: Review): Setting[] {
-  try {
-    return settingsIn(parse(patch), [])
-  } catch (error) {
-    if (!(error instanceof TomlError)) throw error
-    // The parser's message quotes the patch, which can contain a password.
-    return review.reject(field, `line ${error.line} is not valid TOML`)
+  const tables = others.flatMap((each) => forConfigFile(each, review)).map(({ path, value }) => tableWith(path, value))
+  if (tables.length > 0) reviewMountedFiles(config, review)
+  return {
+    ...(mirrors.size > 0 ? { directMirrors: [...mirrors.values()].flat() } : {}),
+    ...(tls.length > 0 ? { registryTls: tlsOf(tls, review) } : {}),
+    ...(tables.length > 0 ? { containerdPatch: tomlText(tables.reduce(mergeTables)) } : {}),
   }
-}
-
-function settingsIn(value: unknown, path: readonly string[]): Setting[] {
-  return isRecord(value) ? Object.entries(value).flatMap(([key, member]) => settingsIn(member, [...path, key])) : [{ path, value }]
 }
 
 /** Returns the rest of a path in the registry table, or an empty list for any other path. */
-function withinRegistry([top, plugin = '', table, ...rest]: readonly string[]): string[] {
-  return top === 'plugins' && imagePlugins.includes(plugin) && table === 'registry' ? rest : []
+function withinRegistry([top, plugin, table, ...rest]: readonly string[]): string[] {
+  return top === 'plugins' && plugin === criPlugin && table === 'registry' ? rest : []
+}
+
+function forConfigFile(setting: ContainerdField, review: Review): ContainerdField | [] {
+  const { field, path, value } = setting
+  if (path[0] === 'version') return []
+  if (reserved.includes(path.join('.'))) return review.ignore(field, 'Quorate sets this field itself')
+  const usesSystemd = review.isUpstream('kubelet')
+  if (/^systemd_?cgroup$/i.test(path.at(-1) ?? '') && value !== usesSystemd)
+    return review.ignore(field, `the kubelet and all runtimes use the ${usesSystemd ? 'systemd' : 'cgroupfs'} cgroup driver`)
+  if (withinRegistry(path)[0] !== 'config_path') return setting
+  // containerd searches a list of directories, and Quorate's has the mirrors.
+  return value === '' || value === hostsDirectory ? [] : { ...setting, value: `${String(value)}:${hostsDirectory}` }
+}
+
+function tableWith([key = '', ...rest]: readonly string[], value: unknown): TomlTable {
+  return { [key]: rest.length > 0 ? tableWith(rest, value) : value }
+}
+
+function reviewMountedFiles({ nodes = [] }: KindConfig, review: Review): void {
+  for (const [index, { extraMounts = [] }] of nodes.entries())
+    if (extraMounts.some(({ containerPath }) => containerPath === configFile))
+      review.ignore(`containerdConfigPatches (on nodes[${index}])`, `Quorate never changes a mounted ${configFile}`)
+}
+
+function tlsOf(settings: readonly ContainerdField[], review: Review): Record<string, string> {
+  const byHost = new Map<string, TomlTable>()
+  for (const { field, path, value } of settings) {
+    const [, host = '', , option = ''] = withinRegistry(path)
+    if (!registryName.test(host)) review.ignore(field, 'a registry must be named HOST or HOST:PORT')
+    else if (tlsTypes.get(option) !== typeof value) review.ignore(field, 'containerd has no TLS setting of this name and type')
+    else byHost.set(host, { ...byHost.get(host), [option]: value })
+  }
+  return Object.fromEntries([...byHost].map(([host, options]) => [host, hostsFileOptions(options)]))
+}
+
+function hostsFileOptions(tls: TomlTable): string {
+  const client = tls.cert_file ? [[tls.cert_file, tls.key_file ?? '']] : undefined
+  return tomlText({ skip_verify: tls.insecure_skip_verify, ca: tls.ca_file || undefined, client })
 }
 
 function mirrorsOf(name: string, endpoints: unknown, field: string, review: Review): RegistryMirror[] {
   const registry = name === '*' ? '_default' : name
-  if (!/^[\w[][\w.:\]-]*$/.test(registry)) return review.ignore(field, 'a registry must be named HOST, HOST:PORT or *')
+  if (!registryName.test(registry)) return review.ignore(field, 'a registry must be named HOST, HOST:PORT or *')
   if (!Array.isArray(endpoints)) return review.reject(field, 'must be a list of URLs')
   return endpoints.flatMap((endpoint: unknown) => {
     const url = String(endpoint).replace(/^(?!\w+:\/\/)/, 'https://')

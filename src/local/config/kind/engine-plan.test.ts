@@ -3,10 +3,12 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { resolve } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { criPlugin, parseToml, patchContainerdConfig } from '../layout/containerd-config.js'
 import { checkPortMappings } from '../layout/port-mappings.js'
 import { hostsFiles } from '../layout/registries.js'
 import type { KindConfig, KindMount, KindPortMapping } from './config-file.js'
 import { planKindCluster } from './plan.js'
+import { replanKindCluster } from './replan.js'
 
 const plan = (config: KindConfig) => planKindCluster(config, 'hosts', 'f.yaml', undefined, { hasEngine: true })
 
@@ -82,8 +84,60 @@ describe('containerdConfigPatches', () => {
     ])
   })
 
-  it('reports each other setting, without its value', async () => {
-    const { ignored } = await patched('configs.a.auth.password = "secret"', 'config_path = "/x"', 'mirrors."..".endpoint = ["http://a"]')
+  it('puts TLS settings into the hosts.toml of the registry and of its mirrors', async () => {
+    const { layout } = await patched(
+      'mirrors."docker.io".endpoint = ["https://cache:443"]',
+      'mirrors."cache:443".endpoint = ["https://cache:443"]',
+      'configs."cache:443".tls.insecure_skip_verify = true',
+      'configs.private.tls = { ca_file = "/ca", cert_file = "/crt", key_file = "/key" }',
+    )
+    const cache = { host: { 'https://cache:443': { skip_verify: true } } }
+    expect(layout.settings?.containerdPatch).toBeUndefined()
+    expect(hostsFiles(layout.settings, '').map(({ content }) => parseToml(content))).toMatchObject([
+      cache,
+      cache,
+      { host: { 'https://private': { ca: '/ca', client: [['/crt', '/key']] } } },
+    ])
+  })
+
+  it('merges the other settings into config.toml, and keeps the types of numbers', async () => {
+    const { layout, ignored } = await plan({
+      containerdConfigPatches: [
+        `version = 3\nratio = 1.0\n[plugins."${criPlugin}"]\nmax_concurrent_downloads = 1\nregistry.config_path = "/x"`,
+        'plugins."io.containerd.cri.v1.runtime".containerd.runtimes.spin.runtime_type = "io.containerd.spin.v2"',
+      ],
+      containerdConfigPatchesJSON6902: [`[{op: replace, path: /plugins/${criPlugin}/max_concurrent_downloads, value: 9}]`],
+    })
+    const config = patchContainerdConfig(`version = 2\nplugins."${criPlugin}".sandbox_image = "pause"`, layout.settings?.containerdPatch)
+    const runtimes = { runc: { runtime_type: 'io.containerd.runc.v2' }, spin: { runtime_type: 'io.containerd.spin.v2' } }
+    const registry = { config_path: '/x:/etc/containerd/certs.d' }
+    expect(ignored).toEqual([])
+    expect(parseToml(config)).toEqual({
+      version: 2n,
+      ratio: 1,
+      plugins: { [criPlugin]: { sandbox_image: 'pause', max_concurrent_downloads: 9n, registry, containerd: { runtimes } } },
+    })
+  })
+
+  it('leaves out the settings that would break a node', async () => {
+    const { layout, ignored } = await plan({
+      containerdConfigPatches: [
+        'root = "/x"',
+        'plugins.cri.a = 1',
+        `plugins."${criPlugin}".containerd.runtimes.crun.options.SystemdCgroup = true`,
+      ],
+      containerdConfigPatchesJSON6902: ['[{op: remove, path: /grpc}, {op: add, path: /imports/-, value: a}, {op: add, path: /a}]', '{'],
+    })
+    expect(ignored).toHaveLength(7)
+    expect(layout.settings?.containerdPatch).toBeUndefined()
+  })
+
+  it('reports each unusable setting, without its value', async () => {
+    const { ignored } = await patched(
+      'configs.a.tls.password = "secret"',
+      'configs."..".tls.ca_file = "/x"',
+      'mirrors."..".endpoint = ["http://a"]',
+    )
     expect(ignored).toHaveLength(3)
     expect(JSON.stringify(ignored)).not.toContain('secret')
   })
@@ -96,4 +150,16 @@ describe('containerdConfigPatches', () => {
 
 it('does not reserve the subnet of the namespace driver', async () => {
   expect((await plan({ networking: { podSubnet: '10.89.0.0/16' } })).layout.settings?.podSubnet).toBe('10.89.0.0/16')
+})
+
+it('honors apiServerAddress and kubeProxyMode, except in a lab that was created without them', async () => {
+  const config = { networking: { apiServerAddress: '0.0.0.0', kubeProxyMode: 'none' }, containerdConfigPatches: ['debug.level = "debug"'] }
+  const created = await plan(config)
+  expect(created).toMatchObject({ ignored: [], layout: { settings: { apiAddress: '0.0.0.0', noKubeProxy: true } } })
+  const nodes = { controlPlanes: [], workers: [] }
+  expect(await replanKindCluster(() => plan(config), { ...nodes, settings: created.layout.settings })).toEqual(created)
+  const { settings } = (await plan({})).layout
+  const earlier = await replanKindCluster(() => plan(config), { ...nodes, settings })
+  expect(earlier.layout.settings).toEqual(settings)
+  expect(earlier.ignored).toHaveLength(3)
 })

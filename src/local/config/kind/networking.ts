@@ -1,12 +1,12 @@
 /** Converts the `networking` section of a kind configuration. */
-import { isPort } from '../../../api/validation/names.js'
+import { isIp, isPort } from '../../../api/validation/names.js'
+import type { ClusterSettings } from '../layout/settings.js'
 import type { Subnets } from '../layout/subnets.js'
 import type { KindNetworking } from './config-file.js'
 import type { Review } from './review.js'
 import { kindSubnets } from './subnets.js'
 
-export interface Networking extends Subnets {
-  readonly noPodNetwork?: true
+export interface Networking extends Subnets, Pick<ClusterSettings, 'noPodNetwork' | 'noKubeProxy' | 'apiAddress'> {
   /** Undefined for any free port. */
   readonly apiPort: number | undefined
 }
@@ -18,15 +18,36 @@ export function networkingOf(networking: KindNetworking, nodeCount: number, revi
   // kind takes both 0 and -1 for any free port.
   if (port !== 0 && port !== -1 && !isPort(port)) review.reject('networking.apiServerPort', 'must be between 1 and 65535')
   const ownNetwork = networking.disableDefaultCNI && review.capabilities.kubeadm ? { noPodNetwork: true as const } : {}
-  return { ...subnets, ...ownNetwork, apiPort: port > 0 ? port : undefined }
+  return {
+    ...subnets,
+    ...ownNetwork,
+    ...apiAddressOf(networking, review),
+    ...kubeProxyOf(networking, review),
+    apiPort: port > 0 ? port : undefined,
+  }
 }
 
-function reviewUnsupported(networking: KindNetworking, review: Review): void {
-  const { apiServerAddress, disableDefaultCNI, kubeProxyMode, dnsSearch } = networking
-  if (apiServerAddress && apiServerAddress !== '127.0.0.1')
-    review.ignore('networking.apiServerAddress', 'the API of a local cluster listens only on 127.0.0.1')
+function apiAddressOf({ apiServerAddress: address }: KindNetworking, review: Review): Pick<Networking, 'apiAddress'> {
+  const field = 'networking.apiServerAddress'
+  if (!address || address === '127.0.0.1') return {}
+  if (!review.hasEngine) review.ignore(field, 'the API listens only on 127.0.0.1. For another address, use --driver docker')
+  else if (!isIp(address)) review.ignore(field, 'it is not an IP address, so the API listens only on 127.0.0.1')
+  else return { apiAddress: address }
+  return {}
+}
+
+function kubeProxyOf({ kubeProxyMode: mode }: KindNetworking, review: Review): Pick<Networking, 'noKubeProxy'> {
+  const field = 'networking.kubeProxyMode'
+  const { kubeadm } = review.capabilities
+  if (mode === 'none' && kubeadm) return { noKubeProxy: true }
+  const actual = kubeadm && review.isUpstream('kube-proxy') ? 'iptables' : 'nftables'
+  if (mode === 'none') review.ignore(field, 'this runtime always provides Services. To replace kube-proxy, use --runtime hosts')
+  else if (mode && mode !== actual) review.ignore(field, `kube-proxy always uses ${actual}`)
+  return {}
+}
+
+function reviewUnsupported({ disableDefaultCNI, dnsSearch }: KindNetworking, review: Review): void {
   if (disableDefaultCNI && !review.capabilities.kubeadm)
     review.ignore('networking.disableDefaultCNI', 'this runtime always provides the pod network. To install your own, use --runtime hosts')
-  if (kubeProxyMode && kubeProxyMode !== 'nftables') review.ignore('networking.kubeProxyMode', 'kube-proxy always uses nftables')
   if (dnsSearch?.length) review.ignore('networking.dnsSearch', "nodes have no search domains. Set them in a pod's dnsConfig")
 }

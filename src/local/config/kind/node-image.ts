@@ -12,7 +12,7 @@ export function firstImage({ nodes = [] }: KindConfig): string | undefined {
 
 /** Returns why an image is not honored, or undefined if the cluster runs the upstream version that it names. */
 export function imageWarning(image: string, upstreamVersion: string | undefined): string | undefined {
-  if (upstreamVersion === undefined) return `nodes have no image, and always run Kubernetes ${kubernetesVersion}. ${useUpstream()}`
+  if (upstreamVersion === undefined) return `Quorate's components are always Kubernetes ${kubernetesVersion}. ${useUpstream()}`
   const version = imageVersion(image)
   if (version === undefined) return `its tag is not a Kubernetes version, and the cluster runs ${upstreamVersion}`
   return satisfies(upstreamVersion, version) ? undefined : `the cluster runs Kubernetes ${upstreamVersion}, not ${version}`

@@ -1,7 +1,7 @@
 /** Plans a kind configuration for a cluster that exists, so that the file that created it with any release starts it again. */
 import { QuorateError } from '../../../base/errors.js'
 import { layoutDifferences, type StoredLayout } from '../layout/differences.js'
-import type { PatchRules } from './legacy-rules.js'
+import { createdWithout, type PatchRules } from './legacy-rules.js'
 import type { KindPlan } from './plan.js'
 import type { IgnoredField } from './review.js'
 
@@ -10,18 +10,38 @@ const unmerged: IgnoredField = {
   reason: 'the cluster keeps the settings that it was created with. To apply the patches as kind does, delete it and create it again',
 }
 
+/** Releases up to 0.3.0 ignored the fields from which these settings come. */
+const laterSettings = [
+  ['apiAddress', 'networking.apiServerAddress'],
+  ['noKubeProxy', 'networking.kubeProxyMode'],
+  ['containerdPatch', 'a part of containerdConfigPatches'],
+  ['registryTls', 'the TLS configuration in containerdConfigPatches'],
+] as const
+
 /** Returns the plan by the current rules, unless only earlier rules yield the stored settings. The provider rejects a changed file. */
 export async function replanKindCluster(planBy: (rules: PatchRules) => Promise<KindPlan>, stored: StoredLayout): Promise<KindPlan> {
-  const current = planBy('current')
+  const replan = async (rules: PatchRules): Promise<KindPlan> => withoutLaterSettings(await planBy(rules), stored)
+  const current = replan('current')
   if (await matches(current, stored)) return current
   for (const rules of ['0.3.0', 'legacy'] as const) {
-    const earlier = planBy(rules)
+    const earlier = replan(rules)
     if (!(await matches(earlier, stored))) continue
     const plan = await earlier
     // By the legacy rules, a later patch may have replaced a field that the review lists as applied.
     return { ...plan, ignored: [...plan.ignored, unmerged], applied: rules === 'legacy' ? [] : plan.applied }
   }
   return current
+}
+
+function withoutLaterSettings(plan: KindPlan, stored: StoredLayout): KindPlan {
+  const settings = { ...plan.layout.settings }
+  const ignored = [...plan.ignored]
+  for (const [key, field] of laterSettings) {
+    if (settings[key] === undefined || stored.settings?.[key] !== undefined) continue
+    delete settings[key]
+    ignored.push({ field, reason: createdWithout })
+  }
+  return { ...plan, layout: { ...plan.layout, settings }, ignored }
 }
 
 async function matches(plan: Promise<KindPlan>, stored: StoredLayout): Promise<boolean> {

@@ -18,11 +18,13 @@ export interface StoredLayout extends WithSettings<ClusterSettings> {
 const flags: Partial<Record<keyof ClusterSettings, string>> = {
   upstream: '--distribution',
   controlPlaneServices: '--control-plane',
+  compact: '--control-plane',
   ipFamily: '--ip-family',
   zones: '--zones',
   permissive: '--permissive',
   faults: '--faults',
   noPodNetwork: '--no-pod-network',
+  kernelModules: '--allow-kernel-modules',
   registry: '--registry',
   mirrors: '--registry-mirror',
 }

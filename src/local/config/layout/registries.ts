@@ -22,6 +22,7 @@ export interface HostsFile {
 }
 
 export const hostsDirectory = '/etc/containerd/certs.d'
+const dockerHub = 'registry-1.docker.io'
 /** The HTTPS proxy has the port before it. */
 const firstRelayPort = 3_129
 
@@ -34,7 +35,9 @@ export function registryRelays(settings: ClusterSettings | undefined): RegistryR
 /** Returns containerd's hosts.toml of each registry. containerd tries the hosts in order, and then the registry itself. */
 export function hostsFiles(settings: ClusterSettings | undefined, relayAddress: string): HostsFile[] {
   const files = new Map<string, string>()
-  const add = (registry: string, host: string, options = ''): void => {
+  const tls = new Map(Object.entries(settings?.registryTls ?? {}))
+  const add = (registry: string, host: string, pathOption = ''): void => {
+    const options = pathOption + (tls.get(hostOf(host)) ?? '')
     files.set(registry, `${files.get(registry) ?? ''}[host.${JSON.stringify(host)}]\n  capabilities = ["pull", "resolve"]\n${options}`)
   }
   for (const [index, { registry, url }] of endpointsOf(settings).entries())
@@ -42,7 +45,17 @@ export function hostsFiles(settings: ClusterSettings | undefined, relayAddress: 
   // In containerd's `mirrors`, the path of an endpoint replaces /v2.
   for (const { registry, url } of settings?.directMirrors ?? [])
     add(registry, url, new URL(url).pathname === '/' ? '' : '  override_path = true\n')
+  for (const host of tls.keys()) {
+    const registry = host === dockerHub ? 'docker.io' : host
+    // TOML does not allow a table twice, and a registry can be its own mirror.
+    if (!files.get(registry)?.includes(`"https://${host}"`)) add(registry, `https://${host}`)
+  }
   return [...files].map(([registry, content]) => ({ path: `${hostsDirectory}/${registry}/hosts.toml`, content }))
+}
+
+/** Unlike the host of a parsed URL, the result keeps an explicit default port. */
+function hostOf(url: string): string {
+  return url.split('/')[2] ?? ''
 }
 
 function endpointsOf({ registry, mirrors = [] }: ClusterSettings = {}): readonly RegistryMirror[] {

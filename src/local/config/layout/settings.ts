@@ -11,6 +11,8 @@ export interface ClusterSettings {
   readonly upstream?: UpstreamRelease
   /** Whether a lab runs its control plane components and kube-proxy as systemd services instead of pods. */
   readonly controlPlaneServices?: true
+  /** Whether the components of each node of a lab share the kubelet's process. */
+  readonly compact?: true
   /** Absent for IPv4. */
   readonly ipFamily?: Exclude<ClusterIpFamily, 'ipv4'>
   /** A dual-stack cluster has two CIDRs in each subnet, separated by a comma. The first one has the primary family. */
@@ -18,6 +20,12 @@ export interface ClusterSettings {
   readonly serviceSubnet?: string
   /** Whether the user installs the pod network, which only a lab allows. */
   readonly noPodNetwork?: true
+  /** Whether a lab has no kube-proxy, because the user installs a replacement. */
+  readonly noKubeProxy?: true
+  /** The address of its machine on which a container engine publishes the API, in addition to 127.0.0.1. */
+  readonly apiAddress?: string
+  /** Whether hosts that are containers have the SYS_MODULE capability. */
+  readonly kernelModules?: true
   /** The zones over which new nodes are spread. */
   readonly zones?: readonly string[]
   /** Set by `up --from`. If the copy has nodes, the control plane registers none, because they would attract the copy's pods. */
@@ -31,6 +39,10 @@ export interface ClusterSettings {
   readonly mirrors?: readonly RegistryMirror[]
   /** The mirrors that the nodes reach without a relay to this machine, such as other containers in their network. */
   readonly directMirrors?: readonly RegistryMirror[]
+  /** The TLS settings of registries and direct mirrors by HOST or HOST:PORT, as lines of containerd's hosts.toml. */
+  readonly registryTls?: Readonly<Record<string, string>>
+  /** TOML that is merged into containerd's configuration on the hosts of a lab. It can contain the passwords of registries. */
+  readonly containerdPatch?: string
   readonly components?: Partial<Record<ControlPlaneComponentName, ComponentExtras>>
   /** Additional names and addresses in the API servers' certificates. */
   readonly certSans?: readonly string[]

@@ -40,6 +40,15 @@ export interface ContainerLink {
   readonly kind: 'container'
   readonly inboundCommand: readonly string[]
   readonly outboundCommand: readonly string[]
+  /** Set if the engine publishes the API on another machine's loopback. */
+  readonly api?: ApiRelay | undefined
+}
+
+export interface ApiRelay {
+  /** The port on 127.0.0.1 that the outer half serves. */
+  readonly port: number
+  /** The address of the gateway in the lab's network. */
+  readonly gateway: string
 }
 
 export interface InnerSettings {

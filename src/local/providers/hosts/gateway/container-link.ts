@@ -2,19 +2,22 @@
 import type { Duplex } from 'node:stream'
 import type { ComponentDeps } from '../../../../base/component.js'
 import { commandStream } from '../../../engine/command-stream.js'
-import { type Relay, serveConnections } from '../../../relay.js'
-import { type ContainerLink, sockets } from './config.js'
+import { connectThrough } from '../../../linux/container-host/tunnel.js'
+import { join, type Relay, serveConnections } from '../../../relay.js'
+import { type ApiRelay, apiServerPort, type ContainerLink, sockets } from './config.js'
 import { demultiplex, Multiplexer } from './multiplex.js'
 
 const reconnectMs = 3_000
 
 /** `outbound` names the sockets of this machine that the container may use. Both directions reconnect after a restart of the engine. */
 export async function linkToContainer(
-  { inboundCommand, outboundCommand }: ContainerLink,
+  { inboundCommand, outboundCommand, api }: ContainerLink,
   { clock, logger }: ComponentDeps,
   outbound: readonly string[],
   addressOf: (socket: string) => string,
 ): Promise<Relay> {
+  // This comes first, because the gateway counts as ready when the tunnel listens.
+  const apiRelay = api && (await relayApi(api, addressOf(sockets.tunnel)).catch(ignorePortInUse))
   let transport: Duplex | undefined
   let isClosed = false
   const connectOutbound = (): void => {
@@ -32,9 +35,25 @@ export async function linkToContainer(
   return {
     close() {
       isClosed = true
+      apiRelay?.close()
       tunnel.close()
       inbound.close()
       transport?.destroy()
     },
   }
+}
+
+function relayApi({ port, gateway }: ApiRelay, tunnel: string): Promise<Relay> {
+  return serveConnections({ host: '127.0.0.1', port }, (client) => {
+    connectThrough(tunnel, gateway, apiServerPort, true).then(
+      (upstream) => (client.destroyed ? upstream.destroy() : join(client, upstream)),
+      () => client.destroy(),
+    )
+  })
+}
+
+/** The engine's VM may have forwarded the port in the meantime. */
+function ignorePortInUse(error: unknown): undefined {
+  if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error
+  return undefined
 }

@@ -7,12 +7,14 @@ import { containerSettings, type LabHost, type LabState } from '../../lab-state.
 import { hasIpv6 } from './boot-scripts.js'
 import { balancerName } from './internal-api.js'
 
-/** Unlike --privileged, these flags leave out the machine's devices, clock, kernel modules and kernel settings. */
-export function hostFlags(state: LabState, { settings = {} }: LabHost, volume: string): string[] {
+/** Unlike --privileged, these flags leave out the machine's devices, clock and kernel settings, and by default its modules. */
+export function hostFlags(state: LabState, { role, settings = {} }: LabHost, volume: string): string[] {
   const { mounts = [], ports = [] } = settings
+  const withheld = state.settings?.kernelModules ? ['SYS_TIME'] : ['SYS_TIME', 'SYS_MODULE']
   return [
+    ...kindLabels(state, role === 'etcd' ? 'external-etcd' : role),
     '--cap-add=ALL',
-    ...['SYS_TIME', 'SYS_MODULE', ...containerSettings(state).missingCapabilities].map((name) => `--cap-drop=${name}`),
+    ...[...withheld, ...containerSettings(state).missingCapabilities].map((name) => `--cap-drop=${name}`),
     ...['seccomp=unconfined', 'apparmor=unconfined', 'label=disable'].map((option) => `--security-opt=${option}`),
     // Privileged pods ask for this rule, and a cgroup cannot allow more than its parent.
     '--device-cgroup-rule=a *:* rwm',
@@ -34,13 +36,25 @@ export function hostFlags(state: LabState, { settings = {} }: LabHost, volume: s
 
 export function gatewayFlags(state: LabState): string[] {
   return [
+    ...kindLabels(state, 'external-load-balancer'),
     '--cap-add=NET_ADMIN',
     // Without forwarding, the packets of an offline lab would time out instead of being rejected.
     `--sysctl=net.ipv4.ip_forward=${state.offline ? 1 : 0}`,
     ...ipv6Flags(state),
     `--network-alias=${balancerName(state)}`,
-    `--publish=127.0.0.1:${state.apiPort}:${apiServerPort}`,
+    ...apiAddresses(state).map((address) => `--publish=${joinHostPort(address, state.apiPort)}:${apiServerPort}`),
   ]
+}
+
+/** Quorate's own commands always use 127.0.0.1. */
+function apiAddresses({ settings: { apiAddress } = {} }: LabState): string[] {
+  if (apiAddress === undefined) return ['127.0.0.1']
+  return apiAddress === '0.0.0.0' ? [apiAddress] : [apiAddress, '127.0.0.1']
+}
+
+/** kind and its library find nodes by these labels. Quorate never does, because the nodes of a real kind cluster have them too. */
+function kindLabels(state: LabState, role: string): string[] {
+  return containerSettings(state).kindNames ? [`--label=io.x-k8s.kind.cluster=${state.name}`, `--label=io.x-k8s.kind.role=${role}`] : []
 }
 
 function ipv6Flags(state: LabState): string[] {

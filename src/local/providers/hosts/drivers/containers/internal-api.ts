@@ -15,3 +15,9 @@ export function internalApiUrl(state: LabState): string {
   const host = containerSettings(state).kindNames && first && !second ? first.name : balancerName(state)
   return `https://${host}:${apiServerPort}`
 }
+
+/** Returns the names and addresses that lead to the gateway. The real `kind get kubeconfig --internal` uses its container's name. */
+export function apiNames(state: LabState): string[] {
+  const names = [balancerName(state), containerName(state, containerSettings(state), gatewayProcess), 'localhost', '127.0.0.1']
+  return state.settings?.apiAddress ? [...names, state.settings.apiAddress] : names
+}

@@ -43,6 +43,11 @@ export class Inventory {
     return this.#batch
   }
 
+  /** Returns the names of the lab's volumes. */
+  volumes(): Promise<string[]> {
+    return this.engine.lines(['volume', 'ls', '--quiet', `--filter=label=${this.label}`])
+  }
+
   async #query(): Promise<ListedContainer[]> {
     const args = ['ps', '--all', '--no-trunc', `--filter=label=${this.label}`, '--format={{.ID}} {{.Names}} {{.State}}']
     const result = await this.engine.run(args, { timeoutMs: queryTimeoutMs })

@@ -21,14 +21,14 @@ export function recordedOwner(paths: ClusterPaths): EngineOwner | undefined {
 
 export async function removeContainers({ clock }: LocalContext, owner: EngineOwner): Promise<void> {
   const inventory = new Inventory(owner, clock)
-  const { engine, label } = inventory
+  const { engine } = inventory
   const containers = (await inventory.list()).map(({ id }) => id)
   if (containers.length > 0) {
     // Podman's `rm` would wait for a graceful shutdown. This command fails for the containers that are off.
     await engine.run(['kill', ...containers])
     await engine.must(['rm', '--force', ...containers])
   }
-  const volumes = await engine.lines(['volume', 'ls', '--quiet', `--filter=label=${label}`])
+  const volumes = await inventory.volumes()
   if (volumes.length > 0) await engine.must(['volume', 'rm', ...volumes])
   await removeNetwork(engine, owner)
 }

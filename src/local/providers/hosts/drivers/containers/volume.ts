@@ -34,8 +34,7 @@ export class HostVolume {
   }
 
   async exists(): Promise<boolean> {
-    const { engine, label } = this.#inventory
-    return (await engine.lines(['volume', 'ls', '--quiet', `--filter=label=${label}`])).includes(this.name)
+    return (await this.#inventory.volumes()).includes(this.name)
   }
 
   async create(): Promise<void> {

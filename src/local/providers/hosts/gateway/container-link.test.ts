@@ -1,0 +1,40 @@
+import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { connect } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import type { ComponentDeps } from '../../../../base/component.js'
+import { silentLogger } from '../../../../base/logger.js'
+import { freePort } from '../../../../base/testdata/free-ports.js'
+import { thisPlatform } from '../../../home/platform.js'
+import { serveConnections } from '../../../relay.js'
+import { type ContainerLink, sockets } from './config.js'
+import { linkToContainer } from './container-link.js'
+import { demultiplex } from './multiplex.js'
+
+it("relays the API's port through the engine's command", async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'link-'))
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+  const addressOf = (name: string): string => thisPlatform().socketAddress(join(directory, name))
+  const script = 'process.stdin.pipe(require("net").connect(process.argv[1])).pipe(process.stdout)'
+  const api = { port: await freePort(), gateway: '192.0.2.2' }
+  const link: ContainerLink = {
+    kind: 'container',
+    inboundCommand: [process.execPath, '-e', script, addressOf('in')],
+    outboundCommand: [],
+    api,
+  }
+  const relays = [
+    // This tunnel connects to nothing, and returns the request as its data.
+    await serveConnections({ path: addressOf('echo') }, (socket) =>
+      socket.once('data', (data) => socket.end(`HTTP/1.1 200 OK\r\n\r\n${data}`)),
+    ),
+    await serveConnections({ path: addressOf('in') }, (socket) => demultiplex(socket, new Map([[sockets.tunnel, addressOf('echo')]]))),
+    await linkToContainer(link, { logger: silentLogger } as ComponentDeps, [], addressOf),
+  ]
+  onTestFinished(() => {
+    for (const relay of relays) relay.close()
+  })
+  expect(String(await once(connect(api.port, '127.0.0.1'), 'data'))).toContain('CONNECT 192.0.2.2:6443')
+})
