@@ -23,6 +23,16 @@ create_code_caches() {
   $node bin/prepare-caches.js > /dev/null
 }
 
+# Takes a bundle and its commands. A command without a cache of its own would spend time on writing one on every new node.
+link_code_cache() {
+  bundle=$1
+  shift
+  for cache in dist/"$bundle".v*[0-9].cache; do
+    [ -e "$cache" ] || continue
+    for command; do ln "$cache" "${cache%.cache}.$command.cache"; done
+  done
+}
+
 add_host_files() {
   $node bin/quorate.js node-image-files --busybox /usr/bin/busybox > /tmp/files.tar
   tar -x -m -f /tmp/files.tar -C /
@@ -71,6 +81,9 @@ set_modes
 trust_extra_cas
 create_code_caches
 if [ "$QUORATE_NODE_VARIANT" = compact ]; then
+  link_code_cache quorate init join
+  link_code_cache quorate-kubelet kubelet
+  link_code_cache quorate-lab-gateway lab-gateway
   add_host_files
   import_images
   mask_idle_units

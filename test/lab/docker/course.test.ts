@@ -19,7 +19,7 @@ describeLaptop('docker', 'the kubeadm course in Docker', (laptop) => {
     await laptop.user?.run('quorate', ['delete', name])
   })
 
-  it("replaces Debian's kubectl with the lab's package", async () => {
+  it("installs kubectl from the lab's package", async () => {
     expect(await onHost('dpkg --search /usr/bin/kubectl')).toBe('kubectl: /usr/bin/kubectl\n')
     expect(await onHost('apt-get update >&2; apt-get install -y --reinstall kubectl >&2; kubectl version --client')).toContain('v1.34.')
   })

@@ -18,8 +18,9 @@ export interface BaseLayers {
  * Writes an archive of the files in $files and their shared libraries. It follows links, and stores a file with several names only once.
  * iptables loads its extensions at run time, from a directory next to its libraries, and they need libraries of their own.
  * Debian's libnode aborts without some modules in /usr/share/nodejs. It names them, and the rest of that directory can be large.
+ * conda's Node.js has libraries in bin/../lib, and tar would cut such a path short.
  */
-const pack = String.raw`libraries() { ldd "$@" 2> /dev/null | grep -o '\s/[^ ]* (' | tr -d ' \t(' | sort -u; }
+const pack = String.raw`libraries() { ldd "$@" 2> /dev/null | grep -o '\s/[^ ]* (' | tr -d ' \t(' | xargs -r realpath -s | sort -u; }
 for library in $(libraries $files); do
   case $library in
     */libxtables.*) files="$files $(realpath "$(dirname "$library")/xtables")/*" ;;
