@@ -57,6 +57,34 @@ runs:
         sudo apt-get install -y -qq --no-install-recommends "${packages[@]}"
         sudo modprobe br_netfilter
         sudo sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
+    - name: Identify the node image
+      id: image
+      if: inputs.driver == 'docker'
+      shell: bash
+      env:
+        ARGS: ${{ inputs.args }}
+      # The version includes the build ID. Images are named after their content, so Quorate never uses an outdated one from the cache.
+      run: |
+        variant=full
+        if [[ $ARGS =~ --control-plane[=[:space:]]+compact ]]; then variant=compact; fi
+        version=$(quorate version -o json)
+        hash=$(sha256sum <<< "$version $QUORATE_BASE_IMAGE $QUORATE_APT_MIRROR $QUORATE_CONDA_MIRROR")
+        echo "key=quorate-node-$variant-$RUNNER_ARCH-${hash:0:16}" >> "$GITHUB_OUTPUT"
+    - name: Cache the node image
+      id: cache
+      if: inputs.driver == 'docker'
+      uses: actions/cache@v5
+      with:
+        key: ${{ steps.image.outputs.key }}
+        path: ${{ runner.temp }}/quorate-node-image.tar
+    - name: Load the node image
+      if: inputs.driver == 'docker'
+      shell: bash
+      env:
+        IS_CACHED: ${{ steps.cache.outputs.cache-hit }}
+      run: |
+        [ "$IS_CACHED" = true ] || exit 0
+        docker load --input "$RUNNER_TEMP/quorate-node-image.tar" || echo '::warning::Cannot load the cached node image, so Quorate builds it.'
     - name: Start the cluster
       id: up
       if: inputs.rehearse == '' || inputs.name || inputs.runtime || inputs.driver || inputs.config || inputs.args
@@ -75,6 +103,17 @@ runs:
           const result = JSON.parse(process.argv[1])
           for (const key of ["name", "context", "kubeconfig"]) console.log(key + "=" + result[key])
         ' "$result" >> "$GITHUB_OUTPUT"
+    - name: Save the node image
+      if: inputs.driver == 'docker'
+      shell: bash
+      env:
+        IS_CACHED: ${{ steps.cache.outputs.cache-hit }}
+      run: |
+        [ "$IS_CACHED" != true ] || exit 0
+        mapfile -t images < <(docker images --format '{{.Repository}}:{{.Tag}}' | grep -E '^localhost/quorate-node(-tools)?:[0-9a-f]{16}$')
+        # With --node-image, Quorate has built none.
+        [ ${#images[@]} -gt 0 ] || exit 0
+        docker save --output "$RUNNER_TEMP/quorate-node-image.tar" "${images[@]}" || echo '::warning::Cannot save the node image for later runs.'
     - name: Rehearse
       if: inputs.rehearse
       shell: bash

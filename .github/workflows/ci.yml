@@ -96,9 +96,13 @@ jobs:
           KUBECONFIG: ${{ steps.cluster.outputs.kubeconfig }}
 
   docker:
-    name: Lab in the runner's Docker
+    name: Lab in the runner's Docker (${{ matrix.control-plane }})
     runs-on: ubuntu-latest
     timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        control-plane: [pods, compact]
     steps:
       - uses: actions/checkout@v6
         with:
@@ -106,6 +110,7 @@ jobs:
       - uses: ./
         with:
           driver: docker
+          args: --control-plane ${{ matrix.control-plane }}
       - run: quorate e2e
       - if: failure()
         run: quorate doctor
