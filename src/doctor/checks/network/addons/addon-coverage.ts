@@ -14,6 +14,8 @@ import { labelsText } from '../services.js'
 import { type Addon, addonsOf, bringsNetwork, needsAddons, productOf, servedBy } from './addons.js'
 import { clusterSettings, readConfigMap } from './cluster-settings.js'
 import { patchPodsCommand, reinstallAdvice } from './repairs.js'
+import { isReady } from '../../../../api/conditions.js'
+import { networkName } from '../../../../network/manifests.js'
 
 /** A DaemonSet that was deleted or that skips a node leaves no failing pod behind, and its old rules and routes keep working for a while. */
 export const addonCoverage: Check = {
@@ -45,12 +47,28 @@ async function proxyCoverage(cluster: Snapshot, all: readonly Node[]): Promise<F
   if (addons.length > 0) return skippedNodes(addons, nodes)
   // Some distributions run kube-proxy outside the API, so only the remains of the add-on show that it is missing.
   const remains = await readConfigMap(cluster, { namespace: 'kube-system', name: 'kube-proxy' })
-  if (!remains || (await clusterSettings(cluster)).isProxyDisabled) return undefined
+  if (!remains) return undefined
+  const { isProxyDisabled, hasCompactNodes } = await clusterSettings(cluster)
+  if (isProxyDisabled) return undefined
+  if (hasCompactNodes) return missingStaticPod('proxy', nodes)
   return {
     cause: 'DaemonSet kube-system/kube-proxy does not exist, so changes to Services are not applied on any node',
     about: servedBy('proxy', namesOf(nodes)),
     evidence: ['ConfigMap kube-system/kube-proxy exists, and no add-on that replaces kube-proxy is installed'],
     ...reinstallAdvice(cluster, 'kube-proxy'),
+  }
+}
+
+/** Compact nodes run the add-ons as static pods. The pods of a node that is down may have been deleted. */
+function missingStaticPod(role: 'proxy' | 'network', lacking: readonly Node[]): Finding | undefined {
+  const name = role === 'proxy' ? 'kube-proxy' : networkName
+  const nodes = lacking.filter((node) => isReady(node))
+  if (nodes.length === 0) return undefined
+  return {
+    cause: `the static pod ${name} does not run on ${nodesText(nodes)}`,
+    about: servedBy(role, namesOf(nodes)),
+    evidence: ['the cluster has compact nodes, which run this add-on without a DaemonSet'],
+    remedy: `Restore /etc/kubernetes/manifests/${name}.yaml there, or replace the node.`,
   }
 }
 
@@ -73,10 +91,16 @@ async function networkCoverage(cluster: Snapshot, nodes: readonly Node[]): Promi
   // Cloud providers keep a Calico DaemonSet that selects no nodes until NetworkPolicy is turned on.
   const expected = addons.filter((addon) => productOf(addon) && (addon.pods.length > 0 || productOf(addon) !== 'calico'))
   if (addons.length > 0) return expected.length > 0 ? skippedNodes([...expected, ...addons], nodes) : undefined
-  if (cluster.pods.some((pod) => isPodActive(pod) && pod.spec && bringsNetwork(pod.spec))) return undefined
+  const agents = cluster.pods.filter((pod) => isPodActive(pod) && pod.spec && bringsNetwork(pod.spec))
+  const lacking = nodes.filter(({ metadata }) => !agents.some(({ spec }) => spec?.nodeName === metadata.name))
+  if (agents.some(({ metadata, spec }) => metadata.name === `${networkName}-${spec?.nodeName}`)) return missingStaticPod('network', lacking)
+  if (agents.length > 0) return undefined
   // Stop at the first match, because the bundles of earlier releases lack the later reads.
-  for (const { namespace, daemonSet, configMap, remedy } of knownNetworks)
-    if (await readConfigMap(cluster, { namespace, name: configMap }))
+  for (const { namespace, daemonSet, configMap, remedy } of knownNetworks) {
+    const remains = await readConfigMap(cluster, { namespace, name: configMap })
+    // Only a cluster of compact nodes stores the backend there.
+    if (configMap === networkName && remains?.data?.backend) return missingStaticPod('network', lacking)
+    if (remains)
       return {
         cause: `DaemonSet ${namespace}/${daemonSet} does not exist, so no add-on maintains the pod network`,
         about: servedBy('network', namesOf(nodes)),
@@ -84,6 +108,7 @@ async function networkCoverage(cluster: Snapshot, nodes: readonly Node[]): Promi
         ...(remedy ? { remedy } : reinstallAdvice(cluster, 'network')),
         confidence: 'likely',
       }
+  }
   return undefined
 }
 

@@ -129,6 +129,10 @@ test.each<[RegExp, Scenario]>([
   [/clusterCIDR "10.244.0.0" .* not a valid CIDR/, edit('10.244.0.0/16', '10.244.0.0')],
   [/clusterCIDR 10.9.0.0\/16 .* contains no pod/, edit('10.244.0.0/16', '10.9.0.0/16')],
   [/names the server https:\/\/192.0.2.1:6444/, edit(/(server: https:\/\/192.0.2.1):6443/, '$1:6444')],
+  [
+    /static pod quorate-network does not run on 2 nodes/,
+    { ...edit('"data":{"kubeconfig.conf"', '"data":{"backend":"vxlan","kubeconfig.conf"'), without: ['DaemonSet/quorate-network'] },
+  ],
   [/kube-proxy does not exist/, { without: ['DaemonSet/kube-proxy'] }],
   [
     /kube-proxy does not run on 2 nodes .*os=linx/,

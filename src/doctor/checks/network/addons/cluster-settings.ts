@@ -5,11 +5,13 @@ import { QuorateError } from '../../../../base/errors.js'
 import { readObject } from '../../../read-object.js'
 import type { Snapshot } from '../../../snapshot.js'
 import type { Subject } from '../../../subject.js'
+import { compactNodesGate } from '../../../../adm/config/feature-gates.js'
 
 export interface ClusterSettings {
   readonly dnsDomain: string | undefined
   readonly podSubnet: string | undefined
   readonly isProxyDisabled: boolean
+  readonly hasCompactNodes: boolean
   /** The kubelets' first DNS server. */
   readonly clusterDns: string | undefined
   /** The URL of the API server that joining nodes use. */
@@ -19,6 +21,7 @@ export interface ClusterSettings {
 interface Recorded {
   readonly networking?: { readonly dnsDomain?: string; readonly podSubnet?: string }
   readonly proxy?: { readonly disabled?: boolean }
+  readonly featureGates?: Readonly<Record<string, boolean>>
   readonly clusterDNS?: readonly string[]
   readonly clusters?: readonly { readonly cluster?: { readonly server?: string } }[]
 }
@@ -39,6 +42,7 @@ export async function clusterSettings(cluster: Snapshot): Promise<ClusterSetting
     dnsDomain: configuration?.networking?.dnsDomain,
     podSubnet: configuration?.networking?.podSubnet,
     isProxyDisabled: configuration?.proxy?.disabled === true,
+    hasCompactNodes: configuration?.featureGates?.[compactNodesGate] === true,
     clusterDns: kubelet?.clusterDNS?.[0],
     server: info?.clusters?.[0]?.cluster?.server,
   }
