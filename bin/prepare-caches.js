@@ -15,6 +15,7 @@ const components = [
   'kube-proxy',
   'network',
   'coredns',
+  'lab-gateway',
 ]
 
 /** @returns {Promise<void>} */

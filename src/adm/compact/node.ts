@@ -1,4 +1,5 @@
 /** The differences between the files of a compact node and those of other nodes. */
+import type { Container, PodSpec } from '../../api/types/core-v1.js'
 import { runAsAnnotation } from '../../api/well-known.js'
 import { compactNodeFlag } from '../../component-base/flags/own-flags.js'
 import { serviceV8Environment } from '../../component-base/v8-tuning.js'
@@ -25,5 +26,12 @@ export function compactFlagsText(flags: readonly string[]): string {
 export function hostedIfCompact(pod: StaticPod, cluster: ClusterConfiguration): StaticPod {
   if (!hasCompactNodes(cluster)) return pod
   const { [runAsAnnotation]: _, ...annotations } = (pod.metadata.annotations ?? {}) as Readonly<Record<string, string>>
-  return { ...pod, metadata: { ...pod.metadata, annotations } }
+  const spec = pod.spec as PodSpec
+  return { ...pod, metadata: { ...pod.metadata, annotations }, spec: { ...spec, containers: spec.containers.map(withFewerProbes) } }
+}
+
+/** kubeadm probes readiness every second. A hosted component reports its own start, so it needs no such haste. */
+function withFewerProbes(container: Container): Container {
+  const { readinessProbe } = container
+  return readinessProbe ? { ...container, readinessProbe: { ...readinessProbe, periodSeconds: 10, failureThreshold: 2 } } : container
 }

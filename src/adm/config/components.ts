@@ -23,6 +23,7 @@ import { Findings } from './review/findings.js'
 import { argvOf, reviewKubelet, reviewKubeProxy } from './review/node-components.js'
 import type { DocumentKind } from './schemas.js'
 import type { ClusterConfiguration, JoinConfiguration } from './types.js'
+import { hasCompactNodes } from './feature-gates.js'
 
 /** The parts of a configuration that `init` passes on to components. */
 export interface ComponentSettings extends ControlPlaneSettings {
@@ -61,6 +62,8 @@ export async function reviewComponents(
     reviewHostFields(kubelet ?? {}, init.nodeRegistration.criSocket, files, findings)
   }
   if (kubeProxy && cluster.proxy.disabled !== true && runs('addon/kube-proxy')) reviewKubeProxy(kubeProxy, findings)
+  if (hasCompactNodes(cluster) && patches?.targets.has('kubeproxydaemonset'))
+    findings.add('patches', { ignored: [{ setting: 'kubeproxydaemonset', reason: 'compact nodes run kube-proxy as a static pod' }] })
   return findings
 }
 

@@ -14,13 +14,13 @@ export function hasCompactNodes({ featureGates }: ClusterConfiguration): boolean
 }
 
 const possible: Readonly<Record<string, readonly boolean[]>> = {
-  [compactNodesGate]: [true, false],
   ControlPlaneKubeletLocalMode: [true],
   NodeLocalCRISocket: [true],
   // The old way to say encryptionAlgorithm: ECDSA-P256.
   PublicKeysECDSA: [true, false],
   RootlessControlPlane: [false],
   WaitForAllControlPlaneComponents: [true],
+  [compactNodesGate]: [true, false],
 }
 
 export function validateFeatureGate(gates: Readonly<Record<string, boolean>> = {}): FieldError[] {

@@ -4,7 +4,9 @@ import type { InnerGatewayConfig, OuterGatewayConfig } from '../../local/provide
 import { runCommand } from '../run-command.js'
 import { runConfigured } from '../run-configured.js'
 
-runCommand(async ([, , file = '']) => {
+runCommand(async ([, flag, file = '']) => {
+  // bin/prepare-caches.js loads each bundle this way.
+  if (flag === '--help') return console.log('Usage: quorate lab-gateway --config FILE')
   const config = JSON.parse(readFileSync(file, 'utf8')) as InnerGatewayConfig | OuterGatewayConfig
   await runConfigured('gateway', [], async (deps, write) =>
     config.kind === 'inner-gateway'

@@ -3,7 +3,7 @@
  * The exception is a static pod without the annotation `quorate.dev/run-as`, as on a compact node, which runs in this process.
  * Without a CRI runtime, static pods of those components run in this process, and other pods run as host processes (the endpoint `process:`) or are simulated.
  */
-import { chmodSync } from 'node:fs'
+import { chmodSync, mkdirSync } from 'node:fs'
 import { hostname, uptime } from 'node:os'
 import { certificateFiles } from '../../apiserver/http/certificate-files.js'
 import type { Metrics } from '../../base/metrics.js'
@@ -384,11 +384,14 @@ function followManifests(
   deps: HostedDeps,
 ): ManifestDirectory {
   const { clock, logger, resolvePath } = deps
+  const directory = resolvePath(staticPodPath || '/etc/kubernetes/manifests')
+  // A worker gets its first manifests after the kubelet has started, and a missing directory cannot be watched.
+  if (isCompact) mkdirSync(directory, { recursive: true, mode: 0o700 })
   const manifests = new ManifestDirectory({
     clock,
     logger,
     nodeName,
-    directory: resolvePath(staticPodPath || '/etc/kubernetes/manifests'),
+    directory,
     rescanMs: fileCheckMs,
     adapt: isCompact ? (pod, file) => placeOnCompactNode(pod, file, logger) : undefined,
     onPods: (pods) => kubelet.setStaticPods(pods),

@@ -66,6 +66,12 @@ const definitions: readonly FlagDefinition[] = [
     section: 'virtual IP',
     help: 'Time between attempts to acquire or renew the Lease.',
   },
+  {
+    name: 'slow-when-alone',
+    type: 'bool',
+    section: 'virtual IP',
+    help: 'Multiply the leader election times by five while the cluster has only one API server, to save CPU time.',
+  },
   verbosityFlag,
   loggingFormatFlag,
 ]
@@ -120,6 +126,7 @@ async function start(address: string, flags: Flags, deps: HostedDeps): Promise<{
       renewDeadlineMs: flags.durationMs('leader-elect-renew-deadline'),
       retryPeriodMs: flags.durationMs('leader-elect-retry-period'),
     }),
+    isAlone: () => flags.bool('slow-when-alone') && servers.length === 1,
     isAnyReady: () => isAnyReady(servers, check, scaled(readyTimeoutMs)),
   })
   return {

@@ -29,7 +29,7 @@ describe('a virtual IP', () => {
     await api.stop()
   })
 
-  const machine = (identity: string) => {
+  const machine = (identity: string, isAlone = () => false) => {
     const transport = new FaultyTransport(api.transport)
     const held = holdVirtualIp({
       clock,
@@ -40,6 +40,7 @@ describe('a virtual IP', () => {
       leaseDurationMs: 3_000,
       renewDeadlineMs: 2_000,
       retryPeriodMs: 500,
+      isAlone,
       isAnyReady: async () => anyReady,
       address: {
         hold: async (seconds) => void links.set(identity, clock.monotonic() + seconds * 1000),
@@ -63,6 +64,25 @@ describe('a virtual IP', () => {
     machine('b')
     await clock.advance(20_000)
     expect(holders()).toEqual(['a'])
+    await first.held.stop({ crash: true })
+    expect(await until('b')).toBeLessThanOrEqual(4_100)
+  })
+
+  it('lasts longer on a sole host, without a gap, and moves as fast as ever once another has joined', async () => {
+    const first = machine('a', () => machines.length === 1)
+    await until('a')
+    const longestLifetimeMs = async (steps: number) => {
+      let longest = 0
+      for (let step = 0; step < steps; step++) {
+        await clock.advance(250)
+        expect(holders()).toEqual(['a'])
+        longest = Math.max(longest, (links.get('a') ?? 0) - clock.monotonic())
+      }
+      return longest
+    }
+    expect(await longestLifetimeMs(80)).toBeGreaterThan(7_000)
+    machine('b')
+    await longestLifetimeMs(8)
     await first.held.stop({ crash: true })
     expect(await until('b')).toBeLessThanOrEqual(4_100)
   })

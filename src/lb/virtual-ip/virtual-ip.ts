@@ -21,6 +21,8 @@ export interface VirtualIpOptions extends ComponentDeps {
   readonly retryPeriodMs: number
   /** Returns whether any API server of the cluster is ready. */
   isAnyReady(): Promise<boolean>
+  /** Returns true while no other node could take over. The holder then renews less often, and keeps the address if a renewal is late. */
+  isAlone?(): boolean
 }
 
 export interface VirtualIp {
@@ -39,6 +41,7 @@ const refreshMs = 1_000
  */
 const firstAnnouncements = 5
 const announceEvery = 5
+const aloneSlowdown = 5
 
 export function holdVirtualIp(options: VirtualIpOptions): VirtualIp {
   return new Holder(options)
@@ -51,6 +54,10 @@ class Holder implements VirtualIp {
   #election: LeaderElection
   #wake = new AbortController()
   #heldFor = 0
+  /** The factor of the current election's durations. */
+  #slowdown = 1
+  /** The number of renewals that the address's lifetime still makes unnecessary. */
+  #skipsLeft = 0
 
   constructor(options: VirtualIpOptions) {
     this.#options = options
@@ -81,19 +88,34 @@ class Holder implements VirtualIp {
       random,
       logger,
       identity,
-      leaseDurationMs,
-      renewDeadlineMs,
-      retryPeriodMs,
+      leaseDurationMs: leaseDurationMs * this.#slowdown,
+      renewDeadlineMs: renewDeadlineMs * this.#slowdown,
+      retryPeriodMs: retryPeriodMs * this.#slowdown,
       ...virtualIpLease,
-      onLeading: () => this.#wake.abort(),
+      onLeading: () => {
+        this.#skipsLeft = 0
+        this.#wake.abort()
+      },
     })
   }
 
   async #electAgain(): Promise<void> {
-    while ((await this.#election.ended) === 'lost') {
-      this.#wake.abort()
+    for (;;) {
+      const end = await this.#election.ended
+      if (this.#stopping.signal.aborted) return
+      if (end === 'lost') this.#wake.abort()
       this.#election = this.#elect()
     }
+  }
+
+  /** Replaces the election if its durations no longer fit. The next one continues with the same Lease. */
+  async #adjustPace(): Promise<void> {
+    const slowdown = this.#options.isAlone?.() ? aloneSlowdown : 1
+    if (slowdown === this.#slowdown) return
+    // A node that has yet to acquire the address must keep trying often.
+    if (slowdown > 1 && this.#heldFor < firstAnnouncements) return
+    this.#slowdown = slowdown
+    await this.#election.stop({ release: false })
   }
 
   async #refresh(): Promise<void> {
@@ -109,6 +131,7 @@ class Holder implements VirtualIp {
       } catch (error) {
         logger.error('Failed to update the virtual IP on this host', { error: messageOf(error) })
       }
+      await this.#adjustPace()
       await clock.sleep(refreshMs, AbortSignal.any([signal, this.#wake.signal])).catch(() => undefined)
     }
   }
@@ -117,14 +140,18 @@ class Holder implements VirtualIp {
     const { isLeader, leader } = this.#election
     if (isLeader || !this.isHeld) return isLeader
     const isOthers = leader !== '' && leader !== this.#options.identity
-    return !isOthers && !(await this.#options.isAnyReady())
+    if (isOthers) return false
+    return this.#options.isAlone?.() === true || !(await this.#options.isAnyReady())
   }
 
   async #hold(): Promise<void> {
     const { address, leaseDurationMs, logger } = this.#options
     if (this.#stopping.signal.aborted) return
+    if (this.#skipsLeft-- > 0) return
+    const skips = this.#election.isLeader ? this.#slowdown - 1 : 0
     // Add a second, because the kernel counts whole seconds.
-    await address.hold(Math.ceil(leaseDurationMs / 1000) + 1)
+    await address.hold(Math.ceil((leaseDurationMs + skips * refreshMs) / 1000) + 1)
+    this.#skipsLeft = skips
     if (this.#heldFor++ === 0) logger.info('Acquired the virtual IP')
     if (this.#heldFor <= firstAnnouncements || this.#heldFor % announceEvery === 0) await address.announce()
   }

@@ -21,6 +21,15 @@ export const addonPhase: Phase<InitContext> = {
   description: 'Install the CoreDNS, kube-proxy and pod network addons',
   phases: [
     {
+      // kubeadm leaves this to the administrator. It comes first, because the node is not Ready without it.
+      name: 'network',
+      description: 'Install the built-in pod network',
+      when: ({ cluster, network }) => cluster.networking.podSubnet !== undefined && network?.disabled !== true,
+      async run(context) {
+        await installNetwork(context, context.network?.backend ?? (await installedBackend(await context.client())) ?? defaultBackend)
+      },
+    },
+    {
       name: 'coredns',
       description: 'Install CoreDNS',
       when: ({ cluster }) => cluster.dns.disabled !== true,
@@ -38,15 +47,6 @@ export const addonPhase: Phase<InitContext> = {
       async run(context) {
         await installNodeAddon(context, 'kube-proxy', kubeProxyObjects(context))
         context.print('[addons] Applied essential addon: kube-proxy')
-      },
-    },
-    {
-      // kubeadm leaves this to the administrator.
-      name: 'network',
-      description: 'Install the built-in pod network',
-      when: ({ cluster, network }) => cluster.networking.podSubnet !== undefined && network?.disabled !== true,
-      async run(context) {
-        await installNetwork(context, context.network?.backend ?? (await installedBackend(await context.client())) ?? defaultBackend)
       },
     },
   ],

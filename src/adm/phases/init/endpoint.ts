@@ -14,6 +14,7 @@ import { ensureObjects } from '../../objects/ensure.js'
 import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext } from './context.js'
 import { hostedIfCompact } from '../../compact/node.js'
+import { hasCompactNodes } from '../../config/feature-gates.js'
 
 const pollMs = 200
 
@@ -40,7 +41,12 @@ export const endpointPhase: Phase<InitContext> = {
       run({ print, files, init, cluster, endpoint }) {
         const address = endpoint?.virtualIP ?? ''
         print(`[endpoint] Creating static Pod manifest for the virtual IP ${address}`)
-        const pod = virtualIpPod({ address, caFile: `${cluster.certificatesDir}/ca.crt`, nodeName: init.nodeRegistration.name })
+        const pod = virtualIpPod({
+          address,
+          caFile: `${cluster.certificatesDir}/ca.crt`,
+          nodeName: init.nodeRegistration.name,
+          slowWhenAlone: hasCompactNodes(cluster),
+        })
         writePod(files, hostedIfCompact(pod, cluster))
       },
     },

@@ -23,7 +23,8 @@ export const compactAddonsPhase: Phase<JoinContext> = {
   description: 'Generate the static Pod manifests of kube-proxy and the pod network on a compact node',
   when: ({ files }) => isCompactNode(files),
   would: () => 'write the credentials and the static Pod manifests of kube-proxy and the pod network',
-  async run({ files, clock, join, print }) {
+  async run({ files, clock, join, print, configuration }) {
+    const { proxy } = await configuration()
     const timeout = join.timeouts.kubernetesAPICall
     const client = clusterClient(files, [kubeletKubeconfigPath], { retryFor: timeout })
     try {
@@ -33,7 +34,8 @@ export const compactAddonsPhase: Phase<JoinContext> = {
           print(`[compact-addons] Created static Pod manifest for "${name}"`)
         } catch (error) {
           // The permission is installed with the addon.
-          if (!hasReason(error, 'Forbidden')) throw error
+          const mayBeAbsent = name !== 'kube-proxy' || proxy.disabled === true
+          if (!mayBeAbsent || !hasReason(error, 'Forbidden')) throw error
           print(`[compact-addons] Skipping ${name}, which the cluster does not offer to its nodes`)
         }
     } finally {

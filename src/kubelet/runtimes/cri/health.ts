@@ -12,6 +12,8 @@ import type { RuntimeCondition, RuntimeStatus } from './api/types.js'
 const pollMs = 5_000
 const unhealthyPollMs = 200
 const unhealthyPollFactor = 0.1
+/** A new node's network comes up within this time, so the polls do not slow down before. */
+const fastPollingMs = 6_000
 const silenceMs = 30_000
 const relistSilenceMs = 180_000
 
@@ -65,7 +67,7 @@ export class HealthWatch {
     const nowMs = this.#options.clock.monotonic()
     this.#unhealthySinceMs = runtime.length === 0 && network === undefined ? undefined : (this.#unhealthySinceMs ?? nowMs)
     if (this.#unhealthySinceMs === undefined) return this.#options.clock.roughly(pollMs)
-    return Math.min(pollMs, Math.max(unhealthyPollMs, (nowMs - this.#unhealthySinceMs) * unhealthyPollFactor))
+    return Math.min(pollMs, Math.max(unhealthyPollMs, (nowMs - this.#unhealthySinceMs - fastPollingMs) * unhealthyPollFactor))
   }
 
   stop(): void {
