@@ -1,6 +1,7 @@
 /** Checks the options of a new lab and writes its state. Nothing runs yet. */
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { controlPlaneLabel } from '../../../api/well-known.js'
 import { timestamp } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
 import { checkPortMappings } from '../../config/layout/port-mappings.js'
@@ -57,7 +58,7 @@ export async function createLab(context: LocalContext, options: ProviderOptions)
     offline,
     init,
     ...(root ? { root } : {}),
-    hosts: init ? withoutLoneTaint(hosts) : hosts,
+    hosts: init ? withSchedulableLoneNode(hosts, settings?.compact === true) : hosts,
     mergedInto: [],
     ...settingsField(settings),
   }
@@ -84,11 +85,13 @@ function formatOf({ layout, driver = 'namespaces' }: ProviderOptions): LabState[
   return driver === 'namespaces' ? 2 : 3
 }
 
-/** As in kind, the only node of a cluster has no control plane taint, so that it runs ordinary pods. */
-function withoutLoneTaint(hosts: readonly LabHost[]): readonly LabHost[] {
+/** As in kind, the only node of a cluster runs ordinary pods. */
+function withSchedulableLoneNode(hosts: readonly LabHost[], isCompact: boolean): readonly LabHost[] {
   const [first, second] = withRole(hosts, 'control-plane', 'worker')
   if (second) return hosts
-  return hosts.map((host) => (host === first ? { ...host, settings: { taints: [], ...host.settings } } : host))
+  // Scripts for earlier releases remove the taint, and kubectl fails if it does not exist.
+  const taints = isCompact ? [] : [{ key: controlPlaneLabel, effect: 'PreferNoSchedule' as const }]
+  return hosts.map((host) => (host === first ? { ...host, settings: { taints, ...host.settings } } : host))
 }
 
 function checkUpstream({ version }: UpstreamRelease, machine: LabMachine, { hostRoot }: ProviderOptions): void {
