@@ -110,7 +110,9 @@ async function init(lab: Lab, host: Host, { progress, signal }: Work): Promise<J
   const base = isExternal ? parseYamlFile(await host.read(etcdFile), etcdFile) : undefined
   const documents = initDocuments(lab.state, lab.distribution.kubeadmSettings(), labNode(lab, host), base)
   const config = documents.map((document) => writeYaml(document)).join('---\n')
-  const args = ['init', `--config=${configFile}`, '--upload-certs', ignoredChecks(lab, host)]
+  // `node add` uploads the certificates when another control plane node needs them.
+  const skipsUpload = lab.state.settings?.compact && lab.hosts('control-plane').length === 1
+  const args = ['init', `--config=${configFile}`, ...(skipsUpload ? [] : ['--upload-certs']), ignoredChecks(lab, host)]
   const printed = await lab.distribution.init(
     host,
     (flags) => run(lab, host, lab.distribution.installer, [...args, ...flags], { signal, config }),

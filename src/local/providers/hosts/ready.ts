@@ -28,7 +28,7 @@ export interface ReadyOptions {
 const shownMax = 5
 const pollMs = 500
 /** A compact node is Ready within a second or two of its `init` or `join`. */
-const compactPollMs = 100
+const compactPollMs = 200
 const requestTimeoutMs = 3_000
 
 export async function untilReady(lab: Lab, { nodes, systemPods, waitMs, progress, signal }: ReadyOptions): Promise<void> {
@@ -54,7 +54,7 @@ export async function untilReady(lab: Lab, { nodes, systemPods, waitMs, progress
   const polling = { clock, timeoutMs: Number.POSITIVE_INFINITY, intervalMs: compact ? compactPollMs : pollMs, signal }
   const missing = await poll(polling, check, (found) => found.length === 0 || isLate).finally(() => {
     limit.cancel()
-    return client.close()
+    void client.close()
   })
   if (missing.length === 0) return
   const causes = quotedLines(

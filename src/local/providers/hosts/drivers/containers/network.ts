@@ -65,12 +65,13 @@ export async function createNetwork(inventory: Inventory, { state, isNew }: Stor
   const { network, kindNames, isForeignNetwork } = containerSettings(state)
   const exists = async (): Promise<boolean> => (await engine.run(['network', 'inspect', network])).code === 0
   const mayExist = kindNames || !isNew
-  if (mayExist && (await exists())) return
+  const [isPresent, mtu] = await Promise.all([mayExist && exists(), mtuFlags(engine)])
+  if (isPresent) return
   const flags = kindNames ? sharedFlags(state) : ownFlags(inventory, state)
   // The engine's firewall drops IPv6 in a network without it. Its subnet differs from the lab's, so that no addresses collide.
   const ipv6 = hasIpv6(state) ? ['--ipv6', `--subnet=${addressesEndingIn(state, 0).ipv6.replace('::', ':0:1::')}/64`] : []
   // Another lab may create the shared network at the same time.
-  await engine.must(['network', 'create', ...flags, ...ipv6, ...(await mtuFlags(engine)), network]).catch(async (error: unknown) => {
+  await engine.must(['network', 'create', ...flags, ...ipv6, ...mtu, network]).catch(async (error: unknown) => {
     if (!kindNames || !(await exists())) throw (await subnetTaken(engine, state)) ?? error
   })
   if (isNew) return
