@@ -2,9 +2,11 @@
 import { groupBy } from '../api/lists.js'
 import { keyOf } from '../api/object.js'
 import { isPodActive } from '../api/pods/pod-state.js'
+import { selectorOfLabels } from '../api/selectors/label.js'
 import type { Namespace, Pod, Service } from '../api/types/core-v1.js'
 import type { NetworkPolicy } from '../api/types/networking-v1.js'
 import { hasClusterIp, hostnameIn, isHeadless, podIps, selects } from '../controllers/common/service-pods.js'
+import { PodIndex } from './pod-index.js'
 import { Policies } from './policies.js'
 
 /** The objects of a graph. An undefined list is unknown, and breaks no edge. */
@@ -92,15 +94,11 @@ export function selectsPod(service: Service, pod: Pod): boolean {
   return service.metadata.namespace === pod.metadata.namespace && selectsPods(service) && selects(service, pod)
 }
 
-/** Returns a function that finds a Service's pods among these. It tests only the pods with the selector's rarest label. */
+/** Returns a function that finds a Service's pods among these. */
 export function podsByService(pods: readonly Pod[]): (service: Service) => readonly Pod[] {
-  const labelKeys = ({ metadata }: Pod | Service, labels: object): readonly string[] =>
-    Object.entries(labels).map(([key, value]) => `${metadata.namespace}/${key}=${value}`)
-  const labeled = pods.flatMap((pod) => labelKeys(pod, pod.metadata.labels ?? {}).map((label) => ({ label, pod })))
-  const byLabel = groupBy(labeled, ({ label }) => label)
+  const index = new PodIndex(pods)
   return (service) => {
-    const lists = labelKeys(service, service.spec?.selector ?? {}).map((label) => byLabel.get(label) ?? [])
-    const [rarest = []] = lists.sort((a, b) => a.length - b.length)
-    return rarest.map(({ pod }) => pod).filter((pod) => selectsPod(service, pod))
+    if (!selectsPods(service)) return []
+    return index.matching(service.metadata.namespace, selectorOfLabels(service.spec?.selector ?? {}))
   }
 }

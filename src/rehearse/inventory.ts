@@ -8,6 +8,7 @@ import { labelSelectorOf, type Selector } from '../api/selectors/label.js'
 import type { Namespace, Node, PersistentVolume, PersistentVolumeClaim, Pod, PodTemplateSpec } from '../api/types/core-v1.js'
 import type { PodDisruptionBudget } from '../api/types/policy-v1.js'
 import { objectsByKey, objectsOfKind } from '../copy/copy.js'
+import { PodIndex } from '../dependencies/pod-index.js'
 
 export interface WorkloadName {
   readonly kind: string
@@ -77,8 +78,7 @@ export class Inventory {
   readonly #claims: ReadonlyMap<string, PersistentVolumeClaim>
   readonly #volumes: ReadonlyMap<string, PersistentVolume>
   readonly #budgets: ReadonlyMap<string | undefined, { readonly budget: PodDisruptionBudget; readonly selector: Selector }[]>
-  /** The pods by NAMESPACE and by NAMESPACE/KEY=VALUE. It is built on first use. */
-  #podIndex: ReadonlyMap<string, readonly Pod[]> | undefined
+  #podIndex: PodIndex | undefined
 
   constructor(objects: readonly UnknownObject[]) {
     this.objects = objects
@@ -109,14 +109,8 @@ export class Inventory {
   }
 
   podsMatching(namespace: string | undefined, selector: Selector): Pod[] {
-    this.#podIndex ??= indexPods(this.pods)
-    let candidates = this.#podIndex.get(namespace ?? '') ?? []
-    for (const { key, operator, values } of selector.requirements) {
-      if (operator !== 'in' || values.length !== 1) continue
-      const labeled = this.#podIndex.get(`${namespace}/${key}=${values[0]}`) ?? []
-      if (labeled.length < candidates.length) candidates = labeled
-    }
-    return candidates.filter(({ metadata }) => selector.matches(metadata.labels))
+    this.#podIndex ??= new PodIndex(this.pods)
+    return this.#podIndex.matching(namespace, selector)
   }
 
   /** Returns the workloads of some pods, each once. */
@@ -162,19 +156,6 @@ export class Inventory {
     for (const [pod] of podsById.values()) if (pod) add(this.#workloadNameOf(pod), undefined)
     return workloads
   }
-}
-
-function indexPods(pods: readonly Pod[]): Map<string, Pod[]> {
-  const index = groupBy(pods, ({ metadata }) => metadata.namespace ?? '')
-  for (const pod of pods) {
-    for (const [key, value] of Object.entries(pod.metadata.labels ?? {})) {
-      const label = `${pod.metadata.namespace}/${key}=${value}`
-      const labeled = index.get(label)
-      if (labeled) labeled.push(pod)
-      else index.set(label, [pod])
-    }
-  }
-  return index
 }
 
 /** Returns true for one version of a Deployment, or of a similar object such as an Argo Rollout or an OpenShift DeploymentConfig. */

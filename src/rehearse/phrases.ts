@@ -19,6 +19,11 @@ export function durationRange(seconds: readonly number[]): string {
   return shortest === longest ? shortest : `${shortest} to ${longest}`
 }
 
+/** Returns the clause with a capital letter and a period. */
+export function asSentence(clause: string): string {
+  return `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`
+}
+
 /** Joins the sentences that apply. Returns undefined if none does. */
 export function sentences(...all: readonly (string | false | undefined)[]): string | undefined {
   return all.filter(Boolean).join(' ') || undefined

@@ -22,7 +22,7 @@ export interface PlayOptions {
 export async function playScenarios(start: Start, scenarios: readonly Scenario[], options: PlayOptions): Promise<ScenarioResult[]> {
   const { runsMax, onProgress } = options
   const replicas = controlPlaneOf(start.inventory)
-  const backends = backendsOf(start.services, start.inventory)
+  const backends = backendsOf(start)
   const shared = new SharedServices(start.inventory, backends)
   const groups = replicaGroupsOf(start, options.needs)
   const localTraffic = new LocalTraffic(start.inventory, backends)

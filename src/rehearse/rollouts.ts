@@ -85,9 +85,9 @@ function progressOf({ kind, object, pods }: Workload): { readonly wanted: number
 
 /** Returns a Gap for each Service that had ready pods, and that a changed label, selector or port leaves without any pod. */
 export function disconnectedServices(before: Start, after: Start): Gap[] {
-  const served = backendsOf(before.services, before.inventory).filter(({ pods }) => pods.some(isServing))
+  const served = backendsOf(before).filter(({ pods }) => pods.some(isServing))
   const keys = new Set(served.map(({ key }) => key))
-  return backendsOf(after.services, after.inventory)
+  return backendsOf(after)
     .filter(({ key, service, pods }) => keys.has(key) && selectsPods(service) && pods.length === 0)
     .map(({ key, service }) => ({
       kind: 'Service',

@@ -8,13 +8,14 @@ import { counted } from '../../base/counted.js'
 import { resources } from '../../client/resources.js'
 import { rejectionAdvice } from '../admission/rejections.js'
 import { isServing } from '../inventory.js'
-import { duration, someOf } from '../phrases.js'
+import { asSentence, duration, someOf } from '../phrases.js'
 import { unschedulableMessage } from '../play/observer.js'
 import type { Simulation } from '../play/simulation.js'
 import { failsOnlyInCopy, realFailureOf } from '../upgrade/budgets.js'
 import { isBudgetError, type Leftover } from '../upgrade/evictions.js'
 import type { DrainRules, Pool } from '../upgrade/pools.js'
 import type { Provider } from '../upgrade/providers.js'
+import { budgetAdvice } from './budget-advice.js'
 import { foreignManagerOf } from './unknowns.js'
 
 type Explanation = Pick<Blocker, 'reason' | 'fix'>
@@ -144,10 +145,10 @@ function explainBudget(
 }
 
 /** Such a budget can be all that protects a single replica, or a quorum of two. */
-function allowOneEviction({ spec, status }: PodDisruptionBudget): string {
-  const { desiredHealthy = 0, expectedPods = 0 } = status ?? {}
+function allowOneEviction(budget: PodDisruptionBudget): string {
+  const { desiredHealthy = 0, expectedPods = 0 } = budget.status ?? {}
   const effect = expectedPods === 1 ? 'which lets a drain interrupt the only replica' : 'if the service works with one replica fewer'
-  const change = `the budget to maxUnavailable: 1, ${effect}.`
-  if (typeof spec?.minAvailable !== 'number') return `Change ${change}`
-  return `Run ${desiredHealthy + 1} replicas, if the application supports that. Or change ${change}`
+  const change = `${budgetAdvice([budget])}, ${effect}`
+  if (typeof budget.spec?.minAvailable !== 'number') return asSentence(change)
+  return `Run ${desiredHealthy + 1} replicas, if the application supports that. Or ${change}.`
 }

@@ -5,8 +5,9 @@ import { counted } from '../../base/counted.js'
 import { quorumOf } from '../../base/quorum.js'
 import { isInferred } from '../../copy/seed/inferred.js'
 import type { Workload } from '../inventory.js'
-import { sentences } from '../phrases.js'
+import { asSentence, sentences } from '../phrases.js'
 import { needsMajority, type ReplicaGroup, replicasKept } from '../services/groups.js'
+import { budgetAdvice } from './budget-advice.js'
 import type { Played } from './played.js'
 import { operatorKindOf } from './unknowns.js'
 
@@ -47,19 +48,16 @@ export function preventionOf(played: Played, group: ReplicaGroup, workload: Work
 
 function againstDrain(group: ReplicaGroup): string {
   const { total, needed, budgets } = group
-  const hasBudget = budgets.length > 0
-  // A second budget for the same pods would block every eviction.
-  const change = hasBudget ? 'change its PodDisruptionBudget to maxUnavailable: 1' : 'add a PodDisruptionBudget with maxUnavailable: 1'
+  const change = budgetAdvice(budgets, group.members.length)
   if (total <= needed) {
     const replicas = needsMajority(group) ? 3 : needed + 1
     const isBudgetRight = budgets.some((budget) => replicasKept(budget, replicas) === replicas - 1)
     return isBudgetRight ? `Run ${replicas} replicas.` : `Run ${replicas} replicas, and ${change}.`
   }
-  if (group.members.length > 1 && budgets.length !== 1)
-    return 'Cover all of its workloads with a single PodDisruptionBudget with maxUnavailable: 1.'
+  if (group.members.length > 1 && budgets.length !== 1) return asSentence(change)
   if (budgets.some((budget) => replicasKept(budget, total) === total - 1))
     return 'Its pods are removed despite their budget. Make sure that each new pod can become ready before the drain times out.'
-  return `${capitalized(change)}.`
+  return asSentence(change)
 }
 
 function againstLoss({ scenario, simulation, zones, selectedZones }: Played, group: ReplicaGroup, workload: Workload): string {
@@ -71,7 +69,7 @@ function againstLoss({ scenario, simulation, zones, selectedZones }: Played, gro
   const lacksDomain = needsMajority(group) && domains < 3
   const replicas = replicasToSurvive(group, lacksDomain ? 3 : domains)
   const change = group.members.length > 1 ? `place its workloads in different ${domain}s` : spreadConstraint(workload, isZonal)
-  const advice = replicas > group.total ? `Run ${replicas} replicas, and ${change}.` : `${capitalized(change)}.`
+  const advice = replicas > group.total ? `Run ${replicas} replicas, and ${change}.` : asSentence(change)
   return lacksDomain
     ? `A majority needs three ${domain}s to survive the loss of any one, so add a third ${domain} first. ${advice}`
     : advice
@@ -93,8 +91,4 @@ function spreadConstraint({ kind, pods: [pod] }: Workload, isZonal: boolean): st
   // Without matchLabelKeys, the old pods count during the rollout, and all new pods can end up in one other domain.
   if (kind === 'Deployment') return `${constraint}, nodeTaintsPolicy: Honor and matchLabelKeys: [pod-template-hash]`
   return `${constraint} and nodeTaintsPolicy: Honor. Then let its pods be replaced one at a time`
-}
-
-function capitalized(clause: string): string {
-  return clause.charAt(0).toUpperCase() + clause.slice(1)
 }

@@ -2,8 +2,9 @@
 import type { PodDisruptionBudget } from '../../api/types/policy-v1.js'
 import type { ScenarioResult } from '../../availability/rehearsal.js'
 import { quorumOf, toleratedLosses } from '../../base/quorum.js'
+import { budgetAdvice } from '../explain/budget-advice.js'
 import { isServing } from '../inventory.js'
-import { sentences } from '../phrases.js'
+import { asSentence, sentences } from '../phrases.js'
 import { replicasKept } from '../services/groups.js'
 import { type Change, patchOf } from './change.js'
 import { isEditable } from './safety.js'
@@ -31,7 +32,7 @@ export function budgetChanges(subject: Subject, replicas: number, drains: readon
     {
       manifest: patchOf(budget, hasMinimum ? { minAvailable: null, maxUnavailable: 1 } : { maxUnavailable: 1 }),
       summary: 'a changed budget',
-      text: `${hasMinimum ? 'Replace minAvailable with' : 'Set'} maxUnavailable: 1 in its ${kind}.`,
+      text: asSentence(budgetAdvice([budget])),
       caveat: sentences(
         isRelaxed && subject.replicas > 1 && 'The application must tolerate the eviction of one replica, which a rehearsal cannot prove.',
         majorityCaveat(subject),
@@ -68,7 +69,7 @@ function newBudget(subject: Subject): Change {
     },
     isNew: true,
     summary: 'a new budget',
-    text: `Add a ${kind} with maxUnavailable: 1.`,
+    text: asSentence(budgetAdvice([])),
     caveat: sentences(mayBeMissing && 'The source may lack budgets, so check that it has none already.', majorityCaveat(subject)),
   }
 }

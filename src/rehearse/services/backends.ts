@@ -5,6 +5,7 @@ import type { Pod, Service } from '../../api/types/core-v1.js'
 import { targetPort } from '../../controllers/common/service-pods.js'
 import { selectsPods } from '../../dependencies/graph.js'
 import type { Inventory, Workload } from '../inventory.js'
+import type { Start } from '../play/simulation.js'
 
 export interface Backends {
   /** NAMESPACE/NAME. */
@@ -14,7 +15,18 @@ export interface Backends {
   readonly workloads: readonly Workload[]
 }
 
-export function backendsOf(services: readonly Service[], inventory: Inventory): Backends[] {
+type Cluster = Pick<Start, 'inventory' | 'services'>
+
+const cache = new WeakMap<Cluster, readonly Backends[]>()
+
+/** Returns the backends of every Service. A start never changes, so they are computed once for each. */
+export function backendsOf(start: Cluster): readonly Backends[] {
+  const backends = cache.get(start) ?? listBackends(start)
+  cache.set(start, backends)
+  return backends
+}
+
+function listBackends({ inventory, services }: Cluster): Backends[] {
   return services.map((service) => {
     const selector = selectorOfLabels(service.spec?.selector ?? {})
     const selected = selectsPods(service) ? inventory.podsMatching(service.metadata.namespace, selector) : []

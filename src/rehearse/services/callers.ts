@@ -21,13 +21,14 @@ export function withCallers(results: readonly ScenarioResult[], start: Start, ca
   return results.map((scenario) => ({ ...scenario, workloads: annotate(scenario.workloads, called) }))
 }
 
-function calledServices({ inventory, services }: Start, calls: readonly ServiceCall[]): CalledService[] {
+function calledServices(start: Start, calls: readonly ServiceCall[]): CalledService[] {
   if (calls.length === 0) return []
+  const { inventory } = start
   const owners = workloadIdsByObject(inventory)
   const callerOf = ({ caller }: ServiceCall): string | undefined =>
     caller.kind === 'CronJob' ? workloadId(caller) : owners.get(workloadId(caller))
   const callsByService = groupBy(calls, ({ service }) => service)
-  return backendsOf(services, inventory).flatMap(({ key, pods, workloads }) => {
+  return backendsOf(start).flatMap(({ key, pods, workloads }) => {
     const callers = new Set(callsByService.get(key)?.flatMap((call) => callerOf(call) ?? []))
     // The members of a cluster name their own Service to find each other.
     for (const { id } of workloads) callers.delete(id)

@@ -38,11 +38,12 @@ interface Coverage {
 
 /** Returns the group of every workload, by the workload's ID. `needs` has the counts of `--needs`. */
 export function replicaGroupsOf(
-  { inventory, services }: Pick<Start, 'inventory' | 'services'>,
+  start: Pick<Start, 'inventory' | 'services'>,
   needs: ReadonlyMap<string, number>,
 ): Map<string, ReplicaGroup> {
+  const { inventory } = start
   const workloads = [...inventory.workloads.values()]
-  const backends = backendsOf(services, inventory).toSorted((a, b) => a.pods.length - b.pods.length)
+  const backends = backendsOf(start).toSorted((a, b) => a.pods.length - b.pods.length)
   const servicesOf = indexByWorkload(backends)
   const coveragesOf = indexByWorkload(listCoverages(inventory))
   const withOwnService = new Set(

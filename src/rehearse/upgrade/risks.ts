@@ -2,8 +2,9 @@
 import { keyOf } from '../../api/object.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import type { ReadyCount, WorkloadResult } from '../../availability/rehearsal.js'
+import { budgetAdvice } from '../explain/budget-advice.js'
 import { type Inventory, isBatchPod, isEvictable, isServing, workloadId } from '../inventory.js'
-import { sentences, someOf } from '../phrases.js'
+import { asSentence, sentences, someOf } from '../phrases.js'
 import type { Drained } from '../play/drain.js'
 import type { Scenario } from '../scenarios.js'
 import { disruptionsAllowedFor, fullestFirst, stagesOf } from './order.js'
@@ -66,9 +67,7 @@ function inWorstOrder(
     interruptedSeconds,
     replicas: { ...replicas, fewest },
     reason: sentences(result.reason, `But the upgrade can drain ${nodes} ${manner}, which leaves ${fewest} of ${replicas.total}.`),
-    fix: Number.isFinite(allowed)
-      ? 'Change its PodDisruptionBudget to maxUnavailable: 1.'
-      : 'Add a PodDisruptionBudget with maxUnavailable: 1.',
+    fix: asSentence(budgetAdvice(pods.flatMap((pod) => inventory.budgetsOf(pod)))),
     fixType: 'redundancy',
   }
 }
