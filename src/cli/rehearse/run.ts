@@ -6,7 +6,7 @@ import { withAssumedNodes } from '../../copy/assumed-nodes.js'
 import type { ClusterCopy } from '../../copy/copy.js'
 import { readChanges } from '../../copy/read/files.js'
 import type { LocalContext } from '../../local/context.js'
-import { writeFixes } from '../../rehearse/fixes/write.js'
+import { prepareFixDirectory, writeFixes } from '../../rehearse/fixes/write.js'
 import { acceptingBaseline } from '../../rehearse/gate/accept.js'
 import { readBaseline, readBaselineToReplace, writeBaseline } from '../../rehearse/gate/baseline-file.js'
 import { type BaselineEntry, evaluate, exitCodeOf, omitsEverything, type Policy } from '../../rehearse/gate/evaluate.js'
@@ -50,12 +50,13 @@ export async function runRehearse(given: RehearseFlags): Promise<void> {
   console.log(reports[flags.output ?? 'text'](evaluation, flags.all === true))
 }
 
-/** Reads the small files first, so that a mistake in one is reported before the long work. */
+/** Checks the small files and the outputs first, so that a mistake in one is reported before the long work. */
 async function play(context: LocalContext, flags: RehearseFlags, onProgress: OnProgress): Promise<Played> {
   const { failOn, namespace: namespaces = [] } = flags
   const baseline = flags.baseline ? readBaseline(flags.baseline) : undefined
   if (flags.writeBaseline) readBaselineToReplace(flags.writeBaseline)
   const changes = flags.apply ? await readChanges(flags.apply, namespaces[0]) : []
+  if (flags.writeFixes) prepareFixDirectory(flags.writeFixes)
   const options = {
     ...flags,
     namespaces,

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import type { ProvenFix } from '../../availability/rehearsal.js'
-import { writeFixes } from './write.js'
+import { prepareFixDirectory, writeFixes } from './write.js'
 
 function fix(name: string): ProvenFix {
   const metadata = { name, namespace: 'shop' }
@@ -44,6 +44,7 @@ test('a later run removes stale fixes, and keeps the files that the user wrote o
   const before = readdirSync(directory)
   await expect(writeFixes(directory, [fix('new'), fix('web')])).rejects.toMatchObject({ code: 'FileExists' })
   expect(readdirSync(directory)).toEqual(before)
+  expect(() => prepareFixDirectory(directory)).not.toThrow()
   expect(await writeFixes(directory, [])).toEqual([])
   expect(readdirSync(directory).toSorted()).toEqual(['own.patch.yaml', 'web.deployment.patch.yaml'])
 })
@@ -51,6 +52,8 @@ test('a later run removes stale fixes, and keeps the files that the user wrote o
 test.each(['kustomization.yaml', 'kustomization.yml'])("the user's %s stays", async (name) => {
   const directory = newDirectory()
   writeFileSync(join(directory, name), 'resources: []\n')
+  expect(() => prepareFixDirectory(directory)).toThrow('Quorate did not write')
+  expect(() => prepareFixDirectory(join(directory, name))).toThrow('cannot save the fixes')
   await expect(writeFixes(directory, [fix('web')])).rejects.toMatchObject({ code: 'FileExists' })
   await expect(writeFixes(join(directory, name), [fix('web')])).rejects.toMatchObject({ code: 'FileUnwritable' })
 })

@@ -1,5 +1,5 @@
 /** Saves proven fixes as files for kubectl, and lists them in a kustomize Component. */
-import { existsSync, lstatSync, readdirSync, readFileSync } from 'node:fs'
+import { accessSync, constants, lstatSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import type { UnknownObject } from '../../api/object.js'
@@ -19,13 +19,23 @@ const componentName = 'kustomization.yaml'
 /** kustomize rejects a directory that has one of these in addition to the Component. */
 const otherKustomizations = ['kustomization.yml', 'Kustomization']
 
+/** Creates the directory, and throws the errors of `writeFixes` that do not depend on the fixes. */
+export function prepareFixDirectory(directory: string): void {
+  withSaveErrors(() => claimFiles(directory, [componentName]))
+}
+
 /** Returns the paths of the files. It replaces the files of an earlier run, and changes nothing if another file is in the way. */
 export async function writeFixes(directory: string, fixes: readonly ProvenFix[]): Promise<string[]> {
   const patches = fixes.flatMap((fix) => fix.patches.map((patch) => patchFile(fix, patch)))
   const resources = fixes.flatMap((fix) => fix.resources.map((resource) => resourceFile(fix, resource)))
   const files = fixes.length > 0 ? [...patches, ...resources, componentFile(patches, resources)] : []
+  withSaveErrors(() => replaceFiles(directory, files))
+  return files.map(({ name }) => join(directory, name))
+}
+
+function withSaveErrors(action: () => void): void {
   try {
-    replaceFiles(directory, files)
+    action()
   } catch (error) {
     if (error instanceof QuorateError && error.code === 'FileExists') throw error
     throw new QuorateError('FileUnwritable', `cannot save the fixes: ${messageOf(error)}`, {
@@ -33,22 +43,27 @@ export async function writeFixes(directory: string, fixes: readonly ProvenFix[])
       cause: error,
     })
   }
-  return files.map(({ name }) => join(directory, name))
 }
 
 function replaceFiles(directory: string, files: readonly FixFile[]): void {
-  const existing = existsSync(directory) ? readdirSync(directory) : []
-  const earlier = new Set(existing.filter((name) => isEarlierOutput(directory, name)))
   const names = files.map(({ name }) => name)
-  const reserved = files.length > 0 ? [...names, ...otherKustomizations] : []
+  const earlier = claimFiles(directory, names)
+  for (const file of files) writeFileAtomically(join(directory, file.name), textOf(file), { mode: 0o600 })
+  for (const name of earlier) if (!names.includes(name)) remove(join(directory, name))
+}
+
+/** Throws unless files with these names can be written. Returns the names of the files of an earlier run. */
+function claimFiles(directory: string, names: readonly string[]): Set<string> {
+  makeDirectory(directory)
+  accessSync(directory, constants.W_OK)
+  const earlier = new Set(readdirSync(directory).filter((name) => isEarlierOutput(directory, name)))
+  const reserved = names.length > 0 ? [...names, ...otherKustomizations] : []
   const foreign = reserved.find((name) => !earlier.has(name) && lstatSync(join(directory, name), { throwIfNoEntry: false }))
   if (foreign)
     throw new QuorateError('FileExists', `cannot save the fixes: ${join(directory, foreign)} has contents that Quorate did not write`, {
       remedy: 'Move that file, or pass another directory to --write-fixes.',
     })
-  makeDirectory(directory)
-  for (const file of files) writeFileAtomically(join(directory, file.name), textOf(file), { mode: 0o600 })
-  for (const name of earlier) if (!names.includes(name)) remove(join(directory, name))
+  return earlier
 }
 
 /** A file that the user has edited or renamed is theirs. Git may have changed the line endings. */
