@@ -268,7 +268,7 @@ export interface LossView extends Omit<LossEffects, 'tolerance'> {
 export interface RehearsalView
   extends Pick<Rehearsal, 'assumptions' | 'gaps'>,
     Pick<ScenarioResult, 'controlPlane' | 'effects' | 'simulatedSeconds'> {
-  /** The messages about the parts of the cluster that were not rehearsed. `gaps` does not repeat them. */
+  /** The messages about the parts of the cluster that were not rehearsed. `gaps` has them too. */
   readonly omissions: readonly string[]
   /** The worst of the affected workloads. */
   readonly workloads: readonly WorkloadResult[]

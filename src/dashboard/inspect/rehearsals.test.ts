@@ -39,7 +39,8 @@ it('keeps the worst of 5,000 workloads, and the shortest outage of a long timeli
     name: 'app-4999',
     timeline: expect.arrayContaining([timeline[0], timeline[1_234], timeline[2_999]]),
   })
-  expect(view.gaps.at(-1)).toContain('4950 more')
+  expect(view.gaps[0]).toBe('Both are invalid.')
+  expect(view.gaps.at(-1)).toContain('4951 more')
   expect(JSON.stringify(view).length).toBeLessThan(500_000)
 })
 

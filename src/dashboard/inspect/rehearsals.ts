@@ -37,7 +37,6 @@ function viewOf({ scenarios: [scenario], assumptions, gaps, omissions }: Rehears
   const { controlPlane, effects, simulatedSeconds, workloads } = scenario
   const affected = workloads.filter(({ outcome }) => outcome !== 'unaffected').sort((a, b) => worseFirst(a.outcome, b.outcome))
   const omitted = new Set(omissions.map(({ message }) => message))
-  const otherGaps = gaps.filter((gap) => !omitted.has(gap))
   return {
     controlPlane,
     effects,
@@ -47,7 +46,7 @@ function viewOf({ scenarios: [scenario], assumptions, gaps, omissions }: Rehears
     unaffected: workloads.length - affected.length,
     assumptions,
     omissions: firstNotes(omissionsMax, [...omitted]),
-    gaps: firstNotes(gapsMax, otherGaps),
+    gaps: firstNotes(gapsMax, gaps),
   }
 }
 

@@ -59,7 +59,7 @@ function Result({ controlPlane, effects, workloads, affected, simulatedSeconds, 
           <Prose text={effect} />
         </StatusMessage>
       ))}
-      <Notes title="The copy is incomplete" notes={gaps} />
+      <Notes title="The copy is incomplete" notes={gaps.filter((gap) => !omissions.includes(gap))} />
       <ul className="stack" aria-label="Affected workloads">
         {workloads.map((workload, at) => (
           <Workload key={at} workload={workload} endSeconds={simulatedSeconds} />
