@@ -1,13 +1,14 @@
 /** Reports the input that no scenario could test. Without that, a rehearsal of less would be more likely to pass. */
 import { isReady } from '../api/conditions.js'
 import type { Omission, Rehearsal, ScenarioResult, WorkloadResult } from '../availability/rehearsal.js'
-import { policyWarnings } from './admission/assumptions.js'
+import { skippedPolicies } from './admission/skipped-policies.js'
 import type { Baseline } from './baseline.js'
 import { type Inventory, workloadId } from './inventory.js'
 import { isInNamespaces } from './namespaces.js'
 import type { UnfinishedRollout } from './rollouts.js'
 import { worseResultFirst } from './runs.js'
 import type { Scenario } from './scenarios.js'
+import { invalidNeeds } from './services/needs.js'
 
 /** The subject of the omission of a rehearsal that tested nothing. */
 export const allWorkloads = 'all workloads'
@@ -16,22 +17,27 @@ export function omissionsOf(
   { start, gaps, rollouts }: Baseline,
   scenarios: readonly Scenario[],
   namespaces: readonly string[],
+  needs: ReadonlyMap<string, number>,
 ): Pick<Rehearsal, 'gaps' | 'omissions'> {
+  const workloads = [...start.inventory.workloads.values()].filter(({ namespace }) => isInNamespaces(namespace, namespaces))
+  const hasDrain = scenarios.some(({ type }) => type === 'drain')
+  const policies = skippedPolicies(start.inventory, workloads, hasDrain)
   const found: Omission[] = [
     ...gaps.flatMap(({ omitted = [], message }) => omitted.map((part) => ({ ...part, message }))),
     ...rollouts
       .filter(({ isOmitted }) => isOmitted)
       .map(({ workload, reason }) => ({ subject: workload.id, namespace: workload.namespace, message: reason })),
     ...scenarios.flatMap((scenario) => idleDrain(scenario, start.inventory) ?? []),
+    ...invalidNeeds(start.inventory, needs),
+    ...policies.omissions,
   ]
   const omissions = found.filter(({ namespace }) => isInNamespaces(namespace, namespaces))
-  const workloads = [...start.inventory.workloads.values()].filter(({ namespace }) => isInNamespaces(namespace, namespaces))
   if (!workloads.some(({ ready }) => ready > 0))
     omissions.push({
       subject: allWorkloads,
       message: 'No workload has a ready pod, so none was rehearsed. Check that the source has your workloads and their pods.',
     })
-  const messages = [...omissions.map(({ message }) => message), ...policyWarnings(start), ...gaps.map(({ message }) => message)]
+  const messages = [...omissions.map(({ message }) => message), ...policies.warnings, ...gaps.map(({ message }) => message)]
   return { omissions, gaps: [...new Set([...messages, ...rollouts.map(({ reason }) => reason)])] }
 }
 

@@ -55,7 +55,7 @@ async function rehearseFrom(baseline: Baseline, { source, calls, assumptions }: 
     pods: inventory.pods.length,
     scenarios: results.map((result) => withoutFixTypes(onlyNamespaces(result, namespaces))).toSorted(worseScenarioFirst),
     assumptions: [...assumptions, ...assumptionsOf(start, scenarios, runsMax)],
-    ...omissionsOf(baseline, scenarios, namespaces),
+    ...omissionsOf(baseline, scenarios, namespaces, play.needs),
     fixes: proven?.fixes ?? [],
   }
 }

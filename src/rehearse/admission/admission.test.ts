@@ -116,6 +116,28 @@ test('policies see whole pods and evictions, but not cordons or new nodes', asyn
   expect(gaps).toContainEqual(having('ValidatingAdmissionPolicy tuned cannot be fully evaluated without parameters'))
 })
 
+test('a policy that cannot be evaluated is an omission only if it could deny a rehearsed request', async () => {
+  const copy = await exportOf([...nodes, inA('web'), inA('db', { namespace: 'data' })])
+  const tuned = (name: string, options = {}, bindingSpec = {}) => {
+    const [own, binding] = policy(name, 'false', { paramKind: { apiVersion: 'v1', kind: 'ConfigMap' }, ...options })
+    return [own, { ...binding, spec: { ...binding.spec, ...bindingSpec } }]
+  }
+  const changes = [
+    ...tuned('all'),
+    ...tuned('data', {}, { matchResources: { namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'data' } } } }),
+    ...tuned('evictions', { resource: 'pods/eviction' }),
+    ...tuned('unmatched', { match: { objectSelector: selecting('other') } }),
+    ...tuned('updates', { match: { resourceRules: [{ ...rulesFor('pods')[0], operations: ['UPDATE'] }] } }),
+    ...tuned('warns', {}, { validationActions: ['Warn'] }),
+  ]
+  const omitted = async (options: object) => {
+    const { omissions } = await rehearse(copy, { ...options, runs: 1, changes })
+    return omissions.map(({ subject }) => subject.replace('ValidatingAdmissionPolicy ', ''))
+  }
+  expect(await omitted(drainA)).toEqual(['all', 'data', 'evictions'])
+  expect(await omitted({ lose: ['zone=a'], namespaces: ['default'] })).toEqual(['all'])
+})
+
 test('a new pod meets the current quotas, LimitRanges, ServiceAccounts and classes', async () => {
   const core = (kind: string, namespace: string, name: string, spec?: object) => ({
     apiVersion: 'v1',

@@ -1,9 +1,8 @@
 /** States the parts of the source's admission that a rehearsal does not run or has to infer. */
-import { groupBy } from '../../api/lists.js'
 import { enforcedViolations } from '../../apiserver/admission/pod-security/pod-security.js'
 import { someOf } from '../phrases.js'
 import type { Start } from '../play/simulation.js'
-import { podPolicies, unmetNeedOf } from './policies.js'
+import { podPolicies } from './policies.js'
 
 export function admissionAssumptions(start: Start): string[] {
   const policies = podPolicies(start.inventory.objects)
@@ -15,14 +14,6 @@ export function admissionAssumptions(start: Start): string[] {
     completed.length > 0 &&
       `The pods of ${someOf(completed)} meet Pod Security, but their templates do not. Admission is assumed to complete new ones.`,
   ].filter((sentence) => typeof sentence === 'string')
-}
-
-export function policyWarnings({ inventory }: Start): string[] {
-  return [...groupBy(podPolicies(inventory.objects), unmetNeedOf)].flatMap(([need, skipped]) => {
-    if (!need) return []
-    const names = skipped.map(({ kind, metadata }) => `${kind} ${metadata.name}`)
-    return `${someOf(names, names.length)} cannot be fully evaluated without ${need}, and may reject new pods or evictions.`
-  })
 }
 
 /** Returns the IDs of the workloads that depend on a change whose origin the copy may lack. */

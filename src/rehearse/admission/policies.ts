@@ -9,22 +9,26 @@ import type {
 import { objectsOfKind } from '../../copy/copy.js'
 import { missingInputOf } from './expressions.js'
 
-interface Policy extends KubeObject {
+export interface Policy extends KubeObject {
   readonly spec?: ValidatingAdmissionPolicy['spec'] & MutatingAdmissionPolicy['spec']
 }
 
 const apiVersion = 'admissionregistration.k8s.io/v1'
 
 /** Returns the bound policies that can change or deny a request for a pod. */
-export function podPolicies(objects: readonly UnknownObject[]): KubeObject[] {
+export function podPolicies(objects: readonly UnknownObject[]): Policy[] {
   return ['MutatingAdmissionPolicy', 'ValidatingAdmissionPolicy'].flatMap((kind) => {
-    const bindings = objectsOfKind<Partial<ValidatingAdmissionPolicyBinding>>(objects, apiVersion, `${kind}Binding`)
-    const enforcing = bindings.filter(({ spec }) => spec?.validationActions?.includes('Deny') ?? true)
-    const bound = new Set(enforcing.map(({ spec }) => spec?.policyName))
+    const bound = new Set(enforcingBindings(objects, kind).map(({ spec }) => spec?.policyName))
     return objectsOfKind<Policy>(objects, apiVersion, kind).filter(
       ({ metadata, spec }) => bound.has(metadata.name) && spec?.matchConstraints?.resourceRules?.some(coversPods),
     )
   })
+}
+
+/** Returns the bindings for a kind of policy, except those that only warn or audit. */
+export function enforcingBindings(objects: readonly UnknownObject[], policyKind: string): Partial<ValidatingAdmissionPolicyBinding>[] {
+  const bindings = objectsOfKind<Partial<ValidatingAdmissionPolicyBinding>>(objects, apiVersion, `${policyKind}Binding`)
+  return bindings.filter(({ spec }) => spec?.validationActions?.includes('Deny') ?? true)
 }
 
 function coversPods({ apiGroups = [], resources = [] }: NamedRuleWithOperations): boolean {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Inventory } from '../inventory.js'
 import { replicaGroupsOf } from './groups.js'
-import { declaredNeeds, needsAnnotation } from './needs.js'
+import { declaredNeeds, invalidNeeds, needsAnnotation } from './needs.js'
 
 const component = 'app.kubernetes.io/component'
 
@@ -104,7 +104,12 @@ test('the flag overrides the annotation, which overrides the table', () => {
   const annotated = (value: string) => [pods('a', { image: 'etcd', annotations: { [needsAnnotation]: value } })]
   expect(groupsOf(annotated('1'))).toMatchObject([{ needed: 1, rule: 'declared' }])
   expect(groupsOf(annotated('most'), [], ['shop/a=3'])).toMatchObject([{ needed: 3, rule: 'declared' }])
-  expect(() => groupsOf(annotated('most'))).toThrow('of StatefulSet shop/a is invalid')
+  expect(groupsOf(annotated('most'))).toMatchObject([{ needed: 2, rule: 'quorum-system' }])
+  const inventory = new Inventory([...annotated('most'), pods('b')].flat())
+  expect(invalidNeeds(inventory, new Map())).toEqual([
+    { subject: 'StatefulSet shop/a', namespace: 'shop', message: expect.stringContaining('of StatefulSet shop/a is invalid') },
+  ])
+  expect(invalidNeeds(inventory, declaredNeeds(['a=3'], inventory))).toEqual([])
 })
 
 test.each([

@@ -1,4 +1,5 @@
 /** Reads the numbers of ready replicas that users declare, with `--needs` or an annotation. */
+import type { Omission } from '../../availability/rehearsal.js'
 import { QuorateError } from '../../base/errors.js'
 import type { Inventory, Workload } from '../inventory.js'
 import { someOf } from '../phrases.js'
@@ -21,17 +22,26 @@ export function declaredNeeds(flagValues: readonly string[], inventory: Inventor
 }
 
 /** Returns the count in the annotation of the workload, or else of its pod template, or else the highest among its pods. */
-export function annotatedNeed({ id, object, pods }: Workload): number | undefined {
-  const own = object?.metadata.annotations?.[needsAnnotation] ?? object?.spec?.template?.metadata?.annotations?.[needsAnnotation]
-  const values = own === undefined ? pods.flatMap(({ metadata }) => metadata.annotations?.[needsAnnotation] ?? []) : [own]
-  const counts = [...new Set(values)].map((value) => {
-    const count = parseCount(value)
-    if (count) return count
-    throw new QuorateError('BadSource', `the annotation ${needsAnnotation} of ${id} is invalid: ${JSON.stringify(value)}`, {
-      remedy: 'Set it to a whole number of at least 1, such as "2", or override it with --needs.',
-    })
-  })
+export function annotatedNeed(workload: Workload): number | undefined {
+  const counts = annotatedValues(workload).flatMap((value) => parseCount(value) ?? [])
   return counts.length > 0 ? Math.max(...counts) : undefined
+}
+
+/** Returns an omission for each workload whose annotation is invalid, unless `--needs` overrides it. */
+export function invalidNeeds({ workloads }: Inventory, needs: ReadonlyMap<string, number>): Omission[] {
+  return [...workloads.values()].flatMap((workload) => {
+    const { id, namespace } = workload
+    const invalid = annotatedValues(workload).find((value) => !parseCount(value))
+    if (invalid === undefined || needs.has(id)) return []
+    const problem = `The annotation ${needsAnnotation} of ${id} is invalid, and was ignored: ${JSON.stringify(invalid)}.`
+    const remedy = 'Set it to a whole number of at least 1, such as "2", or override it with --needs.'
+    return { subject: id, namespace, message: `${problem} ${remedy}` }
+  })
+}
+
+function annotatedValues({ object, pods }: Workload): string[] {
+  const own = object?.metadata.annotations?.[needsAnnotation] ?? object?.spec?.template?.metadata?.annotations?.[needsAnnotation]
+  return own === undefined ? [...new Set(pods.flatMap(({ metadata }) => metadata.annotations?.[needsAnnotation] ?? []))] : [own]
 }
 
 function parseCount(text: string): number | undefined {
