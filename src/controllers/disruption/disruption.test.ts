@@ -98,6 +98,25 @@ describe('disruption-controller', () => {
     expect(await status()).toMatchObject({ expectedPods: 10, desiredHealthy: 7, disruptionsAllowed: 0 })
   })
 
+  it('follows the labels of pods and its own selector', async () => {
+    const { status, client, settled, list, budgets } = await start({ minAvailable: 1, selector: { matchLabels: { tier: 'a' } } })
+    const [pod] = await list<Pod>(resources.pods, 'default')
+    const setTier = (tier: string) =>
+      client
+        .resource(resources.pods)
+        .patch('default', pod?.metadata.name ?? '', { type: 'merge', body: { metadata: { labels: { tier } } } })
+    const podsAfter = async (change: Promise<unknown>) => {
+      await change
+      await settled()
+      return (await status())?.expectedPods
+    }
+    expect(await podsAfter(setTier('a'))).toBe(1)
+    expect(await podsAfter(setTier('b'))).toBe(0)
+    expect(await podsAfter(setTier('a'))).toBe(1)
+    const selector = { matchLabels: { tier: null, app: 'r' } }
+    expect(await podsAfter(budgets.patch('default', 'b', { type: 'merge', body: { spec: { selector } } }))).toBe(4)
+  })
+
   it('accounts for evictions recorded by the Eviction API', async () => {
     const { status, client, settled, list, clock } = await start({ minAvailable: 3 })
     expect(await status()).toMatchObject({ disruptionsAllowed: 1 })

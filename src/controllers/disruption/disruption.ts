@@ -19,6 +19,7 @@ import { selectorText } from '../common/selector-text.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import { needsOwnerScale, budgetStatus, disruptedOf, expectedOf, failSafeStatus, healthyOf } from './budget.js'
 import { Scales } from './scale.js'
+import { SelectedPods } from './selected-pods.js'
 
 /** A DisruptionTarget condition is stale if the pod is not deleted within this time (KEP-3329). */
 const staleMs = 2 * 60_000
@@ -33,12 +34,14 @@ export function disruptionController(): Controller {
     return selector
   }
   const scales = new Scales()
+  const selectedPods = new SelectedPods()
   let pace: Pace | undefined
   const paceOf = (view: View) => (pace ??= new Pace(view.clock))
 
   const keysOfPod = (pod: Pod, view: View, change: string): readonly string[] => {
     const budgets = view.lister<PodDisruptionBudget>(resources.podDisruptionBudgets).list(pod.metadata.namespace)
     const keys = budgets.filter((budget) => selectorOf(budget).matches(pod.metadata.labels)).map(keyOf)
+    for (const key of keys) selectedPods.note(key, pod)
     // An update also calls this with the old pod. Record the event only for the new one.
     if (keys.length > 1 && view.lister<Pod>(resources.pods).get(keyOf(pod)) === pod) warnMultipleBudgets(pod, keys, view)
     const now = paced(keys, view, paceOf(view))
@@ -68,16 +71,13 @@ export function disruptionController(): Controller {
     async reconcile(key, view) {
       if (key.startsWith(podPrefix)) return syncStalePodDisruption(key.slice(podPrefix.length), view)
       const budget = view.lister<PodDisruptionBudget>(resources.podDisruptionBudgets).get(key)
-      if (!budget) return paceOf(view).forget(key)
-      const all = view.lister<Pod>(resources.pods).list(budget.metadata.namespace)
-      paceOf(view).ran(key, all.length)
-      const selector = selectorOf(budget)
-      return syncBudget(
-        budget,
-        all.filter((pod) => selector.matches(pod.metadata.labels)),
-        scales,
-        view,
-      )
+      if (!budget) {
+        selectedPods.forget(key)
+        return paceOf(view).forget(key)
+      }
+      const pods = selectedPods.of(budget, selectorOf(budget), view.lister<Pod>(resources.pods))
+      paceOf(view).ran(key, pods.length)
+      return syncBudget(budget, pods, scales, view)
     },
   }
 }
