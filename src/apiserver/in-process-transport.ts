@@ -22,7 +22,7 @@ export function inProcessTransport(handle: Handle, caller: Caller, options: { ma
     request: (request) =>
       new Promise<TransportResponse>((resolve, reject) => {
         const respond = (status: number, headers: Headers, chunks: readonly Uint8Array[]) =>
-          resolve({ status, headers: flat(headers), body: concat(chunks) })
+          resolve({ status, headers: flat(headers), body: chunks.length === 1 ? (chunks[0] as Uint8Array) : concat(chunks) })
         // Proxied responses are always streamed, so collect the body.
         const stream = (status: number, headers: Headers) =>
           new BufferingSink((body) => resolve({ status, headers: flat(headers), body }), request.signal)

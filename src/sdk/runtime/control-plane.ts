@@ -11,6 +11,7 @@ import { compactObjects } from '../../client/informers/compact.js'
 import { type InformerFactory, informerFactory } from '../../client/informers/informers.js'
 import { electLeader } from '../../client/leader-election/leader-election.js'
 import { restClient } from '../../client/rest-client.js'
+import { SharedEvents } from '../../client/shared-events.js'
 import { type ControllerSettings, type InProcessDeps, startControllers, startScheduler } from '../../components/in-process/controllers.js'
 import { Exchange } from './exchanges.js'
 
@@ -38,6 +39,7 @@ export class ControlPlane {
   informers: InformerFactory | undefined
   readonly #options: ControlPlaneOptions
   readonly #ending = new AbortController()
+  readonly #sharedEvents = new SharedEvents()
   readonly #open: Exchange[] = []
   /** The timers and requests that became due during a pause. */
   #frozen: (() => void)[] = []
@@ -149,7 +151,7 @@ export class ControlPlane {
   #clientOf(component: string): Client {
     const user = masterUser(`system:${component}`)
     const transport = inProcessTransport((request, responder) => this.handle(request, responder, false), { user }, { maxRequestBytes })
-    return restClient(transport, { userAgent: user.name })
+    return restClient(transport, { userAgent: user.name, sharedEvents: this.#sharedEvents })
   }
 
   #pausable(base: Clock): Clock {

@@ -36,6 +36,7 @@ import { routeSimulatedPods } from '../simulated-addresses.js'
 import { FunctionWebhooks } from '../webhooks.js'
 import { Activity } from './activity.js'
 import { ControlPlane, masterUser, maxRequestBytes } from './control-plane.js'
+import { withRareRepeats } from './rare-repeats.js'
 import { RoutineClock } from './routine-clock.js'
 import { stoppedClock } from './stopped-clock.js'
 import { TestStore } from './store.js'
@@ -49,7 +50,10 @@ export interface RuntimeOptions extends ClusterOptions, Pick<ApiServerOptions, '
   /** The cluster's first contents. The runtime writes the objects, and leaves the manifests to its caller. */
   readonly contents?: Seed | undefined
   readonly controllerOptions?: Partial<ControllerOptions>
-  /** If true, nothing writes Events or heartbeats, which are most of the work of a large cluster on a virtual clock. */
+  /**
+   * If true, nothing writes Events or heartbeats, and the API server rarely repeats its periodic checks. Those are most of the work of a
+   * large cluster on a virtual clock.
+   */
   readonly isQuiet?: boolean
   /** If true, the nodes use the caches of the control plane, which saves memory. That control plane must then never fail. */
   readonly sharesInformers?: boolean
@@ -263,7 +267,7 @@ export class Runtime {
     const server = new ApiServer({
       ...this.#deps,
       store: this.store,
-      routineClock: this.#routineClock,
+      routineClock: this.#options.isQuiet ? withRareRepeats(this.#routineClock ?? this.clock) : this.#routineClock,
       limits,
       gitVersion,
       platform: platformName,
