@@ -21,6 +21,8 @@ export class Player {
   readonly #start: Start
   #started: Started | undefined
   #seed = 0
+  /** The cached versions of pods and nodes that an earlier rewind has found to be as at the start. */
+  readonly #checked = new WeakSet<Pod | Node>()
 
   constructor(start: Start) {
     this.#start = start
@@ -56,15 +58,18 @@ export class Player {
     // Every run begins at the same point of the node controller's period, so that their times are comparable.
     await simulation.advance(4 * periodMs - (clock.monotonic() % periodMs))
     simulation.beginRun()
-    return isAsAtStart(simulation)
+    return isAsAtStart(simulation, this.#checked)
   }
 }
 
-function isAsAtStart({ inventory, nodes, pods }: Simulation): boolean {
+function isAsAtStart({ inventory, nodes, pods }: Simulation, checked: WeakSet<Pod | Node>): boolean {
   const ofPod = (pod: Pod): unknown => [pod.metadata.uid, pod.spec?.nodeName, isServing(pod) && restartsOf(pod)]
   const ofNode = (node: Node): unknown => [node.spec, isReady(node), node.status?.volumesAttached ?? [], node.status?.volumesInUse ?? []]
-  const isSame = <T>(before: T, now: T | undefined, stateOf: (object: T) => unknown): boolean =>
-    now !== undefined && sameJson(stateOf(before), stateOf(now))
+  const isSame = <T extends Pod | Node>(before: T, now: T | undefined, stateOf: (object: T) => unknown): boolean => {
+    if (!now) return false
+    if (!checked.has(now) && sameJson(stateOf(before), stateOf(now))) checked.add(now)
+    return checked.has(now)
+  }
   return (
     pods.list().filter((pod) => !isPodFinished(pod)).length === inventory.pods.length &&
     inventory.pods.every((pod) => isSame(pod, pods.get(keyOf(pod)), ofPod)) &&

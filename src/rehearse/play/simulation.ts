@@ -68,7 +68,8 @@ export class Simulation {
   /** The monotonic time until which something is known to be due, however quiet the cluster is. */
   #busyUntilMs = 0
   #restAfterMs = restAfterMs
-  #rejectsWrites = false
+  /** While it is set, writes wait for it and then fail. */
+  #writeBlock: Promise<void> | undefined
   #compactedRevision = 0
 
   /** The seed decides all ties. */
@@ -102,7 +103,10 @@ export class Simulation {
         onAdmitted: (pod, missed) => simulation && simulation.#prepare(pod, missed),
       }),
       async intercept(rest, serve) {
-        if (simulation && simulation.#rejectsWrites && rest.request.method !== 'GET') throw readOnly
+        if (simulation && simulation.#writeBlock && rest.request.method !== 'GET') {
+          await simulation.#writeBlock
+          throw readOnly
+        }
         if (!isPodOfController(rest)) return serve(rest)
         await clock.sleep(1 + Math.floor(random.next() * creationJitterMs), signal)
         await serve(rest).catch((error: unknown) => simulation && simulation.#noteRejection(rest, error))
@@ -148,11 +152,13 @@ export class Simulation {
     this.#restAfterMs = restAfterMs
   }
 
-  /** Makes the API server reject all writes until `work` is done. */
+  /** Makes the API server reject all writes that arrive during `work`. It responds only afterward, which saves their retries. */
   async withoutWrites(work: () => Promise<void>): Promise<void> {
-    this.#rejectsWrites = true
-    await work()
-    this.#rejectsWrites = false
+    this.#writeBlock = work()
+    await this.#writeBlock
+    // A controller continues with the other writes that it had planned.
+    await this.settle()
+    this.#writeBlock = undefined
   }
 
   /** Resolves when all work that needs no time is done. */

@@ -4,7 +4,7 @@ import { selectorOfLabels } from '../../api/selectors/label.js'
 import type { Pod, Service } from '../../api/types/core-v1.js'
 import { targetPort } from '../../controllers/common/service-pods.js'
 import { selectsPods } from '../../dependencies/graph.js'
-import type { Inventory, Workload } from '../inventory.js'
+import type { Workload } from '../inventory.js'
 import type { Start } from '../play/simulation.js'
 
 export interface Backends {
