@@ -2,6 +2,7 @@
 import { controllerOf } from '../../../src/api/owner.js'
 import { StatusError } from '../../../src/api/status.js'
 import type { Pod } from '../../../src/api/types/core-v1.js'
+import type { PodDisruptionBudget } from '../../../src/api/types/policy-v1.js'
 import { resources } from '../../../src/client/resources.js'
 import type { Scenario } from './generate.js'
 import { type BlockedPod, workloadOf } from './history.js'
@@ -23,6 +24,15 @@ async function evict({ client }: Observer, { metadata: { namespace = '', name = 
   }
 }
 
+/**
+ * Returns whether a budget still counts an eviction. If a StatefulSet replaces the pod before the disruption controller has seen it
+ * terminate, that lasts two minutes, during which no pod changes.
+ */
+async function awaitsDeletion({ client }: Observer): Promise<boolean> {
+  const { items } = await client.resource<PodDisruptionBudget>(resources.podDisruptionBudgets).list()
+  return items.some(({ status }) => Object.keys(status?.disruptedPods ?? {}).length > 0)
+}
+
 /** Returns the pods that are still on the nodes when the cluster is at rest. */
 async function evictAll(observer: Observer, nodes: readonly string[], quietMs: number): Promise<Pod[]> {
   const remaining = (): Pod[] =>
@@ -33,7 +43,7 @@ async function evictAll(observer: Observer, nodes: readonly string[], quietMs: n
     if (clock.monotonic() >= retryAtMs) {
       retryAtMs = clock.monotonic() + retryMs
       const evicted = await Promise.all(remaining().map((pod) => evict(observer, pod)))
-      if (!evicted.includes(true) && (await isQuiet())) return true
+      if (!evicted.includes(true) && (await isQuiet()) && !(await awaitsDeletion(observer))) return true
     }
     return remaining().length === 0
   })
