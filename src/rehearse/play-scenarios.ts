@@ -13,6 +13,8 @@ import { lostEndpointEffects } from './services/lost-endpoints.js'
 
 export interface PlayOptions {
   readonly runsMax: number
+  /** The limit for a drain in which pods compete for room. Defaults to `runsMax`. */
+  readonly contendedDrainRunsMax?: number
   /** The numbers of ready replicas that the user declared, by the workload's ID. */
   readonly needs: ReadonlyMap<string, number>
   readonly onProgress?: ((text: string) => void) | undefined
@@ -20,7 +22,7 @@ export interface PlayOptions {
 
 /** Returns the results in the order of the scenarios. */
 export async function playScenarios(start: Start, scenarios: readonly Scenario[], options: PlayOptions): Promise<ScenarioResult[]> {
-  const { runsMax, onProgress } = options
+  const { runsMax, contendedDrainRunsMax = runsMax, onProgress } = options
   const replicas = controlPlaneOf(start.inventory)
   const backends = backendsOf(start)
   const shared = new SharedServices(start.inventory, backends)
@@ -37,6 +39,7 @@ export async function playScenarios(start: Start, scenarios: readonly Scenario[]
         scenario,
         groups,
         runsMax,
+        contendedDrainRunsMax,
         hasControlPlane: controlPlane.outcome !== 'down',
         onProgress: (detail) => onProgress?.(`Scenario ${at + 1} of ${scenarios.length}: ${name}, ${detail}`),
       })

@@ -19,6 +19,7 @@ export interface RunsOptions {
   readonly groups: ReadonlyMap<string, ReplicaGroup>
   readonly hasControlPlane: boolean
   readonly runsMax: number
+  readonly contendedDrainRunsMax: number
   readonly onProgress: (detail: string) => void
 }
 
@@ -36,16 +37,14 @@ interface Run {
 /** A loss in which every pod finds a node this many times needs no more runs. */
 const uncontendedRuns = 4
 /** Fewer runs than this would miss too many of the races for the last room, so those are then inferred. */
-const runsForRaces = 8
+export const runsForRaces = 8
 
 export async function playRuns(
   options: RunsOptions,
 ): Promise<Pick<ScenarioResult, 'runs' | 'simulatedSeconds' | 'workloads' | 'blockers' | 'upgrade' | 'effects'>> {
-  const { scenario, hasControlPlane, runsMax } = options
   const first = await playRun(options, 1)
   const runs = [first]
-  const mayDiffer = (): boolean => scenario.type === 'drain' || runs.length < uncontendedRuns || runs.some(({ isContended }) => isContended)
-  while (hasControlPlane && runs.length < runsMax && mayDiffer()) runs.push(await playRun(options, runs.length + 1))
+  while (runs.length < runsNeeded(options, runs)) runs.push(await playRun(options, runs.length + 1))
   const [worst = first] = runs.toSorted(worseDrainFirst)
   const ties = runs.some(({ blockers }) => blockers.length === 0)
     ? " The scheduler's ties or the order of the nodes decide whether this happens."
@@ -58,6 +57,13 @@ export async function playRuns(
     upgrade: worst.upgrade,
     effects: [...new Set(runs.flatMap(({ effects }) => effects))],
   }
+}
+
+function runsNeeded({ scenario, hasControlPlane, runsMax, contendedDrainRunsMax }: RunsOptions, runs: readonly Run[]): number {
+  if (!hasControlPlane) return 1
+  const isContended = runs.some((run) => run.isContended)
+  if (scenario.type === 'drain') return isContended ? contendedDrainRunsMax : runsMax
+  return isContended ? runsMax : Math.min(runsMax, uncontendedRuns)
 }
 
 async function playRun({ player, scenario, groups, hasControlPlane, runsMax, onProgress }: RunsOptions, number: number): Promise<Run> {

@@ -31,7 +31,7 @@ export async function proveFixes(options: ProofOptions): Promise<{ results: Scen
   const withVerdicts = (scenario: ScenarioResult): ScenarioResult => {
     const verdictFor = (id: string): Verdict | undefined => {
       const candidates = choices.get(id)?.filter(({ targets }) => targets.includes(scenario.name)) ?? []
-      return candidates.length > 0 ? verdictOf(candidates, findings, options) : undefined
+      return candidates.length > 0 ? verdictOf(candidates, findings) : undefined
     }
     return {
       ...scenario,
@@ -44,8 +44,8 @@ export async function proveFixes(options: ProofOptions): Promise<{ results: Scen
   return { results: results.map(withVerdicts), fixes: findings.accepted.map(fixOf) }
 }
 
-function verdictOf(candidates: readonly Candidate[], findings: Findings, { provesAtAnySize }: ProofOptions): Verdict {
-  const { accepted, rejected, suspected, skipsNodes } = findings
+function verdictOf(candidates: readonly Candidate[], findings: Findings): Verdict {
+  const { accepted, rejected, suspected, skipsNodes, isOutOfRounds } = findings
   const proven = candidates.find((candidate) => accepted.includes(candidate))
   if (proven) {
     const advice = adviceOf(proven)
@@ -58,7 +58,7 @@ function verdictOf(candidates: readonly Candidate[], findings: Findings, { prove
     const text = `${patchWith(suspect)} was simulated only together with others, and they are not recommended. ${suspected.get(suspect)}`
     return { type: 'failed', text }
   }
-  const next = provesAtAnySize ? 'Use --namespace to prove fewer at a time.' : '--write-fixes allows them more work.'
+  const next = isOutOfRounds ? 'Use --namespace to prove fewer at a time.' : '--write-fixes allows them more work.'
   return { type: 'unplayed', text: `Proofs reached their limit before this one was done. ${next}` }
 }
 

@@ -11,6 +11,7 @@ export interface Findings {
   readonly accepted: readonly Candidate[]
   /** Whether the trial of the accepted set left out some nodes. */
   readonly skipsNodes: boolean
+  readonly isOutOfRounds: boolean
   /** The sentences about what happened, for each candidate that failed. */
   readonly rejected: ReadonlyMap<Candidate, string>
   /** The harm that a candidate's batch did, if the rounds ended before they found the cause. */
@@ -52,7 +53,7 @@ export async function search(trials: Trials, choices: readonly (readonly Candida
       batches.unshift(sorted.slice(0, middle), sorted.slice(middle))
     }
   }
-  return { accepted, skipsNodes, rejected, suspected }
+  return { accepted, skipsNodes, isOutOfRounds: round === roundsMax, rejected, suspected }
 }
 
 function affordablePart(trials: Trials, accepted: readonly Candidate[], batch: readonly Candidate[]): readonly Candidate[] {

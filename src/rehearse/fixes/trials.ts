@@ -4,6 +4,7 @@ import { type Changed, withChanges } from '../baseline.js'
 import { type Inventory, isServing } from '../inventory.js'
 import { type PlayOptions, playScenarios } from '../play-scenarios.js'
 import type { Start } from '../play/simulation.js'
+import { runsForRaces } from '../runs.js'
 import { type Scenario, scenariosOf } from '../scenarios.js'
 import { Allowance } from './allowance.js'
 import { type Candidate, createsPods, fixOf } from './candidates.js'
@@ -82,7 +83,14 @@ export class Trials {
     // A changed budget must not change the number of replicas by which its workload is measured.
     const working = candidates.map(({ subject }) => subject).filter(({ workload }) => workload.ready > 0)
     const needs = new Map(working.map(({ workload, needed }) => [workload.id, needed]))
-    const options: PlayOptions = { ...play, runsMax: this.#runs, needs: new Map([...play.needs, ...needs]), onProgress }
+    const options: PlayOptions = {
+      ...play,
+      runsMax: this.#runs,
+      // A new budget blocks such a drain only if its own pod is the one left without room.
+      contendedDrainRunsMax: Math.min(play.runsMax, runsForRaces),
+      needs: new Map([...play.needs, ...needs]),
+      onProgress,
+    }
     const selected = this.#select(candidates, inventory)
     const results = await this.#playAll(changed.start, selected, options)
 
