@@ -93,8 +93,10 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
       const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web', labels: { app: 'web' } }, spec: { containers } }
       await sh('kubectl create -f -; kubectl create service nodeport web --tcp 80 --node-port 30080', JSON.stringify(pod))
       expect(await sh('docker port kind-worker 53/udp')).toMatch(/^127\.0\.0\.1:\d+$/)
+      // The poll's own timeout does not end an attempt that hangs.
+      const page = async (address: string) => (await fetch(`http://${address}`, { signal: AbortSignal.timeout(5_000) })).text()
       for (const address of ['127.0.0.1:80', await sh('docker port kind-control-plane 30080')])
-        await expect.poll(async () => (await fetch(`http://${address}`)).text(), soon).toBe('web\n')
+        await expect.poll(() => page(address), soon).toBe('web\n')
     })
 
     it('pulls from a registry container, through a hosts.toml or a patch', async () => {
