@@ -23,32 +23,34 @@ function layout(pulled: readonly string[], image: object = { digest: 'sha256:ind
   ])
 }
 
-function onArm64(archive: Uint8Array): { flags: string[]; content: Buffer } {
+async function onArm64(archive: Uint8Array) {
   const directory = mkdtempSync(join(tmpdir(), 'quorate-architectures-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const path = join(directory, 'image.tar')
   writeFileSync(path, archive)
-  return { flags: importFlags('', admitOtherArchitectures(path, 'arm64')), content: readFileSync(path) }
+  return { flags: importFlags('', await admitOtherArchitectures(path, 'arm64')), content: readFileSync(path) }
 }
 
-it("imports all platforms from Docker's older format", () => {
-  expect(onArm64(tar([json('manifest.json', [])])).flags).toEqual(['--all-platforms'])
+it("imports all platforms from Docker's older format", async () => {
+  expect((await onArm64(tar([json('manifest.json', [])]))).flags).toEqual(['--all-platforms'])
 })
 
 it.each([
   ['an index', layout(['amd64'])],
   ['a manifest with a platform', layout(['amd64'], descriptor('amd64'))],
-])('names the manifest of another architecture in place of %s', (_, archive) => {
+])('names the manifest of another architecture in place of %s', async (_, archive) => {
   const index = tar([json('index.json', { manifests: [{ digest: 'sha256:amd64', annotations }] })])
-  expect(onArm64(archive).content).toEqual(Buffer.concat([archive.subarray(0, -1024), index]))
+  expect((await onArm64(archive)).content).toEqual(Buffer.concat([archive.subarray(0, -1024), index]))
 })
 
 it.each([
   ["has the node's architecture", layout(['amd64', 'arm64'])],
   ['has only an attestation', layout([])],
   ['is truncated', layout(['amd64']).subarray(0, 3000)],
+  ['ends within a file', layout(['amd64']).subarray(0, 1540)],
+  ['ends after a file', layout(['amd64']).subarray(0, -1024)],
   ['has a malformed index', tar([json('oci-layout', {}), json('index.json', { manifests: [null] })])],
   ['is text', Buffer.from('text'.repeat(500))],
-])('does not change an archive that %s', (_, archive) => {
-  expect(onArm64(archive)).toEqual({ flags: ['--platform', 'linux/arm64'], content: archive })
+])('does not change an archive that %s', async (_, archive) => {
+  expect(await onArm64(archive)).toEqual({ flags: ['--platform', 'linux/arm64'], content: archive })
 })

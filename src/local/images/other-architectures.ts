@@ -28,10 +28,10 @@ const indexPath = 'index.json'
 const documentBytesMax = 4 * 2 ** 20
 
 /** Changes the archive in place if necessary, and returns the architecture to import from it. */
-export function admitOtherArchitectures(archive: string, nodeArchitecture: string): string {
+export async function admitOtherArchitectures(archive: string, nodeArchitecture: string): Promise<string> {
   const file = openSync(archive, 'r+')
   try {
-    const listing = listTar(file)
+    const listing = await listTar(archive)
     // The runtime reports what is wrong with the archive.
     if (!listing) return nodeArchitecture
     // Docker's older format has no indexes, so no platform can be incomplete.

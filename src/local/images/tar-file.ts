@@ -1,5 +1,7 @@
-/** Finds the files of an uncompressed tar archive on disk without reading their content, which can have gigabytes. */
-import { readSync } from 'node:fs'
+/** Finds the files of an uncompressed tar archive on disk. */
+import { createReadStream, readSync, statSync } from 'node:fs'
+import type { Writable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
 import { blockSize } from './tar.js'
 
 export interface TarEntry {
@@ -8,26 +10,33 @@ export interface TarEntry {
 }
 
 export interface TarListing {
-  /** Paths of more than 100 bytes are incomplete. If a path repeats, its last file counts. */
+  /** If a path repeats, its last file counts. */
   readonly entries: ReadonlyMap<string, TarEntry>
   /** The offset at which more files can be appended. */
   readonly end: number
 }
 
-/** Returns undefined unless the open file is a complete archive. */
-export function listTar(file: number): TarListing | undefined {
+const chunkBytes = 2 ** 20
+
+/** Returns undefined unless the file is a complete archive. */
+export async function listTar(archive: string): Promise<TarListing | undefined> {
+  const { extract } = await import('tar-stream')
   const entries = new Map<string, TarEntry>()
-  let offset = 0
-  for (;;) {
-    const header = readEntry(file, { offset, size: blockSize })
-    if (header.length < blockSize) return undefined
-    if (header.every((byte) => byte === 0)) return { entries, end: offset }
-    const size = Number.parseInt(header.toString('latin1', 124, 136), 8)
-    if (header.toString('latin1', 257, 262) !== 'ustar' || Number.isNaN(size) || size < 0) return undefined
-    const [path = ''] = header.toString('utf8', 0, 100).split('\0')
-    entries.set(path.replace(/^\.\//, ''), { offset: offset + blockSize, size })
-    offset += blockSize + Math.ceil(size / blockSize) * blockSize
+  let end = 0
+  const reader = extract()
+  reader.on('entry', ({ name, size }, content, next) => {
+    const offset = content.offset + blockSize
+    entries.set(name.replace(/^\.\//, ''), { offset, size })
+    end = offset + Math.ceil(size / blockSize) * blockSize
+    content.on('end', next).on('error', next).resume()
+  })
+  try {
+    await pipeline(createReadStream(archive, { highWaterMark: chunkBytes }), reader as unknown as Writable)
+  } catch {
+    return undefined
   }
+  // The library accepts a file that is cut off between two entries.
+  return statSync(archive).size > end ? { entries, end } : undefined
 }
 
 export function readEntry(file: number, { offset, size }: TarEntry): Buffer {

@@ -13,7 +13,7 @@ export async function loadLabImages(context: LocalContext, name: string, archive
   const lab = openLab(context, name)
   const hosts = await Promise.all(lab.hosts('control-plane', 'worker').map((host) => lab.activeHost(host.name)))
   return checkedImport(archive, lab.paths.run, async (copy) => {
-    const architecture = admitOtherArchitectures(copy, hostArchitecture(lab.state))
+    const architecture = await admitOtherArchitectures(copy, hostArchitecture(lab.state))
     let names: string[] = []
     for (const host of hosts) {
       const runtime = await runtimeOn(host)

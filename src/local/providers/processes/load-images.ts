@@ -16,7 +16,7 @@ export function realNodeLoader(context: LocalContext, name: string): (archive: s
   const socket = containerdSocket(context, name)
   const directory = resolve(clusterPaths(context.home, name).dir)
   return (archive) =>
-    checkedImport(archive, directory, (copy) => importImages(socket, copy, admitOtherArchitectures(copy, imageArchitecture)))
+    checkedImport(archive, directory, async (copy) => importImages(socket, copy, await admitOtherArchitectures(copy, imageArchitecture)))
 }
 
 /** Throws QuorateError if the cluster has no running containerd. */
