@@ -4,8 +4,7 @@ import { selectorOfLabels } from '../../api/selectors/label.js'
 import type { Pod, Service } from '../../api/types/core-v1.js'
 import { targetPort } from '../../controllers/common/service-pods.js'
 import { selectsPods } from '../../dependencies/graph.js'
-import type { Workload } from '../inventory.js'
-import type { Start } from '../play/simulation.js'
+import type { Inventory, Workload } from '../inventory.js'
 
 export interface Backends {
   /** NAMESPACE/NAME. */
@@ -15,7 +14,10 @@ export interface Backends {
   readonly workloads: readonly Workload[]
 }
 
-type Cluster = Pick<Start, 'inventory' | 'services'>
+interface Cluster {
+  readonly inventory: Inventory
+  readonly services: readonly Service[]
+}
 
 const cache = new WeakMap<Cluster, readonly Backends[]>()
 
