@@ -78,8 +78,8 @@ test('the overview is short, and names every command that the components topic d
 })
 
 test.each([
-  ['1', /pods, services\. Did you mean --control-planes 1\?$/],
-  ['units', /pods, services\.$/],
+  ['1', /pods, services, compact\. Did you mean --control-planes 1\?$/],
+  ['units', /pods, services, compact\.$/],
 ])('up rejects --control-plane %s, and suggests --control-planes only for a number', async (value, message) => {
   const [up] = (await programFor(['up'])).commands
   expect(() => up?.configureOutput({ writeErr() {} }).parseOptions(['--control-plane', value])).toThrow(message)
