@@ -115,7 +115,7 @@ describe.skipIf(!chromiumPath)('the dashboard on another cluster (needs chromium
       unaffected: 4_999,
       assumptions: [html],
       omissions: [html],
-      gaps: [html],
+      gaps: [html, `Another gap: ${html}`],
     }
     await page.route(path, (route) => route.fulfill({ json }))
     await click('Rehearse')
