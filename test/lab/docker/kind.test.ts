@@ -148,11 +148,18 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
   })
 
   describe('in a network that Quorate creates', () => {
+    let warnings: string[]
+
     beforeAll(async () => {
-      await create({ name: 'ha', nodes: [{}, {}, {}] })
+      warnings = await create({ name: 'ha', nodes: [{}, {}, {}], networking: { apiServerAddress: '192.0.2.77' } })
     })
 
     afterAll(() => sh('quorate-kind delete cluster --name ha'))
+
+    it("uses the loopback address instead of an apiServerAddress that the engine's machine lacks", async () => {
+      expect(warnings).toEqual([expect.stringContaining('the engine cannot listen on 192.0.2.77')])
+      expect(await sh('kubectl config view --minify')).toContain('server: https://127.0.0.1:')
+    })
 
     it('gives a node the address that the engine reports', async () => {
       const address = await sh('docker inspect --format {{.NetworkSettings.Networks.kind.IPAddress}} ha-control-plane3')

@@ -16,6 +16,7 @@ import { checkInotify } from '../../linux/inotify-needs.js'
 import { packageLayer } from '../../linux/namespaces/package-layer.js'
 import { checkLabRelease, type LabMachine, labMachine } from '../../linux/upstream-needs.js'
 import type { UpstreamRelease } from '../../upstream/release.js'
+import { withUsableApiAddress } from './drivers/containers/api-address.js'
 import { planContainers } from './drivers/containers/plan.js'
 import { type HostRole, type LabHost, type LabState, planHosts, withRole } from './lab-state.js'
 import { Lab } from './lab.js'
@@ -27,7 +28,7 @@ const externalEtcdMembers = 3
 export async function createLab(context: LocalContext, options: ProviderOptions): Promise<{ lab: Lab; claim: BlockClaim }> {
   const { name, offline, init, store = 'stacked', apiPort = 0, driver = 'namespaces' } = options
   if (store === 'embedded')
-    throw new QuorateError('BadUsage', '--runtime hosts cannot use the embedded store, because `quorate init` uses etcd', {
+    throw new QuorateError('BadUsage', 'a lab cannot use the embedded store, because `quorate init` uses etcd', {
       remedy: 'Specify --etcd stacked or --etcd external, or omit the flag.',
     })
   const { settings, controlPlanes, workers } = options.layout ?? {}
@@ -64,7 +65,8 @@ export async function createLab(context: LocalContext, options: ProviderOptions)
   }
   try {
     const containers = driver === 'namespaces' ? undefined : await planContainers(context, driver, state, options)
-    const lab = new Lab(context, containers ? { ...state, containers } : state, { isNew: true })
+    const planned = containers ? await withUsableApiAddress(context, { ...state, containers }) : state
+    const lab = new Lab(context, planned, { isNew: true })
     if (!defersInotifyCheck(lab.state)) await checkInotify(context.clock, lab.state, options)
     lab.save()
     return { lab, claim }

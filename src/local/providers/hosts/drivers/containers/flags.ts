@@ -67,6 +67,6 @@ function mountFlag({ source, target, readOnly, options = [] }: Mount): string {
 }
 
 /** Podman chooses a free port only if the host port is empty. */
-function portFlag({ address, hostPort, nodePort, protocol }: PortMapping): string {
+export function portFlag({ address, hostPort, nodePort, protocol }: PortMapping): string {
   return `--publish=${joinHostPort(address, hostPort).replace(/:0$/, ':')}:${nodePort}/${protocol ?? 'tcp'}`
 }
