@@ -21,6 +21,11 @@ export interface Entry {
   readonly open: () => AsyncIterable<Buffer>
 }
 
+interface PlacedEntry extends Entry {
+  /** The position of the content in the uncompressed archive. */
+  readonly offset: number
+}
+
 /** The archive as a whole is unusable, so a reader must not skip the current file and continue. */
 export class ArchiveError extends QuorateError {
   constructor(message: string, remedy: string) {
@@ -40,7 +45,7 @@ export function isTar(head: Buffer): boolean {
   return ['ustar\u000000', 'ustar  \0'].includes(head.toString('latin1', 257, 265))
 }
 
-function streamOf({ input }: Archive): Readable {
+function streamOf({ input }: Pick<Archive, 'input'>): Readable {
   return typeof input === 'string' ? createReadStream(input, { highWaterMark: chunkBytes }) : Readable.from(input)
 }
 
@@ -65,7 +70,7 @@ export async function* gzipEntries(archive: Archive): AsyncGenerator<Entry> {
 }
 
 /** Yields the entries of a tar file. */
-export async function* tarEntries(archive: Archive, stream?: Readable): AsyncGenerator<Entry> {
+export async function* tarEntries(archive: Pick<Archive, 'input'>, stream?: Readable): AsyncGenerator<PlacedEntry> {
   const { extract } = await import('tar-stream')
   const entries = extract()
   const input = stream ?? streamOf(archive)
@@ -78,8 +83,9 @@ export async function* tarEntries(archive: Archive, stream?: Readable): AsyncGen
   let endOfEntries = 0
   for await (const entry of entries) {
     const { name, size, type } = entry.header
-    endOfEntries = entry.offset + tarBlockBytes + size
-    yield { name, size, isFile: type === 'file', open: () => entry as AsyncIterable<Buffer> }
+    const offset = entry.offset + tarBlockBytes
+    endOfEntries = offset + size
+    yield { name, offset, size, isFile: type === 'file', open: () => entry as AsyncIterable<Buffer> }
     entry.resume()
   }
   // Require the empty block at the end, because the library accepts a file that is cut off between two entries.
