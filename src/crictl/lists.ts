@@ -4,35 +4,14 @@ import { messageOf } from '../base/errors.js'
 import { realClock } from '../base/real-clock.js'
 import { escapeLine } from '../base/terminal-text.js'
 import { withExamples } from '../component-base/help-examples.js'
-import type { PodSandbox } from '../kubelet/runtimes/cri/api/types.js'
-import { label } from '../kubelet/runtimes/cri/names.js'
-import {
-  containerJson,
-  containerStateName,
-  containerTable,
-  imageJson,
-  imageTable,
-  podJson,
-  podStateName,
-  podTable,
-  printJson,
-} from './format.js'
+import { addLabel, type ContainerFilters, filterContainers, type Filters, type Listed, matches } from './filters.js'
+import { containerJson, containerTable, imageJson, imageTable, podJson, podStateName, podTable, printJson } from './format.js'
 import { withRuntime } from './runtime.js'
 
 interface ListFlags {
   readonly quiet?: true
   readonly trunc: boolean
   readonly output: 'table' | 'json'
-}
-
-export type Labels = readonly (readonly [key: string, value: string])[]
-
-interface FilterFlags extends ListFlags {
-  readonly id?: string
-  readonly name?: RegExp
-  readonly namespace?: RegExp
-  readonly state?: string
-  readonly label?: Labels
 }
 
 export function addLists(crictl: Command): void {
@@ -80,42 +59,20 @@ function parsePattern(text: string): RegExp {
   }
 }
 
-export function addLabel(text: string, earlier: Labels = []): Labels {
-  const at = text.indexOf('=')
-  if (at < 1) throw new InvalidArgumentError('Specify the label as KEY=VALUE.')
-  return [...earlier, [text.slice(0, at), text.slice(at + 1)]]
-}
-
-type Listed = Pick<PodSandbox, 'id' | 'labels' | 'createdAt'> & { readonly metadata?: { readonly name: string } }
-
-function matches(flags: FilterFlags, { id, metadata, labels }: Listed, namespace: string | undefined, state: string): boolean {
-  return (
-    id.startsWith(flags.id ?? '') &&
-    (flags.name?.test(metadata?.name ?? '') ?? true) &&
-    (flags.namespace?.test(namespace ?? '') ?? true) &&
-    (flags.state === undefined || flags.state === state.toLowerCase()) &&
-    (flags.label ?? []).every(([key, value]) => labels?.[key] === value)
-  )
-}
-
 function newestFirst(a: Listed, b: Listed): number {
   return (b.createdAt ?? 0) - (a.createdAt ?? 0)
 }
 
-function listContainers({ all, pod = '', ...given }: FilterFlags & { all?: true; pod?: string }, command: Command): Promise<void> {
-  const flags = all ? given : { state: 'running', ...given }
+function listContainers(flags: ContainerFilters & ListFlags, command: Command): Promise<void> {
   return withRuntime(command, async (client) => {
-    const containers = (await client.listContainers())
-      .filter((each) => (each.podSandboxId ?? '').startsWith(pod))
-      .filter((each) => matches(flags, each, each.labels?.[label.podNamespace], containerStateName(each)))
-      .sort(newestFirst)
+    const containers = filterContainers(await client.listContainers(), flags).sort(newestFirst)
     if (flags.output === 'json') printJson({ containers: containers.map(containerJson) })
     else if (flags.quiet) printIds(containers)
     else console.log(containerTable(containers, { nowMs: realClock().now(), trunc: flags.trunc }))
   })
 }
 
-function listPods(flags: FilterFlags, command: Command): Promise<void> {
+function listPods(flags: Filters & ListFlags, command: Command): Promise<void> {
   return withRuntime(command, async (client) => {
     const pods = (await client.listPodSandboxes())
       .filter((each) => matches(flags, each, each.metadata?.namespace, podStateName(each)))

@@ -3,17 +3,13 @@ import { type Command, Option } from 'commander'
 import { realClock } from '../base/real-clock.js'
 import { withExamples } from '../component-base/help-examples.js'
 import type { CriClient } from '../kubelet/runtimes/cri/api/client.js'
-import { containerState, type CriContainerStats } from '../kubelet/runtimes/cri/api/types.js'
+import type { CriContainerStats } from '../kubelet/runtimes/cri/api/types.js'
+import { addLabel, type ContainerFilters, filterContainers } from './filters.js'
 import { printJson, statsJson, statsTable } from './format.js'
-import { addLabel, type Labels } from './lists.js'
 import { findContainer, withRuntime } from './runtime.js'
 import { wholeNumber } from './whole-number.js'
 
-interface Flags {
-  readonly all?: true
-  readonly id?: string | undefined
-  readonly pod?: string
-  readonly label?: Labels
+interface Flags extends ContainerFilters {
   readonly seconds: number
   readonly output: 'table' | 'json'
 }
@@ -43,13 +39,10 @@ function printStats(id: string | undefined, given: Flags, command: Command): Pro
   })
 }
 
-async function sample(client: CriClient, { all, id, pod = '', label = [] }: Flags): Promise<CriContainerStats[]> {
+async function sample(client: CriClient, { id, ...filters }: ContainerFilters): Promise<CriContainerStats[]> {
   const containers = id === undefined ? await client.listContainers() : [await findContainer(client, id)]
   const stats = new Map((await client.listContainerStats()).map((each) => [each.attributes?.id, each]))
-  return containers
-    .filter(({ state }) => all || state === containerState.running)
-    .filter(({ podSandboxId = '' }) => podSandboxId.startsWith(pod))
-    .filter(({ labels }) => label.every(([key, value]) => labels?.[key] === value))
+  return filterContainers(containers, filters)
     .sort((a, b) => a.id.localeCompare(b.id))
     .flatMap((container) => stats.get(container.id) ?? [])
 }
