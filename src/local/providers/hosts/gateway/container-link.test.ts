@@ -13,7 +13,7 @@ import { type ContainerLink, sockets } from './config.js'
 import { linkToContainer } from './container-link.js'
 import { demultiplex } from './multiplex.js'
 
-it("relays the API's port through the engine's command", async () => {
+it("relays the API's port through the engine's command, which a readiness check does not start", async () => {
   const directory = mkdtempSync(join(tmpdir(), 'link-'))
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
   const addressOf = (name: string): string => thisPlatform().socketAddress(join(directory, name))
@@ -25,16 +25,25 @@ it("relays the API's port through the engine's command", async () => {
     outboundCommand: [],
     api,
   }
+  let commands = 0
   const relays = [
     // This tunnel connects to nothing, and returns the request as its data.
     await serveConnections({ path: addressOf('echo') }, (socket) =>
       socket.once('data', (data) => socket.end(`HTTP/1.1 200 OK\r\n\r\n${data}`)),
     ),
-    await serveConnections({ path: addressOf('in') }, (socket) => demultiplex(socket, new Map([[sockets.tunnel, addressOf('echo')]]))),
+    await serveConnections({ path: addressOf('in') }, (socket) => {
+      commands++
+      demultiplex(socket, new Map([[sockets.tunnel, addressOf('echo')]]))
+    }),
     await linkToContainer(link, { logger: silentLogger } as ComponentDeps, [], addressOf),
   ]
   onTestFinished(() => {
     for (const relay of relays) relay.close()
   })
+
+  await once(connect(addressOf(sockets.tunnel)).end().resume(), 'close')
+  expect(commands).toBe(0)
+
   expect(String(await once(connect(api.port, '127.0.0.1'), 'data'))).toContain('CONNECT 192.0.2.2:6443')
+  expect(commands).toBe(1)
 })

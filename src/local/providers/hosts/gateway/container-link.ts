@@ -28,8 +28,12 @@ export async function linkToContainer(
   if (outbound.length > 0) connectOutbound()
   const inbound = new Multiplexer()
   const tunnel = await serveConnections({ path: addressOf(sockets.tunnel) }, (client) => {
-    if (!inbound.isAttached) inbound.attach(commandStream(inboundCommand))
-    inbound.forward(client, sockets.tunnel)
+    // Wait for a request, so that the readiness check of `up` does not start the engine's command, which keeps about 35 MiB.
+    client.once('readable', () => {
+      if (client.readableLength === 0) return void client.destroy()
+      if (!inbound.isAttached) inbound.attach(commandStream(inboundCommand))
+      inbound.forward(client, sockets.tunnel)
+    })
   })
   logger.info("Forwarding local ports to Services through the gateway's container")
   return {
