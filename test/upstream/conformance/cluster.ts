@@ -2,7 +2,6 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
 import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { compactNodesGate } from '../../../src/adm/config/feature-gates.js'
 import { messageOf } from '../../../src/base/errors.js'
 import { makeCluster } from '../../support/hosts/adm-cluster.js'
 import { packageDir, quorate } from '../../support/hosts/control-plane.js'
@@ -31,23 +30,22 @@ const containerdConfig = `enable_unprivileged_ports = true
 const patches = '/etc/kubernetes/patches'
 const nodeFlags = [`--patches=${patches}`]
 
-export interface ConformanceCluster {
+export interface SuiteCluster {
   readonly kubeconfig: string
   /** Starts a program outside the hosts, with access to the API and the nodes. It stops with the cluster. */
   spawn(argv: readonly string[]): ChildProcessWithoutNullStreams
-  /** Creates the objects in a YAML text. */
-  apply(manifests: string): Promise<void>
   /** Copies the logs of the kubelets and of the pods that still exist into a directory, which it empties first. */
-  saveLogs(directory: string): void
+  saveLogs(directory: string): Promise<void>
   close(): Promise<void>
 }
 
+export interface ConformanceCluster extends SuiteCluster {
+  /** Creates the objects in a YAML text. */
+  apply(manifests: string): Promise<void>
+}
+
 /** Aborting the signal while the cluster is being created closes it. */
-export async function openCluster(
-  images: readonly TestImage[],
-  signal: AbortSignal,
-  { compact = false } = {},
-): Promise<ConformanceCluster> {
+export async function openCluster(images: readonly TestImage[], signal: AbortSignal): Promise<ConformanceCluster> {
   const fabric = await openFabric({ binds: [packageDir] })
   const ends = new Set<() => void>()
   let closed: Promise<void> | undefined
@@ -88,13 +86,12 @@ export async function openCluster(
         for (const name of names.slice(1)) await host.must(['ctr', '-n', 'k8s.io', 'images', 'tag', names[0], name])
       }
     }
-    const flags = compact ? [`--feature-gates=${compactNodesGate}=true`] : []
-    const { kubeconfig, stop } = await makeCluster(fabric, { controlPlanes: [controlPlane], workers, flags, nodeFlags })
+    const { kubeconfig, stop } = await makeCluster(fabric, { controlPlanes: [controlPlane], workers, nodeFlags })
     ends.add(stop)
     const apply = async (stdin: string) => {
       await fabric.must([binaryPath('kubectl'), `--kubeconfig=${kubeconfig}`, 'apply', '-f', '-'], { stdin })
     }
-    return { kubeconfig, spawn, apply, saveLogs: (directory) => saveLogs(fabric.hosts, directory), close }
+    return { kubeconfig, spawn, apply, saveLogs: async (directory) => saveLogs(fabric.hosts, directory), close }
   } catch (error) {
     await close()
     throw error

@@ -7,7 +7,7 @@ import { messageOf } from '../../../src/base/errors.js'
 import { missingForHosts } from '../../support/hosts/hosts.js'
 import { must } from '../../support/programs.js'
 import { binaryPath, buildBinaries } from '../../support/kubernetes/binaries.js'
-import type { ConformanceCluster } from './cluster.js'
+import type { SuiteCluster } from './cluster.js'
 import { programsOfImages } from './images.js'
 import { type GinkgoSuite, resultsOf, type TestResult } from './report.js'
 
@@ -46,7 +46,7 @@ export async function listTests(directory: string, labels: string): Promise<stri
 }
 
 /** Returns the paths of the run's log and report. */
-export async function runSuite(cluster: ConformanceCluster, options: SuiteOptions): Promise<{ logFile: string; report: string }> {
+export async function runSuite(cluster: SuiteCluster, options: SuiteOptions): Promise<{ logFile: string; report: string }> {
   const { directory, labels, focus, procs, signal } = options
   const [report, logFile] = [join(directory, 'report.json'), join(directory, 'suite.log')]
   signal.throwIfAborted()
@@ -76,7 +76,7 @@ export async function runSuite(cluster: ConformanceCluster, options: SuiteOption
   }
   signal.removeEventListener('abort', interrupt)
   await finished(log.end())
-  cluster.saveLogs(join(directory, 'logs'))
+  await cluster.saveLogs(join(directory, 'logs'))
   return { logFile, report }
 }
 
