@@ -1,7 +1,7 @@
 import { mkdir, readFile, readdir, rmdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { parseMountInfo } from '../../base/mount-info.js'
 import { cpuWeight, type Limits } from '../cgroups/limits.js'
-import { parseMountInfo } from '../volumes/mounter.js'
 import { readKernelFile } from './kernel-file.js'
 
 /**

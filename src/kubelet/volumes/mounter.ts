@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process'
 import { readFile, realpath } from 'node:fs/promises'
+import { type MountPoint, parseMountInfo } from '../../base/mount-info.js'
 import { scaled } from '../../base/timeout-scale.js'
 
 /**
@@ -21,17 +22,6 @@ export interface MountRequest {
   readonly options?: readonly string[]
   /** Passes the source without canonicalizing it, so that a descriptor under /proc is not resolved again. */
   readonly exactSource?: boolean
-}
-
-export interface MountPoint {
-  readonly id: number
-  readonly parentId: number
-  /** The directory of the file system that is mounted. */
-  readonly root: string
-  readonly path: string
-  readonly type: string
-  readonly source: string
-  readonly options: readonly string[]
 }
 
 export function systemMounter(rootDir: string): Mounter {
@@ -85,33 +75,6 @@ function run(command: string, args: readonly string[]): Promise<void> {
       reject(new Error([...words, `Output: ${output}`].join('\n')))
     })
   })
-}
-
-/** Parses /proc/self/mountinfo (proc(5)). */
-export function parseMountInfo(text: string): MountPoint[] {
-  return text
-    .split('\n')
-    .filter((line) => line !== '')
-    .map((line) => {
-      const fields = line.split(' ')
-      const dash = fields.indexOf('-', 6)
-      const [id = '0', parentId = '0', , root = '', path = '', options = ''] = fields
-      const [type = '', source = ''] = fields.slice(dash + 1)
-      return {
-        id: Number(id),
-        parentId: Number(parentId),
-        root: unescape(root),
-        path: unescape(path),
-        type,
-        source: unescape(source),
-        options: options.split(','),
-      }
-    })
-}
-
-/** mountinfo encodes white space as octal escapes. */
-function unescape(text: string): string {
-  return text.replace(/\\([0-7]{3})/g, (_, digits: string) => String.fromCharCode(Number.parseInt(digits, 8)))
 }
 
 /** Keeps a tmpfs out of swap where it can (KEP-2400). Kernels before 6.4 and user namespaces reject the option. */

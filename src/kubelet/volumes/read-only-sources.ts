@@ -3,13 +3,13 @@
  * runc then clears the read-only flag that a bind mount inherits. A pod could write to the files of a read-only `extraMounts` entry.
  */
 import { open, readFile } from 'node:fs/promises'
-import { parseMountInfo } from './mounter.js'
+import { parseMountInfo } from '../../base/mount-info.js'
 import type { Mount } from './pod-resources.js'
 import { pathOnly } from './sub-path/sub-path.js'
 
 /** Returns the mounts, with `readOnly` set on each whose source is on a read-only mount of the node. */
-export async function keepReadOnly(mounts: readonly Mount[]): Promise<readonly Mount[]> {
-  if (process.platform !== 'linux') return mounts
+export async function keepReadOnly<T extends Pick<Mount, 'hostPath' | 'readOnly'>>(mounts: readonly T[]): Promise<readonly T[]> {
+  if (process.platform !== 'linux' || mounts.every(({ readOnly }) => readOnly)) return mounts
   const points = parseMountInfo(await readFile('/proc/self/mountinfo', 'utf8'))
   const isReadOnly = async (path: string): Promise<boolean> => {
     const mountId = await mountIdOf(path)

@@ -2,9 +2,9 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { QuorateError } from '../../base/errors.js'
+import { parseMountInfo } from '../../base/mount-info.js'
 import { readIfPresent } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
-import { parseMountInfo } from '../../kubelet/volumes/mounter.js'
 import { entriesOf } from './entries.js'
 import type { ClusterPaths } from './paths.js'
 

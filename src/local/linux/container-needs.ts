@@ -4,14 +4,14 @@ import { accessSync, constants, existsSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { memoryControllerRemedy, missingControllers } from '../../base/cgroup-controllers.js'
-import { QuorateError } from '../../base/errors.js'
-import { cniPlugins, installAdvice, installHint, systemFamily } from '../../base/node/install-advice.js'
+import { cniPlugins, installHint, systemFamily } from '../../base/node/install-advice.js'
 import { readIfPresent } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
+import { systemPath } from '../command-host.js'
 import type { Platform } from '../home/platform.js'
 import { type Delegation, probeDelegation } from './container-host/delegation.js'
 import { idsNeeded, type Owner, subordinateRange } from './container-host/id-maps.js'
-import { type Need, bridgeFilterNeeds } from './need.js'
+import { type Need, bootPrograms, bridgeFilterNeeds, programNeeds, rejectNeeds } from './need.js'
 
 /** The facts about the machine that the checks use. Tests pass their own. */
 export interface ContainerMachine {
@@ -28,7 +28,7 @@ export interface ContainerMachine {
   delegation(): Delegation
 }
 
-const programs = ['containerd', 'ctr', 'runc', 'ip', 'nft', 'conntrack', 'unshare', 'nsenter']
+const programs = ['containerd', 'ctr', 'runc', 'nft', 'conntrack', ...bootPrograms]
 const rootlessPrograms = ['newuidmap', 'newgidmap']
 
 export function missingNeeds(machine: ContainerMachine): Need[] {
@@ -36,9 +36,7 @@ export function missingNeeds(machine: ContainerMachine): Need[] {
     return [{ cause: 'containers require Linux', remedy: 'Run Quorate on Linux, or use --runtime process on this host.' }]
   const names = [...programs, ...(machine.isRoot ? [] : rootlessPrograms)].filter((program) => !machine.hasProgram(program))
   if (!machine.hasCniPlugins) names.push(cniPlugins)
-  const needs: Need[] = []
-  if (names.length > 0)
-    needs.push({ cause: `not installed: ${names.join(', ')}`, remedy: installAdvice(systemFamily(machine.os, machine.read), names) })
+  const needs = programNeeds(names, machine.read)
   return machine.isRoot ? needs : [...needs, ...rootlessNeeds(machine)]
 }
 
@@ -74,15 +72,10 @@ function namespaceRemedy({ read }: ContainerMachine): string {
 
 /** Throws QuorateError that names everything that is missing. */
 export function checkContainerNeeds(machine: ContainerMachine): void {
-  const needs = missingNeeds(machine)
-  if (needs.length === 0) return
-  throw new QuorateError(
-    'RuntimeMissing',
-    `--runtime cri cannot run containers on this host:\n${needs.map(({ cause }) => `  - ${cause}`).join('\n')}`,
-    {
-      remedy: `To fix this:\n${needs.map(({ remedy }) => `  ${remedy}`).join('\n')}\nTo run the nodes in Docker instead, create a cluster with \`quorate up --driver docker\`.\nTo run without containers, use --runtime process or --runtime sim.`,
-    },
-  )
+  const alternatives =
+    '\nTo run the nodes in Docker instead, create a cluster with `quorate up --driver docker`.' +
+    '\nTo run without containers, use --runtime process or --runtime sim.'
+  rejectNeeds('--runtime cri cannot run containers on this host', missingNeeds(machine), alternatives)
 }
 
 /** Returns a warning for each feature that pods would silently lack on this machine. */
@@ -115,9 +108,8 @@ function delegationWarnings(machine: ContainerMachine): string[] {
 
 /** Adds the system directories to a PATH, because not every user's PATH has them. */
 export function programPath(path = ''): string {
-  return [...new Set([...path.split(':').filter((dir) => dir !== ''), '/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/bin', '/bin'])].join(
-    ':',
-  )
+  const directories = `${path}:${systemPath}`.split(':').filter((dir) => dir !== '')
+  return [...new Set(directories)].join(':')
 }
 
 export const cniDirectories = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni']

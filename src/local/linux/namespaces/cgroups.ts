@@ -8,9 +8,9 @@ import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from
 import { basename, dirname, join, resolve } from 'node:path'
 import type { Clock } from '../../../base/clock.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
+import { parseMountInfo } from '../../../base/mount-info.js'
 import { pollUntil } from '../../../base/poll.js'
 import { recordRootControllers, restoreRootControllers } from '../../../kubelet/machine/root-controllers.js'
-import { parseMountInfo } from '../../../kubelet/volumes/mounter.js'
 import { readControl, removeGroup, subtree, removeSubtree } from '../../../base/node/cgroup-removal.js'
 import { kill, intervalMs } from './run.js'
 

@@ -1,11 +1,10 @@
 /** Checks the requirements for running hosts in namespaces. package-layer.ts checks the programs that run inside the hosts. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { installAdvice, systemFamily } from '../../../base/node/install-advice.js'
+import { parseMountInfo } from '../../../base/mount-info.js'
 import { readIfPresent } from '../../../base/node/files.js'
-import { parseMountInfo } from '../../../kubelet/volumes/mounter.js'
 import { systemPath } from '../../command-host.js'
-import { type Need, bridgeFilterNeeds } from '../need.js'
+import { type Need, bootPrograms, bridgeFilterNeeds, programNeeds } from '../need.js'
 
 /** The facts that the checks use. Tests pass their own. */
 export interface HostsMachine {
@@ -22,7 +21,7 @@ const thisMachine = (): HostsMachine => ({
   read: readIfPresent,
 })
 
-const programs = ['bash', 'find', 'flock', 'ip', 'mount', 'nsenter', 'pivot_root', 'setpriv', 'unshare']
+const programs = ['bash', 'find', 'flock', ...bootPrograms, 'setpriv']
 
 /** Returns the file of a program in the system's directories. An absolute name is checked as it is. */
 export function findProgram(name: string, exists: (path: string) => boolean = existsSync): string | undefined {
@@ -40,11 +39,7 @@ export function missingForHosts({ stock = false }: { stock?: boolean } = {}, mac
   const needs: Need[] = []
   if (!machine.isRoot) needs.push({ cause: 'hosts require root', remedy: 'Run this command with sudo.' })
   const absent = programs.filter((name) => findProgram(name, machine.exists) === undefined)
-  if (absent.length > 0)
-    needs.push({
-      cause: `not installed: ${absent.join(', ')}`,
-      remedy: installAdvice(systemFamily(machine.os, machine.read), absent),
-    })
+  needs.push(...programNeeds(absent, machine.read))
   // A host cannot load kernel modules, because they would stay loaded on the machine.
   if (!/\soverlay$/m.test(machine.read('/proc/filesystems') ?? ''))
     needs.push({ cause: 'the overlay kernel module is not loaded', remedy: 'sudo modprobe overlay' })

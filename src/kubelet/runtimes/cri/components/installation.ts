@@ -2,8 +2,8 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { isWithin } from '../../../../base/is-within.js'
+import { parseMountInfo } from '../../../../base/mount-info.js'
 import { ownLibraries } from '../../../../base/node/shared-libraries.js'
-import { parseMountInfo } from '../../../volumes/mounter.js'
 
 /** A host path that is mounted read-only in the container of a component. */
 export interface Bind {

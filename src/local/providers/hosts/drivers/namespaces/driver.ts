@@ -1,7 +1,6 @@
 /** The driver whose hosts are namespaces of this machine. It needs Linux and root, and the hosts borrow this machine's programs. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { QuorateError } from '../../../../../base/errors.js'
 import { remove } from '../../../../../base/node/files.js'
 import { prepareCodeCaches } from '../../../../../component-base/code-caches.js'
 import { outermostFirst } from '../../../../config/layout/mount-paths.js'
@@ -11,6 +10,7 @@ import type { ClusterPaths } from '../../../../home/paths.js'
 import { Fabric } from '../../../../linux/namespaces/fabric.js'
 import { type Bind, Host } from '../../../../linux/namespaces/host.js'
 import { missingForHosts } from '../../../../linux/namespaces/needs.js'
+import { rejectNeeds } from '../../../../linux/need.js'
 import { labSubnets } from '../../addresses.js'
 import { allSettled } from '../../all-settled.js'
 import type { HostDriver, StartingGateway, StoredLab } from '../../driver.js'
@@ -113,12 +113,7 @@ export class NamespaceDriver implements HostDriver {
 
 /** Throws QuorateError, which lists everything that this machine lacks. */
 export function checkMachine(stock: boolean, alternative = ''): void {
-  const needs = missingForHosts({ stock })
-  if (needs.length === 0) return
-  const lines = (texts: readonly string[]): string => texts.map((text) => `\n  ${text}`).join('')
-  throw new QuorateError('RuntimeMissing', `cannot use --runtime hosts on this machine:${lines(needs.map(({ cause }) => `- ${cause}`))}`, {
-    remedy: `To fix this:${lines(needs.map(({ remedy }) => remedy))}${alternative}`,
-  })
+  rejectNeeds('cannot use --runtime hosts on this machine', missingForHosts({ stock }), alternative)
 }
 
 /** Finds the hosts by their directories, so that it also works if cluster.json is damaged. */
