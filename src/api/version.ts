@@ -12,3 +12,15 @@ export const gitVersion = `${releaseVersion}.${buildId}`
 /** The output of --version, in the format of upstream's components. */
 export const versionLine = `Kubernetes ${gitVersion}`
 export const platformName = `${process.platform === 'win32' ? 'windows' : process.platform}/${process.arch === 'x64' ? 'amd64' : process.arch}`
+
+/** Returns 36 for "v1.36.0-eks-1a2b3c" or "1.36", and undefined for a string that does not start with a Kubernetes version. */
+export function minorVersionOf(version: string | undefined): number | undefined {
+  const minor = /^v?1\.(\d+)/.exec(version ?? '')?.[1]
+  return minor === undefined ? undefined : Number(minor)
+}
+
+/** Returns whether a version is known to be older than a minor version of Kubernetes. */
+export function isBeforeMinor(version: string | undefined, minor: number): boolean {
+  const found = minorVersionOf(version)
+  return found !== undefined && found < minor
+}

@@ -2,6 +2,7 @@
 import { isReady } from '../api/conditions.js'
 import { keyOf } from '../api/object.js'
 import type { Node, Pod } from '../api/types/core-v1.js'
+import { isBeforeMinor } from '../api/version.js'
 import type { ScenarioResult } from '../availability/rehearsal.js'
 import { afterLoss, isAvailable, quorumMargin, type Replica, type ToleranceInput, toleranceOf } from '../availability/tolerance.js'
 import { parseDurationMs } from '../base/duration.js'
@@ -39,8 +40,7 @@ export function flagsOf(component: string, inventory: Inventory): ReadonlyMap<st
 
 /** Returns whether all kubelets are older than a minor version of Kubernetes. */
 export function isOlderThan(minor: number, { nodes }: Inventory): boolean {
-  const minorOf = ({ status }: Node): number => Number(/^v1\.(\d+)/.exec(status?.nodeInfo?.kubeletVersion ?? '')?.[1])
-  return nodes.size > 0 && [...nodes.values()].every((node) => minorOf(node) < minor)
+  return nodes.size > 0 && [...nodes.values()].every(({ status }) => isBeforeMinor(status?.nodeInfo?.kubeletVersion, minor))
 }
 
 /** Returns the flags of the source's controller manager if it is visible, and the defaults of its version otherwise. */

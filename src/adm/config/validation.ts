@@ -1,6 +1,6 @@
 /** Validates the values in a configuration by kubeadm's rules. It returns all errors, each with its field path. */
 import type { FieldError } from '../../api/status.js'
-import { kubernetesVersion as servedVersion } from '../../api/version.js'
+import { kubernetesVersion as servedVersion, minorVersionOf } from '../../api/version.js'
 import { isSubdomain } from '../../api/validation/names.js'
 import { validateFeatureGate } from './feature-gates.js'
 import { validateArg, cidrList, validateEndpoint, validateHostPort, validateKey, oneOf, required, validateSan, wrong } from './rules.js'
@@ -72,9 +72,9 @@ export function validateCluster(cluster: ClusterConfiguration): FieldError[] {
 }
 
 function validateVersion(version: string): FieldError[] {
-  const [, minor] = /^v?1\.(\d+)(\.\d+)?/.exec(version) ?? []
+  const minor = minorVersionOf(version)
   if (minor === undefined) return [wrong('kubernetesVersion', version, `must be a version such as ${servedVersion}`)]
-  return Number(minor) < minorVersionMin ? [wrong('kubernetesVersion', version, `must be 1.${minorVersionMin}.0 or later`)] : []
+  return minor < minorVersionMin ? [wrong('kubernetesVersion', version, `must be 1.${minorVersionMin}.0 or later`)] : []
 }
 
 function validateService(text: string): FieldError[] {

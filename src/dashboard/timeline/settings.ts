@@ -1,4 +1,5 @@
 /** Finds the values of the flags that control a failover. */
+import { isBeforeMinor } from '../../api/version.js'
 import { flagsIn } from '../../base/flags-in.js'
 import type { Setting } from '../model.js'
 import type { ApiCache } from '../observe/api-cache.js'
@@ -12,6 +13,6 @@ export function settingOf(cache: ApiCache, component: string, flag: string, fall
 
 /** Kubernetes v1.32 raised the default. The kubelet's version stands in for the controller manager's, which may not be visible. */
 export function graceSetting(cache: ApiCache, node: string): Setting {
-  const minor = Number(/^v1\.(\d+)/.exec(cache.nodes.get(node)?.status?.nodeInfo?.kubeletVersion ?? '')?.[1])
-  return settingOf(cache, 'kube-controller-manager', 'node-monitor-grace-period', minor < 32 ? '40s' : '50s')
+  const version = cache.nodes.get(node)?.status?.nodeInfo?.kubeletVersion
+  return settingOf(cache, 'kube-controller-manager', 'node-monitor-grace-period', isBeforeMinor(version, 32) ? '40s' : '50s')
 }

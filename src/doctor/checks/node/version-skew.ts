@@ -1,4 +1,5 @@
 import { groupBy } from '../../../api/lists.js'
+import { minorVersionOf } from '../../../api/version.js'
 import type { Check, Finding } from '../../check.js'
 import { nodesText } from './nodes.js'
 
@@ -17,10 +18,10 @@ export const versionSkew: Check = {
   async run(cluster) {
     const { status, body } = await cluster.text('/version')
     const { gitVersion = '' } = status === 200 ? (JSON.parse(body) as { readonly gitVersion?: string }) : {}
-    const server = minorOf(gitVersion)
+    const server = minorVersionOf(gitVersion)
     if (server === undefined) return []
     return [...groupBy(cluster.nodes, (node) => node.status?.nodeInfo?.kubeletVersion ?? '')].flatMap(([version, group]): Finding | [] => {
-      const minor = minorOf(version) ?? server
+      const minor = minorVersionOf(version) ?? server
       const isNewer = minor > server
       if (!isNewer && minor >= server - minorsMax) return []
       return {
@@ -35,10 +36,4 @@ export const versionSkew: Check = {
       }
     })
   },
-}
-
-/** Returns 36 for "v1.36.0-eks-1a2b3c". */
-function minorOf(version: string): number | undefined {
-  const minor = /^v1\.(\d+)\./.exec(version)?.[1]
-  return minor === undefined ? undefined : Number(minor)
 }
