@@ -11,7 +11,7 @@ import { DeviceManager } from '../devices/device-manager.js'
 import { DevicePlugin } from '../devices/plugin.js'
 import { podDevicesMethods, type PodDevicesOptions } from '../devices/pod-devices.js'
 import type { GrpcServer } from '../../base/node/grpc/listen.js'
-import { serveUnary } from '../../base/node/grpc/unary-server.js'
+import { serveUnary } from '../../base/node/grpc/server.js'
 import type { HostedDeps } from '../../client/hosted.js'
 
 const checkpoint = 'kubelet_internal_checkpoint'

@@ -1,4 +1,4 @@
-/** gRPC message framing. Each message follows a compression flag, which must be 0 here, and a four-byte length. */
+/** gRPC message framing. Each message follows a compression flag and a four-byte length. */
 const headBytes = 5
 
 export function frameMessage(bytes: Uint8Array): Buffer {
@@ -9,15 +9,19 @@ export function frameMessage(bytes: Uint8Array): Buffer {
   return framed
 }
 
+export type Decompress = (message: Buffer) => Buffer
+
 /** Reassembles messages from chunks. */
 export class MessageReader {
   readonly #bytesMax: number
+  readonly #decompress: Decompress | undefined
   #held: Buffer[] = []
   #heldBytes = 0
   #wanted = headBytes
 
-  constructor(bytesMax = 2 ** 31) {
+  constructor(bytesMax = 2 ** 31, decompress?: Decompress) {
     this.#bytesMax = bytesMax
+    this.#decompress = decompress
   }
 
   /** Whether the last chunk ended inside a message. */
@@ -25,7 +29,7 @@ export class MessageReader {
     return this.#heldBytes > 0
   }
 
-  /** Returns the messages that this chunk completes. Throws for a compressed or oversized message. */
+  /** Returns the messages that this chunk completes. Throws for a message that is oversized or cannot be decompressed. */
   push(chunk: Buffer): Buffer[] {
     this.#held.push(chunk)
     this.#heldBytes += chunk.length
@@ -34,14 +38,16 @@ export class MessageReader {
     const messages: Buffer[] = []
     this.#wanted = headBytes
     while (bytes.length >= headBytes) {
-      if (bytes[0] !== 0) throw new MessageError('compressed messages are not supported')
+      const decompress = bytes[0] === 1 ? this.#decompress : undefined
+      if (bytes[0] !== 0 && !decompress) throw new MessageError('the compression of the message is not supported')
       const size = bytes.readUInt32BE(1)
       if (size > this.#bytesMax) throw new MessageError(`received message larger than max (${size} vs. ${this.#bytesMax})`)
       if (bytes.length < headBytes + size) {
         this.#wanted = headBytes + size
         break
       }
-      messages.push(bytes.subarray(headBytes, headBytes + size))
+      const message = bytes.subarray(headBytes, headBytes + size)
+      messages.push(decompress ? decompress(message) : message)
       bytes = bytes.subarray(headBytes + size)
     }
     this.#held = bytes.length > 0 ? [bytes] : []

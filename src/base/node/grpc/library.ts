@@ -6,7 +6,7 @@ import type { Socket } from 'node:net'
 import * as grpc from '@grpc/grpc-js'
 import type { DialTarget } from '../dial-text.js'
 
-export { connectivityState, Metadata, Server, ServerCredentials } from '@grpc/grpc-js'
+export { connectivityState, Metadata } from '@grpc/grpc-js'
 
 /** Serves as both serializer and deserializer, because callers encode their own messages. */
 export function asBuffer(bytes: Uint8Array): Buffer {

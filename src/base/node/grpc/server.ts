@@ -1,10 +1,11 @@
 /**
- * Quorate's own gRPC server, for the etcd API. Its methods exchange raw message bytes. It limits the size of a message, stops writing to a
- * stream that the client does not read, and rejects compression. bench/grpc.bench.ts compares it with @grpc/grpc-js.
+ * Quorate's own gRPC server, for the etcd API and the kubelet's sockets. Its methods exchange raw message bytes. It limits the size of a
+ * message, and stops writing to a stream that the client does not read. bench/grpc.bench.ts compares it with @grpc/grpc-js.
  */
 import { createSecureServer, createServer, type Http2Server, type ServerHttp2Stream } from 'node:http2'
+import { unzipSync } from 'node:zlib'
 import { messageOf } from '../../errors.js'
-import { frameMessage, MessageError, MessageReader } from './framing.js'
+import { type Decompress, frameMessage, MessageError, MessageReader } from './framing.js'
 import { type HttpOne, serveHttpOne, sharedPlaintextServer } from './http-one.js'
 import { type GrpcServer, type ListenAddress, listen, messageBytesMax } from './listen.js'
 import { grpcCode, RpcHandlerError } from './status.js'
@@ -55,15 +56,16 @@ export function serveGrpc(methods: Methods, address: ListenAddress, httpOne?: Ht
     session.on('error', () => undefined)
   })
   server.on('stream', (stream, headers) => {
+    stream.on('error', () => undefined)
     stream.session?.setLocalWindowSize(windowBytes * 2)
     const path = String(headers[':path'])
     if (headers[':method'] !== 'POST' || !String(headers['content-type']).startsWith('application/grpc')) {
       if (!isOver(stream)) stream.respond({ ':status': 415 }, { endStream: true })
       return
     }
-    stream.on('error', () => undefined)
     const method = methods.get(path)
-    if (method) serve(stream, method)
+    const isZipped = ['gzip', 'deflate'].includes(String(headers['grpc-encoding']))
+    if (method) serve(stream, method, isZipped ? unzip : undefined)
     else
       respondWithStatus(
         stream,
@@ -76,10 +78,26 @@ export function serveGrpc(methods: Methods, address: ListenAddress, httpOne?: Ht
   return listen(listener, address)
 }
 
-function serve(stream: ServerHttp2Stream, method: Method): void {
+/** Serves synchronous unary methods on a socket. If a handler throws, the client receives Unknown and the error's message. */
+export function serveUnary(handlers: ReadonlyMap<string, (request: Uint8Array) => Uint8Array>, socketPath: string): Promise<GrpcServer> {
+  const methods = new Map<string, Method>()
+  for (const [path, handler] of handlers) methods.set(path, { unary: async (request) => handler(request) })
+  return serveGrpc(methods, { path: socketPath })
+}
+
+function unzip(message: Buffer): Buffer {
+  try {
+    return unzipSync(message, { maxOutputLength: messageBytesMax })
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ERR_BUFFER_TOO_LARGE') throw error
+    throw new MessageError(`received message larger than max (${messageBytesMax}) after decompression`)
+  }
+}
+
+function serve(stream: ServerHttp2Stream, method: Method, decompress: Decompress | undefined): void {
   const call = new StreamCall(stream)
   const handlers = 'stream' in method ? method.stream(call) : single(method, call)
-  const reader = new MessageReader(messageBytesMax)
+  const reader = new MessageReader(messageBytesMax, decompress)
   stream.on('data', (chunk: Buffer) => {
     try {
       for (const bytes of reader.push(chunk)) handlers.message(bytes)

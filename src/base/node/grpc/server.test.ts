@@ -1,12 +1,14 @@
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { Client, compressionAlgorithms, credentials } from '@grpc/grpc-js'
 import { expect, onTestFinished, test } from 'vitest'
 import { socketUrl } from '../../local-socket.js'
 import { isWindows } from '../../testdata/windows.js'
 import { VirtualClock } from '../../virtual-clock.js'
 import { Channel } from './channel.js'
-import { serveUnary } from './unary-server.js'
+import { messageBytesMax } from './listen.js'
+import { serveGrpc, serveUnary } from './server.js'
 
 test.skipIf(isWindows)(
   'serves methods on a private socket, reports failures, and closes its connections (needs Unix sockets)',
@@ -34,3 +36,26 @@ test.skipIf(isWindows)(
     await expect(call('/s/m', 1)).rejects.toMatchObject({ code: 14 })
   },
 )
+
+test.each(['gzip', 'deflate'] as const)('accepts a request in %s, and limits its decompressed size', async (encoding) => {
+  const same = (bytes: Buffer): Buffer => bytes
+  const server = await serveGrpc(new Map([['/s/m', { unary: async (request: Buffer) => request }]]), { host: '127.0.0.1', port: 0 })
+  const client = new Client(`127.0.0.1:${server.port}`, credentials.createInsecure(), {
+    'grpc.default_compression_algorithm': compressionAlgorithms[encoding],
+    'grpc.enable_http_proxy': 0,
+  })
+  onTestFinished(() => {
+    client.close()
+    return server.close()
+  })
+  const call = (request: Buffer): Promise<unknown> =>
+    new Promise((resolve, reject) => {
+      client.makeUnaryRequest('/s/m', same, same, request, (error, response) => (error ? reject(error) : resolve(response)))
+    })
+
+  expect(await call(Buffer.from('hello'))).toEqual(Buffer.from('hello'))
+  await expect(call(Buffer.alloc(messageBytesMax + 1))).rejects.toMatchObject({
+    code: 8,
+    details: expect.stringContaining('decompression'),
+  })
+})
