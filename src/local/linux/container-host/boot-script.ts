@@ -1,3 +1,4 @@
+import { bindFunction, protectKernelFunction } from '../boot-mounts.js'
 import { shareClaimsScript } from '../mounted-claims.js'
 
 /** The top-level directories that a container host does not share with the machine. */
@@ -45,14 +46,9 @@ for each in dev etc proc root run sys tmp var; do mkdir "$root/$each"; done
 chmod 1777 "$root/tmp"
 mount --rbind /dev "$root/dev"
 mount -t proc proc "$root/proc"
-# What is not in a namespace must not be changed from here; CNI plugins write to /proc/sys/net, which is.
-if [ "$(stat -c %u /)" = 0 ]; then
-  for each in abi debug dev fs kernel user vm; do
-    [ -d "$root/proc/sys/$each" ] || continue
-    mount --bind "$root/proc/sys/$each" "$root/proc/sys/$each"
-    mount -o remount,ro,bind "$root/proc/sys/$each"
-  done
-fi
+${protectKernelFunction}
+# The root of a user namespace cannot change these settings anyway.
+if [ "$(stat -c %u /)" = 0 ]; then protect_kernel "$root"; fi
 mount -t sysfs sysfs "$root/sys" 2>/dev/null || mount --rbind /sys "$root/sys"
 mount --rbind /sys/fs/cgroup "$root/sys/fs/cgroup"
 for each in alternatives ca-certificates crypto-policies ethertypes group host.conf ld.so.cache ld.so.conf ld.so.conf.d localtime \\
@@ -91,12 +87,11 @@ mkdir "$root/.machine"
 cd "$root"
 pivot_root . .machine
 cd /
+${bindFunction}
 # Only now does a symbolic link in a target, such as /var/run, lead to a path of the host.
 count="$1"; shift
 while [ "$count" -gt 0 ]; do
-  if [ -d "/.machine$1" ]; then mkdir -p "$2"; elif [ ! -e "$2" ]; then mkdir -p "$(dirname "$2")"; : > "$2"; fi
-  mount --rbind "/.machine$1" "$2"
-  if [ "$3" = ro ]; then mount -o remount,ro,bind "$2"; fi
+  bind_path "/.machine$1" "$2" "$3"
   shift 3; count=$((count - 1))
 done
 umount -l /.machine

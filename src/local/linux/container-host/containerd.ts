@@ -86,15 +86,16 @@ interface Abilities {
 }
 
 interface ConfigOptions extends Pick<ContainerdOptions, 'socket' | 'cniDir' | 'cgroups' | 'rootless'> {
-  /** Lets containers that do not run as root listen on ports below 1024, which is the default only from containerd 2.0. */
-  readonly unprivilegedPorts?: boolean
   /** Selects the systemd cgroup driver, which upstream's kubeadm configures for the kubelet. */
   readonly systemdCgroups?: boolean
 }
 
-/** Returns a configuration in version 2 of the format, which containerd 1.6, 1.7 and 2.x all read. */
+/**
+ * Returns a configuration in version 2 of the format, which containerd 1.6, 1.7 and 2.x all read. It lets containers that do not run as
+ * root listen on ports below 1024, which is the default only from containerd 2.0.
+ */
 export function containerdConfig(
-  { socket, cniDir, cgroups, rootless, unprivilegedPorts, systemdCgroups }: ConfigOptions,
+  { socket, cniDir, cgroups, rootless, systemdCgroups }: ConfigOptions,
   { overlay, ownScore }: Abilities,
 ): string {
   const unused = ['btrfs', 'zfs', 'aufs', 'devmapper'].map((name) => `"io.containerd.snapshotter.v1.${name}"`)
@@ -114,7 +115,8 @@ disabled_plugins = [${unused.join(', ')}]
   disable_cgroup = ${!cgroups}
   disable_apparmor = ${rootless}
   restrict_oom_score_adj = ${!ownScore}
-${unprivilegedPorts ? '  enable_unprivileged_ports = true\n' : ''}  [plugins."io.containerd.grpc.v1.cri".containerd]
+  enable_unprivileged_ports = true
+  [plugins."io.containerd.grpc.v1.cri".containerd]
     snapshotter = "${overlay ? 'overlayfs' : 'native'}"
   [plugins."io.containerd.grpc.v1.cri".cni]
     bin_dir = ${JSON.stringify(cniDir)}

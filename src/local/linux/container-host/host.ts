@@ -22,6 +22,7 @@ import { recordVariable } from '../../home/run-record.js'
 import { fewArenas } from '../../../component-base/small-memory.js'
 import { type ContainerHostConfig, socketDirectory, socketNames } from './config.js'
 import { serveHttpsProxy } from './https-proxy.js'
+import { inMountOrder } from './mount-order.js'
 import { firstProcess, mapUserIds } from './namespaces.js'
 import { type Relay, relay } from '../../relay.js'
 import { claimCgroups, removeCgroups } from './cleanup.js'
@@ -120,7 +121,7 @@ function hostCommand({ root, name, addresses: own, apiServers, command, mounts }
     '--config',
     `${socketDirectory}/${configName}`,
   ]
-  const mountWords = mounts.flatMap(({ source, target, readOnly }) => [source, target, readOnly ? 'ro' : 'rw'])
+  const mountWords = inMountOrder(mounts).flatMap(({ source, target, readOnly }) => [source, target, readOnly ? 'ro' : 'rw'])
   const paths = [String(binds.length), ...binds, String(mounts.length), ...mountWords]
   const arguments_ = [root, name, [...addresses].join(' '), ...paths, ...program]
   const namespaces = ['--mount', '--pid', '--net', '--uts', '--ipc', '--fork', '--kill-child=KILL']

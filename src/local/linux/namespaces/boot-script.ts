@@ -3,6 +3,7 @@
  * environment variable. The mounts are those that https://systemd.io/CONTAINER_INTERFACE/ asks for.
  */
 import { peersScript } from '../../command-host.js'
+import { bindFunction, protectKernelFunction } from '../boot-mounts.js'
 import { shareClaimsScript } from '../mounted-claims.js'
 
 /**
@@ -72,9 +73,8 @@ mount -n -t overlay -o "lowerdir=$lower,upperdir=upper,workdir=work,index=off,me
 /** Mounts /proc, /sys, /dev, /run and /tmp in ./root. Kernel settings that no namespace covers are read-only. */
 export const mountKernelFileSystems = String.raw`mkdir -p root/proc root/sys root/dev root/run root/tmp
 mount -n -t proc proc root/proc
-for each in root/proc/sys/* root/proc/bus root/proc/fs root/proc/irq root/proc/sysrq-trigger; do
-  if [ -e "$each" ] && [ "$each" != root/proc/sys/net ]; then mount -n --bind -o ro "$each" "$each"; fi
-done
+${protectKernelFunction}
+protect_kernel root
 mount -n -t sysfs sysfs root/sys
 mount -n -o remount,ro,bind root/sys
 mount -n -t tmpfs -o mode=755 tmpfs root/dev
@@ -149,19 +149,9 @@ if [ ! -e "$own/installed" ]; then
   : > "$own/installed"
 fi
 { ${peersScript}; } < "$own/peers"
-make_read_only() {
-  points=$(findmnt --raw --noheadings --output TARGET --submounts --mountpoint "$1") || return
-  while read -r point; do mount -n -o remount,bind,ro "$(printf %b "$point")" || return; done <<< "$points"
-}
+${bindFunction}
 while [ $# -gt 0 ]; do
-  if [ -d "$machine$1" ]; then mkdir -p "$2"
-  elif [ ! -e "$2" ]; then mkdir -p "$(dirname "$2")"; : > "$2"; fi
-  mount -n --rbind "$machine$1" "$2"
-  if [ "$3" = ro ] && ! make_read_only "$2"; then
-    # Some file systems under a source reject even root. They are left out, so that none stays writable.
-    umount -n -l "$2"
-    mount -n --bind -o ro "$machine$1" "$2"
-  fi
+  bind_path "$machine$1" "$2" "$3"
   shift 3
 done`
 

@@ -34,7 +34,7 @@ WantedBy=multi-user.target
 /** Returns containerd's configuration with the user's patch, which can contain passwords. */
 export function containerdConfigFile(systemdCgroups: boolean, canLowerScores: boolean, patch: string | undefined): ImageFile {
   const config = containerdConfig(
-    { socket, cniDir: pluginDirectory, cgroups: true, rootless: false, unprivilegedPorts: true, systemdCgroups },
+    { socket, cniDir: pluginDirectory, cgroups: true, rootless: false, systemdCgroups },
     { overlay: true, ownScore: canLowerScores },
   )
   return { path: 'etc/containerd/config.toml', content: patchContainerdConfig(config, patch), mode: patch ? 0o600 : 0o644 }
