@@ -144,6 +144,10 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       expect(stderr).toContain('the archive contains no named image')
     })
 
+    it('lets any user of a pod listen on a port below 1024', async () => {
+      expect(await cluster.kubectl('exec', 'web', '--', 'cat', '/proc/sys/net/ipv4/ip_unprivileged_port_start')).toBe('0\n')
+    })
+
     it('reaches Services by their names', async () => {
       const ask = () => cluster.kubectl('exec', 'web', '--', 'timeout', '3', 'wget', '-qO-', 'http://front.default.svc.cluster.local')
       await vi.waitFor(async () => expect(await ask()).toBe('web\n'), soon)
@@ -215,6 +219,16 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       await vi.waitFor(async () => expect(await restarts()).toBe('1'), soon)
       await cluster.kubectl('wait', 'pod/web', '--for=condition=Ready', '--timeout=90s')
       expect(await cluster.kubectl('logs', 'web')).toBe('begun\n')
+    })
+
+    it('has a running kubelet when `up` has restarted the node', async () => {
+      await cluster.quorate('kill', 'node-1')
+      const killedAtMs = Date.now()
+
+      await cluster.quorate('up', name)
+
+      const renewTime = await cluster.kubectl('get', 'lease/node-1', '-n', 'kube-node-lease', '-o', 'jsonpath={.spec.renewTime}')
+      expect(Date.parse(renewTime)).toBeGreaterThan(killedAtMs)
     })
 
     it('leaves nothing', async () => {

@@ -85,8 +85,9 @@ function nodePowerTests(fixture: Fixture, { hosts }: Capabilities): void {
     await cluster.pause(worker)
     expect(await fixture.nodeStatus(worker)).toMatchObject({ machine: 'on', paused: true })
     if (hosts) await expectError('NotRunning', () => cluster.node(worker).shell('true'))
-    await cluster.start(worker)
+    expect(await cluster.start(worker)).toContain(`Resumed ${worker}`)
     expect(await cluster.isOn(worker)).toBe(true)
+    expect(await cluster.start(worker)).toContain('already running')
   })
 
   it.each(['kill', 'stop'] as const)('turns off a paused worker with `%s`, which an open monitor sees', async (verb) => {
@@ -97,6 +98,7 @@ function nodePowerTests(fixture: Fixture, { hosts }: Capabilities): void {
     await cluster.pause(worker)
     await cluster[verb](worker)
     expect([await power(), await cluster.isOn(worker)]).toEqual(['off', false])
+    expect(await cluster.stop(worker)).toContain('already stopped')
     await cluster.start(worker)
     expect([await power(), await cluster.isOn(worker)]).toEqual(['on', true])
   })

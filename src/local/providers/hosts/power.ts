@@ -3,10 +3,10 @@ import { QuorateError } from '../../../base/errors.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import { containerState } from '../../../kubelet/runtimes/cri/api/types.js'
 import { type LocalContext, withClusterLock } from '../../context.js'
+import { killed, killedPod, notRunning, paused, resumedByStart } from '../power-outcomes.js'
 import { bootHosts } from './boot.js'
 import { killHostedComponent } from './compact-node.js'
 import { newestContainer, withRuntime } from './containers.js'
-import { isActive } from './driver.js'
 import { type Lab, openLab } from './lab.js'
 import { startNetwork, stopGateway } from './network.js'
 import { type LabTarget, parseLabTarget } from './targets.js'
@@ -26,13 +26,13 @@ function onTarget(act: (lab: Lab, target: LabTarget, text: string) => Promise<st
 
 export const killTarget: TargetAction = onTarget(async (lab, target, text) => {
   if (target.kind === 'gateway') {
-    if (!(await stopGateway(lab))) throw notRunning(lab, text)
+    if (!(await stopGateway(lab))) throw notRunning(lab.state.name, text)
   } else if (target.kind === 'host') {
     const host = lab.host(target.node)
-    if ((await host.power()) === 'off') throw notRunning(lab, text)
+    if ((await host.power()) === 'off') throw notRunning(lab.state.name, text)
     await host.turnOff('kill')
   } else return target.kind === 'service' ? killService(lab, target) : killContainer(lab, target)
-  return `Killed ${text}. Run \`${lab.command(`start ${text}`)}\` to start it again.`
+  return killed(lab.state.name, text)
 })
 
 export const stopTarget: TargetAction = onTarget(async (lab, target, text) => {
@@ -56,12 +56,14 @@ export const startTarget: TargetAction = onTarget(async (lab, target, text) => {
     if (!(await startNetwork(lab))) return `${text} is already running.`
   } else {
     const host = lab.host(target.node)
-    if (await isActive(host)) return `${text} is already running.`
+    const power = await host.power()
+    if (power === 'on') return `${text} is already running.`
     const progress = { working: () => undefined, done: (note: string) => notes.push(note) }
     await lab.driver.recover?.([lab.entry(host.name)], { progress, signal: new AbortController().signal })
     // A lab that is down has no network, but a gateway that the user stopped stays stopped.
     if (!(await lab.driver.hasNetwork())) await startNetwork(lab)
     await bootHosts(lab, [host])
+    if (power === 'paused') return [...notes, resumedByStart(text)].join('\n')
   }
   return [...notes, `Started ${text}.`].join('\n')
 })
@@ -69,16 +71,16 @@ export const startTarget: TargetAction = onTarget(async (lab, target, text) => {
 export const pauseTarget: TargetAction = onTarget(async (lab, target, text) => {
   const host = lab.host(nodeToPause(lab, target, text))
   const power = await host.power()
-  if (power === 'off') throw notRunning(lab, text)
+  if (power === 'off') throw notRunning(lab.state.name, text)
   if (power === 'paused') return `${text} is already paused.`
   await host.pause()
-  return `Paused ${text}. Run \`${lab.command(`resume ${text}`)}\` to continue.`
+  return paused(lab.state.name, text)
 })
 
 export const resumeTarget: TargetAction = onTarget(async (lab, target, text) => {
   const host = lab.host(nodeToPause(lab, target, text))
   const power = await host.power()
-  if (power === 'off') throw notRunning(lab, text)
+  if (power === 'off') throw notRunning(lab.state.name, text)
   if (power === 'on') return `${text} is not paused.`
   await host.resume()
   return `Resumed ${text}.`
@@ -105,7 +107,7 @@ async function killService(lab: Lab, { node, name }: Component): Promise<string>
 async function killContainer(lab: Lab, { node, name }: Component): Promise<string> {
   const host = await lab.activeHost(node)
   const { compact } = lab.state.settings ?? {}
-  const outcome = `Killed ${name}/${node}. The kubelet on ${node} will restart it.`
+  const outcome = killedPod(name, node)
   if (compact && (await killHostedComponent(host, name, scaled(runtimeTimeoutMs)))) return outcome
   await withRuntime(host, lab.context.clock, scaled(runtimeTimeoutMs), async (runtime) => {
     const container = newestContainer(await runtime.listContainers(), name)
@@ -123,10 +125,6 @@ async function killContainer(lab: Lab, { node, name }: Component): Promise<strin
 function hostedNote({ state }: Lab, target: LabTarget): string {
   const hostsOthers = state.settings?.compact && target.kind === 'service' && target.name === 'kubelet'
   return hostsOthers ? " The node's other components stop and start with it, because the node is compact." : ''
-}
-
-function notRunning(lab: Lab, target: string): QuorateError {
-  return new QuorateError('NotRunning', `${target} is not running`, { remedy: `Start it with \`${lab.command(`start ${target}`)}\`.` })
 }
 
 function managedByKubelet(lab: Lab, { node, name }: Component): QuorateError {

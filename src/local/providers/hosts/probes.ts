@@ -7,6 +7,7 @@ import { zoneOf } from '../../config/layout/zones.js'
 import { healthOfStatus, type MemberHealth } from '../../status/etcd-health.js'
 import { hostedComponents } from '../../status/hosted-components.js'
 import type { ClusterProbes, HostedComponent, NodeStatus } from '../../status/probes.js'
+import { componentNames } from '../targets.js'
 import { staticPodReport } from './compact-node.js'
 import { newestContainer, withRuntime } from './containers.js'
 import { type ComponentState, serviceState } from './control-plane-services/state.js'
@@ -15,7 +16,7 @@ import { gatewayProcess } from './gateway/config.js'
 import type { LabHost } from './lab-state.js'
 import type { Lab } from './lab.js'
 import { isGatewayOn } from './network.js'
-import { controlPlaneComponents, runsAsService } from './targets.js'
+import { runsAsService } from './targets.js'
 
 const timeoutMs = 3_000
 const curl = ['curl', '--silent', '--fail', '--noproxy', '*']
@@ -89,7 +90,7 @@ export async function hostMemberHealth(lab: Lab, host: Host, limitMs = timeoutMs
 /** `health` has the results of the components that were probed. The others are ready if they run. */
 async function componentsOf(lab: Lab, node: NodeStatus, health: Readonly<Record<string, boolean | undefined>>): Promise<HostedComponent[]> {
   const host = lab.host(node.name)
-  const names = controlPlaneComponents(lab.state)
+  const names = componentNames(lab.state)
   let containers: Promise<ReadonlyMap<string, ComponentState>> | undefined
   const stateOf = async (name: string): Promise<ComponentState> => {
     if (node.machine === 'off' || node.paused) return { state: node.paused ? 'Paused' : 'Off', restarts: 0 }

@@ -1,17 +1,17 @@
 /** Waits until a lab's nodes and system pods are ready, as far as they can be without a pod network that the user has yet to install. */
 import { isReady } from '../../../api/conditions.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
-import { messageOf, QuorateError } from '../../../base/errors.js'
+import { messageOf } from '../../../base/errors.js'
 import { poll } from '../../../base/poll.js'
 import { progressLimit } from '../../../base/progress-limit.js'
-import { scaled, slowMachineHint } from '../../../base/timeout-scale.js'
+import { scaled } from '../../../base/timeout-scale.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
 import { cniConfDirectory } from '../../../manifests/host-paths.js'
 import { isOtherConfig } from '../../../network/cni/conflist.js'
 import type { Progress } from '../../config/options.js'
-import { quotedLines } from '../../logs/log-excerpt.js'
 import { whyNotReady } from '../../status/status.js'
+import { namesOf, notReadyInTime, type Unready } from '../not-ready.js'
 import { type Host, withPower } from './driver.js'
 import { labConnection } from './kubeconfig.js'
 import type { Lab } from './lab.js'
@@ -25,7 +25,6 @@ export interface ReadyOptions {
   readonly signal: AbortSignal
 }
 
-const shownMax = 5
 const pollMs = 500
 /** A compact node is Ready within a second or two of its `init` or `join`. */
 const compactPollMs = 200
@@ -56,21 +55,7 @@ export async function untilReady(lab: Lab, { nodes, systemPods, waitMs, progress
     limit.cancel()
     void client.close()
   })
-  if (missing.length === 0) return
-  const causes = quotedLines(
-    'Last status',
-    missing.slice(0, shownMax).flatMap(({ name, cause }) => (cause ? [`${name}: ${cause}`] : [])),
-  )
-  throw new QuorateError('NotReady', `timed out waiting for cluster "${lab.state.name}" to be Ready: ${namesOf(missing)}${causes}`, {
-    remedy: `The cluster is still running. To find the cause, run \`quorate status ${lab.state.name}\` and \`${lab.command('doctor')}\`. ${slowMachineHint}`,
-  })
-}
-
-function namesOf(missing: readonly Missing[]): string {
-  return missing
-    .slice(0, shownMax)
-    .map(({ name }) => name)
-    .join(', ')
+  if (missing.length > 0) throw notReadyInTime(lab.state.name, missing, 'doctor')
 }
 
 /** Returns whether the lab has no built-in pod network, and no running node has the CNI configuration of another one. */
@@ -81,10 +66,8 @@ export async function needsPodNetwork(lab: Lab): Promise<boolean> {
   return !listings.some(({ stdout }) => stdout.split('\n').some(isOtherConfig))
 }
 
-interface Missing {
+interface Missing extends Unready {
   readonly kind: 'api' | 'node' | 'pod'
-  readonly name: string
-  readonly cause?: string | undefined
 }
 
 interface Expectation {

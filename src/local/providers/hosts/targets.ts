@@ -1,6 +1,6 @@
 /** The targets that `kill`, `stop`, `start`, `pause`, `resume` and `logs` accept in a lab. */
 import { serviceComponents } from '../../../adm/service/component-units.js'
-import { QuorateError } from '../../../base/errors.js'
+import { componentNames, targetUnknown } from '../targets.js'
 import { gatewayProcess } from './gateway/config.js'
 import type { HostRole, LabState } from './lab-state.js'
 
@@ -9,10 +9,6 @@ export type LabTarget =
   | { readonly kind: 'gateway' }
   /** A systemd service, or a container of a pod in kube-system. */
   | { readonly kind: 'service' | 'container'; readonly node: string; readonly name: string }
-
-export function controlPlaneComponents({ store }: LabState): string[] {
-  return ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', ...(store === 'stacked' ? ['etcd'] : [])]
-}
 
 /** Returns whether systemd runs a component that is otherwise a pod. */
 export function runsAsService({ settings }: LabState, component: string): boolean {
@@ -30,7 +26,7 @@ function containersOf(state: LabState, role: HostRole): string[] {
 function componentsOf(state: LabState, role: HostRole): string[] {
   if (role === 'etcd') return []
   const everywhere = ['kube-proxy', 'coredns', ...(state.settings?.noPodNetwork ? [] : ['quorate-network'])]
-  return role === 'worker' ? everywhere : [...controlPlaneComponents(state), 'quorate-virtual-ip', ...everywhere]
+  return role === 'worker' ? everywhere : [...componentNames(state), 'quorate-virtual-ip', ...everywhere]
 }
 
 /** Throws QuorateError, which lists the valid targets. */
@@ -42,11 +38,10 @@ export function parseLabTarget(state: LabState, text: string): LabTarget {
   if (host && servicesOf(state, host.role).includes(name)) return { kind: 'service', node: host.name, name }
   if (host && containersOf(state, host.role).includes(name)) return { kind: 'container', node: host.name, name }
   const role = host?.role ?? 'control-plane'
-  const components = [...servicesOf(state, role), ...containersOf(state, role)]
-  throw new QuorateError('TargetUnknown', `cluster "${state.name}" has no node, component or process named ${JSON.stringify(text)}`, {
-    remedy:
-      `Specify one of these targets:\n  Nodes: ${state.hosts.map((each) => each.name).join(', ')}\n` +
-      `  Components: ${components.join(', ')} (with a node, as in ${components[0]}/${(host ?? state.hosts[0])?.name})\n` +
-      `  Processes: ${gatewayProcess}`,
+  throw targetUnknown(state.name, text, {
+    nodes: state.hosts.map((each) => each.name),
+    components: [...servicesOf(state, role), ...containersOf(state, role)],
+    exampleNode: (host ?? state.hosts.find((each) => each.role === role))?.name,
+    processes: [gatewayProcess],
   })
 }

@@ -3,11 +3,11 @@ import { internalIps } from '../../../api/node-addresses.js'
 import { isKwokNode } from '../../../api/simulation.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import { zoneLabel } from '../../../api/well-known.js'
-import { QuorateError } from '../../../base/errors.js'
 import type { PowerVerb } from '../../cluster.js'
 import { commandOn, type LocalContext, withClusterLock } from '../../context.js'
 import { writeState } from '../../home/cluster-state.js'
 import { queryApi } from '../../status/status.js'
+import { notRunning } from '../power-outcomes.js'
 import { haltedKwokNodes, pausedWorkers, setPausedWorkers } from './fleet-nodes.js'
 import { checkNotPaused } from './pause.js'
 import { connectAsSuperAdmin, openProcessCluster, type ProcessCluster } from './process-cluster.js'
@@ -67,10 +67,7 @@ export async function powerKwokNode(context: LocalContext, name: string, verb: P
 function checkRunning(cluster: ProcessCluster, nodes: readonly KwokNode[]): void {
   checkNotPaused(cluster, fleetProcess)
   const off = cluster.processes.running(fleetProcess) ? nodes.find(({ state }) => state === 'killed')?.name : fleetProcess
-  if (off)
-    throw new QuorateError('NotRunning', `${off} is not running`, {
-      remedy: `Start it with \`${commandOn(cluster.state.name, `start ${off}`)}\`.`,
-    })
+  if (off) throw notRunning(cluster.state.name, off)
 }
 
 function save({ state: before, paths }: ProcessCluster, nodes: readonly KwokNode[]): void {

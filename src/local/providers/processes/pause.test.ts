@@ -67,6 +67,15 @@ describe.skipIf(process.platform === 'win32')('pausing', () => {
     expect(simulated()).toEqual(expected)
   })
 
+  it('of the fleet keeps a worker from being reported as started', async () => {
+    run('fleet')
+    await pauseTarget(context, 'dev', 'fleet')
+    expect(await startTarget(context, 'dev', 'worker-1')).toContain('Run `quorate start fleet -c dev`')
+
+    await startTarget(context, 'dev', 'fleet')
+    expect(await startTarget(context, 'dev', 'worker-1')).toBe('worker-1 is already running.')
+  })
+
   it('degrades the cluster, and fails the commands that would wait for the process', async () => {
     run(...processNames(cluster.state))
     await pauseTarget(context, 'dev', 'cp-1')

@@ -1,6 +1,7 @@
 /** `quorate pause` and `resume`. A paused node or process keeps its state and its sockets but does nothing, like a frozen VM. */
 import { QuorateError } from '../../../base/errors.js'
 import { commandOn, type LocalContext, withClusterLock } from '../../context.js'
+import { notRunning, paused } from '../power-outcomes.js'
 import { pausedWorkers, setPausedWorkers } from './fleet-nodes.js'
 import { type ProcessCluster, openProcessCluster } from './process-cluster.js'
 import { fleetProcess, processNames } from './process-specs.js'
@@ -16,7 +17,7 @@ export async function pauseTarget(context: LocalContext, name: string, target: s
     if (isPaused(cluster, found)) return `${found.name} is already paused.`
     if (found.kind === 'worker') setPausedWorkers(cluster, [...pausedWorkers(cluster.paths), found.name])
     else cluster.processes.pause(found.name)
-    return `Paused ${found.name}. Run \`${commandOn(name, `resume ${found.name}`)}\` to resume it.`
+    return paused(name, found.name)
   })
 }
 
@@ -72,9 +73,6 @@ function runningTarget({ platform }: LocalContext, { state, processes }: Process
     })
   const isStoppedWorker = state.workers.some(({ name, stopped }) => name === found.name && stopped)
   const needed = found.kind === 'worker' && !isStoppedWorker ? fleetProcess : found.name
-  if (isStoppedWorker || !processes.running(needed))
-    throw new QuorateError('NotRunning', `${needed} is not running`, {
-      remedy: `Start it with \`${commandOn(state.name, `start ${needed}`)}\`.`,
-    })
+  if (isStoppedWorker || !processes.running(needed)) throw notRunning(state.name, needed)
   return found
 }

@@ -4,6 +4,7 @@ import { QuorateError } from '../../../base/errors.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import { commandOn, type LocalContext, withClusterLock } from '../../context.js'
 import { writeState } from '../../home/cluster-state.js'
+import { killed, killedPod, notRunning, resumedByStart } from '../power-outcomes.js'
 import { checkCas, dueCertificates, renewalMessage, replaceCertificates } from './certificates/renewal.js'
 import { writeFleetNodes } from './fleet-nodes.js'
 import { startProcess } from './launch.js'
@@ -12,7 +13,7 @@ import { keepingVolumes } from './node-volumes.js'
 import { checkNotPaused, resumeIfPaused } from './pause.js'
 import { finishMove } from './port-move.js'
 import { type ProcessCluster, openProcessCluster } from './process-cluster.js'
-import { storeProcess } from './process-specs.js'
+import { fleetProcess, storeProcess } from './process-specs.js'
 import { untilListening } from './started.js'
 import type { ClusterState } from './state.js'
 import { finishRestore } from './store/restore.js'
@@ -29,16 +30,16 @@ export async function killTarget(context: LocalContext, name: string, target: st
     const found = parseTarget(cluster.state, target)
     switch (found.kind) {
       case 'component': {
-        if (!cluster.processes.running(found.node)) throw off(name, found.node)
+        if (!cluster.processes.running(found.node)) throw notRunning(name, found.node)
         checkNotPaused(cluster, found.node)
         await killComponent(context, cluster, { node: found.node, component: found.component, timeoutMs: scaled(controlTimeoutMs) })
-        return `Killed ${target}. The kubelet on ${found.node} will restart it.`
+        return killedPod(found.component, found.node)
       }
       case 'worker':
         return setWorkerPower(cluster, { name: found.name, on: false })
       default:
-        if (!(await keepingVolumes(cluster, found.name, () => cluster.processes.kill(found.name)))) throw off(name, found.name)
-        return `Killed ${found.name}. Run \`${commandOn(name, `start ${found.name}`)}\` to start it again.`
+        if (!(await keepingVolumes(cluster, found.name, () => cluster.processes.kill(found.name)))) throw notRunning(name, found.name)
+        return killed(name, found.name)
     }
   })
 }
@@ -59,7 +60,7 @@ export async function startTarget(context: LocalContext, name: string, target: s
     const { cluster } = await finishMove(context, openProcessCluster(context, name))
     const found = parseTarget(cluster.state, target)
     if (found.kind === 'component') throw componentHasNoPower(cluster, found)
-    if (resumeIfPaused(cluster, found)) return `Resumed ${found.name}, which was paused.`
+    if (resumeIfPaused(cluster, found)) return resumedByStart(found.name)
     if (found.kind === 'worker') return setWorkerPower(cluster, { name: found.name, on: true })
     finishRestore(cluster)
     if (cluster.processes.isStopping(found.name)) await cluster.processes.stop(found.name, graceMs)
@@ -98,10 +99,6 @@ async function renewForStart(cluster: ProcessCluster, process: string, nowMs: nu
   ]
 }
 
-function off(cluster: string, name: string): QuorateError {
-  return new QuorateError('NotRunning', `${name} is not running`, { remedy: `Start it with \`${commandOn(cluster, `start ${name}`)}\`.` })
-}
-
 function componentHasNoPower({ state, paths }: ProcessCluster, { component, node }: { component: string; node: string }): QuorateError {
   const manifests = join(paths.node(node), 'etc/kubernetes/manifests')
   return new QuorateError('BadUsage', `cannot stop or start ${component}/${node}: it is a static pod, which the kubelet manages`, {
@@ -112,6 +109,7 @@ function componentHasNoPower({ state, paths }: ProcessCluster, { component, node
 }
 
 async function setWorkerPower(cluster: ProcessCluster, { name, on }: { name: string; on: boolean }): Promise<string> {
+  const wasOff = cluster.state.workers.some((worker) => worker.name === name && worker.stopped)
   const state: ClusterState = {
     ...cluster.state,
     workers: cluster.state.workers.map((worker) => {
@@ -123,5 +121,9 @@ async function setWorkerPower(cluster: ProcessCluster, { name, on }: { name: str
   writeState(cluster.paths, state)
   resumeIfPaused({ ...cluster, state }, { kind: 'worker', name })
   writeFleetNodes({ ...cluster, state })
-  return on ? `Started ${name}.` : `Powered off ${name}. Run \`${commandOn(state.name, `start ${name}`)}\` to start it again.`
+  if (!on && wasOff) return `${name} is already stopped.`
+  if (!on) return `Powered off ${name}. Run \`${commandOn(state.name, `start ${name}`)}\` to start it again.`
+  if (!cluster.processes.running(fleetProcess) || cluster.processes.isPaused(fleetProcess))
+    return `${name} is powered on, but the process that simulates it is not running. Run \`${commandOn(state.name, `start ${fleetProcess}`)}\`.`
+  return wasOff ? `Started ${name}.` : `${name} is already running.`
 }

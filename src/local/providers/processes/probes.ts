@@ -11,13 +11,13 @@ import type { LocalContext } from '../../context.js'
 import { healthOfStatus, type MemberHealth, memberHealth } from '../../status/etcd-health.js'
 import { hostedComponents } from '../../status/hosted-components.js'
 import type { ClusterProbes, HostedComponent, NodeStatus, ProcessStatus } from '../../status/probes.js'
+import { componentNames } from '../targets.js'
 import { pausedWorkers } from './fleet-nodes.js'
 import { kwokNodesOf } from './kwok-nodes.js'
 import { machinePods, manifestErrors } from './machine-access.js'
 import type { ProcessCluster } from './process-cluster.js'
 import { fleetProcess, processNames, storeProcess } from './process-specs.js'
 import type { ControlPlane, KwokNode } from './state.js'
-import { componentNames } from './targets.js'
 
 const timeoutMs = 2_000
 

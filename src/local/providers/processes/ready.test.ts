@@ -12,7 +12,7 @@ import { resources } from '../../../client/resources.js'
 import { testApiServer } from '../../../client/testdata/api-server.js'
 import type { LocalContext } from '../../context.js'
 import type { ProcessCluster } from './process-cluster.js'
-import { createBootstrapObjects, waitForNodes } from './ready.js'
+import { createBootstrapObjects, waitForHeartbeat, waitForNodes } from './ready.js'
 
 type Verb = 'create' | 'patch'
 
@@ -75,4 +75,17 @@ describe('waiting for the nodes of a new cluster', () => {
     expect((await nodes.get('', 'cp-1')).metadata.labels).toHaveProperty(['node-role.kubernetes.io/control-plane'], '')
     await stop()
   })
+})
+
+it('does not count a heartbeat from before a node restarted', async () => {
+  const renewals = ['2026-01-01T00:00:00.400000Z', '2026-01-01T00:00:00.600000Z']
+  const client = { resource: () => ({ get: async () => ({ spec: { renewTime: renewals.shift() } }) }) } as unknown as Client
+  const cluster = { state: { name: 'test' } } as ProcessCluster
+  const wait = (signal: AbortSignal): Promise<void> =>
+    waitForHeartbeat(context, cluster, client, { node: 'node-1', sinceMs: Date.parse('2026-01-01T00:00:00.500Z'), signal })
+
+  await wait(new AbortController().signal)
+
+  expect(renewals).toEqual([])
+  await expect(wait(AbortSignal.abort())).rejects.toThrow('node-1: its kubelet has sent no heartbeat')
 })

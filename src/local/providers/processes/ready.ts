@@ -8,10 +8,10 @@ import { isReady } from '../../../api/conditions.js'
 import type { KubeObject } from '../../../api/object.js'
 import { ignoreNotFound } from '../../../api/status.js'
 import type { APIService } from '../../../api/types/apiregistration-v1.js'
+import type { Lease } from '../../../api/types/coordination-v1.js'
 import type { ConfigMap, Node, Service } from '../../../api/types/core-v1.js'
-import { controlPlaneLabel } from '../../../api/well-known.js'
-import { QuorateError } from '../../../base/errors.js'
-import { slowMachineHint } from '../../../base/timeout-scale.js'
+import { controlPlaneLabel, nodeLeaseNamespace } from '../../../api/well-known.js'
+import type { QuorateError } from '../../../base/errors.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
 import { defaultStorageClass } from '../../../controllers/host-path-provisioner/manifests.js'
@@ -20,10 +20,10 @@ import { bootstrapObjects } from '../../../manifests/bootstrap-objects.js'
 import { outsideManifests } from '../../../metrics-server/manifests.js'
 import { replaceField } from '../../api/kubeconfig-fields.js'
 import { addOnObjects, createObjects, retryUntilAborted } from '../../api/objects.js'
-import { commandOn, type LocalContext } from '../../context.js'
+import type { LocalContext } from '../../context.js'
 import { apiUrl } from '../../home/cluster-state.js'
-import { quotedLines } from '../../logs/log-excerpt.js'
 import { whyNotReady } from '../../status/status.js'
+import { notReadyInTime } from '../not-ready.js'
 import { kubeletConfigText } from './kubelet-config.js'
 import { machinePods } from './machine-access.js'
 import { metricsHost } from './node-process/upstream/config.js'
@@ -167,17 +167,29 @@ export async function waitForNodes(
 function notReady({ name, workers }: ClusterState, waiting: ReadonlySet<string>, seen: ReadonlyMap<string, Node>): QuorateError {
   const [first = 'cp-1'] = waiting
   const kubelet = workers.some((worker) => worker.name === first) ? 'fleet' : `kubelet/${first}`
-  const nodes = waiting.size === 1 ? '1 node' : `${waiting.size} nodes`
-  const some = [...waiting].slice(0, 5)
-  const causes = quotedLines(
-    'Last status',
-    some.map((node) => `${node}: ${whyNotReady(seen.get(node))}`),
-  )
-  return new QuorateError(
-    'NotReady',
-    `timed out waiting for ${nodes} of cluster "${name}" to be Ready: ${some.join(', ')}${waiting.size > 5 ? ', ...' : ''}${causes}`,
-    {
-      remedy: `The cluster is still running. To find the cause, run \`quorate status ${name}\` and \`${commandOn(name, `logs ${kubelet}`)}\`. ${slowMachineHint}`,
-    },
-  )
+  const nodes = [...waiting].map((node) => ({ name: node, cause: whyNotReady(seen.get(node)) }))
+  return notReadyInTime(name, nodes, `logs ${kubelet}`)
+}
+
+interface HeartbeatWait {
+  readonly node: string
+  readonly sinceMs: number
+  readonly signal: AbortSignal
+}
+
+/** Waits until a restarted node renews its Lease. Until then, its Ready condition is the one from before it stopped. */
+export async function waitForHeartbeat(
+  { clock }: LocalContext,
+  { state }: ProcessCluster,
+  client: Client,
+  { node, sinceMs, signal }: HeartbeatWait,
+): Promise<void> {
+  const leases = client.resource<Lease>(resources.leases)
+  while (!signal.aborted) {
+    // The Lease may not exist yet, and an API server can be briefly unavailable.
+    const lease = await leases.get(nodeLeaseNamespace, node, { signal }).catch(() => undefined)
+    if (Date.parse(lease?.spec?.renewTime ?? '') >= sinceMs) return
+    await clock.sleep(pollMs, signal).catch(() => undefined)
+  }
+  throw notReadyInTime(state.name, [{ name: node, cause: 'its kubelet has sent no heartbeat since it started' }], `logs kubelet/${node}`)
 }

@@ -1,5 +1,6 @@
 /** Parses the target of a command, which is a node, a component on a node, or a process of the cluster. */
 import { QuorateError } from '../../../base/errors.js'
+import { componentNames, targetUnknown } from '../targets.js'
 import { processNames } from './process-specs.js'
 import { type ClusterState, nodeNames } from './state.js'
 
@@ -12,12 +13,6 @@ export type Target =
   | { readonly kind: 'process'; readonly name: string }
   /** A static pod of a control plane. */
   | { readonly kind: 'component'; readonly component: string; readonly node: string }
-
-const componentsOfNode = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']
-
-export function componentNames({ store }: ClusterState): string[] {
-  return store === 'stacked' ? [...componentsOfNode, 'etcd'] : componentsOfNode
-}
 
 /** Throws a QuorateError that lists the valid targets if the target is unknown. */
 export function parseTarget(state: ClusterState, text: string): Target {
@@ -37,16 +32,15 @@ export function parseTarget(state: ClusterState, text: string): Target {
 }
 
 function unknown(state: ClusterState, text: string): QuorateError {
-  const nodes = state.controlPlanes.map(({ name }) => name)
+  const nodes = nodeNames({ ...state, workers: [] })
   const names = state.workers.map(({ name }) => name)
   const workers = names.length > 3 ? [`${names[0]} to ${names.at(-1)}`] : names
-  const own = processNames(state).filter((name) => !nodes.includes(name))
-  return new QuorateError('TargetUnknown', `cluster "${state.name}" has no node, component or process named ${JSON.stringify(text)}`, {
-    remedy:
-      `Specify one of these targets:\n  Nodes: ${[...nodes, ...workers].join(', ')}\n` +
-      `  Components: ${componentNames(state).join(', ')} (with a node, as in ${componentNames(state)[0]}/${nodes[0]})\n` +
-      `  Processes: ${own.join(', ')}\n` +
-      "While the API responds, you can also kill or pause a Node that has kwok's annotation.",
+  return targetUnknown(state.name, text, {
+    nodes: [...nodes, ...workers],
+    components: componentNames(state),
+    exampleNode: nodes[0],
+    processes: processNames(state).filter((name) => !nodes.includes(name)),
+    notes: ["While the API responds, you can also kill or pause a Node that has kwok's annotation."],
   })
 }
 

@@ -32,6 +32,7 @@ import { processNames } from './process-specs.js'
 import {
   createBootstrapObjects,
   waitForMetricsApi,
+  waitForHeartbeat,
   waitForNodes,
   waitForStaticPods,
   waitForDefaultServiceAccount,
@@ -84,6 +85,7 @@ interface Prepared {
 
 interface Launched extends Prepared {
   readonly started: readonly StartedProcess[]
+  readonly launchedAtMs: number
   /** The change to the user's kubeconfig. */
   written?: WrittenContext
 }
@@ -130,7 +132,7 @@ async function launch(context: LocalContext, prepared: Prepared, options: UpOpti
   const { progress, signal } = options
   const { cluster } = prepared
   const started: StartedProcess[] = []
-  const launched: Launched = { ...prepared, started }
+  const launched: Launched = { ...prepared, started, launchedAtMs: context.clock.now() }
   try {
     await startMissing(context, cluster, (process) => started.push(process))
     const warnings = await giveAdminRsaKey(context, cluster)
@@ -168,6 +170,12 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
     await createBootstrapObjects(context, cluster, client, waiting)
     if (launched.hasMoved) await republishAddress(context, cluster, client, waiting)
     progress.done(`The API is available at ${apiUrl(cluster.state)}`)
+    const realNode = started.find(({ name }) => name === cluster.state.realNode?.name)
+    if (waitMs > 0 && realNode && !launched.created) {
+      reached('the API')
+      progress.working(`Waiting for ${realNode.name}`)
+      await waitForHeartbeat(context, cluster, client, { node: realNode.name, sinceMs: launched.launchedAtMs, signal: waiting })
+    }
     await waitForNodes(context, cluster, client, {
       signal: waiting,
       forReady: waitMs > 0,
