@@ -45,11 +45,13 @@ async function measure(): Promise<void> {
     figure('dns:   p50', p50, 'ms')
     figure('dns:   p99', p99, 'ms')
     figure('dns:   without an answer', lost, '')
-    record(what, [p50], 'ms', 'Median')
-    record(what, [p99], 'ms', '99th percentile')
+    record('median', [p50], 'ms', what)
+    record('99th percentile', [p99], 'ms', what)
+    // An overloaded server drops queries, which the latencies do not show.
+    record('lost', [lost], 'queries', what)
   }
   const bare = await start<{ port: number }>('echo', 1)
-  await paced('a program that only echoes packets', bare.said.port)
+  await paced('echo server', bare.said.port)
   bare.child.send('end')
 
   const { child: server, said } = await start<{ port: number }>('serve', 1)

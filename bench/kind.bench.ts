@@ -1,7 +1,8 @@
 /** Compares one compact node with one node of kind. */
 import { compareWithKind } from './kind/comparison.js'
+import { oneNodeTargets } from './kind/rows.js'
 
-compareWithKind(1, { answer: 3, cpuTime: 3, memory: 2, cpu: 2 }).catch((error: unknown) => {
+compareWithKind(1, oneNodeTargets).catch((error: unknown) => {
   console.error(error)
   process.exitCode = 1
 })

@@ -11,11 +11,10 @@ import type { Figures } from '../report.js'
 import { check, skip } from '../requirements.js'
 import { record } from '../results/record.js'
 import { setting } from '../settings.js'
-import { type KindRow, kindRound, kindRows, type Tool } from './round.js'
+import { kindRound, type Tool } from './round.js'
+import { type KindRow, kindRows, type Targets } from './rows.js'
 
 type Side = 'Quorate' | 'kind'
-/** The factor by which Quorate's median must be below kind's. */
-type Targets = Partial<Figures<KindRow>>
 
 const { KIND_IMAGE: image, KIND_ARCHIVE: archive, KIND_CONFIG: configFile } = process.env
 const loadTimeoutMs = 600_000

@@ -8,16 +8,7 @@ import { must, type RunOptions } from '../../test/support/programs.js'
 import { accountingGroup, groupCpuSeconds, measureUsage } from '../lab/usage.js'
 import { clock, secondsSince, total } from '../processes.js'
 import type { Figures } from '../report.js'
-
-export const kindRows = {
-  created: ['cluster created', 's'],
-  answer: ['first pod answers', 's'],
-  cpuTime: ['CPU time until then', 's'],
-  memory: ['idle memory', 'MiB'],
-  cpu: ['idle CPU', '% of a core'],
-} as const
-
-export type KindRow = keyof typeof kindRows
+import type { KindRow } from './rows.js'
 
 export interface Tool {
   /** The command that stands for `kind`. */

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** The result of every round, or only the published figure if the rounds were not recorded. */
-export type Value = readonly number[] | { readonly published: string; readonly range?: string }
+/** The result of every round. */
+export type Rounds = readonly number[]
 
 /** One row of a table. */
 export interface Figure {
@@ -11,7 +11,7 @@ export interface Figure {
   /** The requirement without its unit, such as "at most 250". */
   readonly limit?: string
   /** The values by column heading. */
-  readonly columns: Readonly<Record<string, Value>>
+  readonly columns: Readonly<Record<string, Rounds>>
 }
 
 export interface Measurements {
@@ -21,14 +21,12 @@ export interface Measurements {
 
 export interface Run extends Measurements {
   readonly commit: string
+  /** The build ID, which stays the same when only docs, tests or results change. Runs before 0.4.0 have none. */
+  readonly build?: string
   /** The commit that the column "Release" measures. */
   readonly release?: string | undefined
   readonly machine: { readonly cores: number; readonly cpu: string; readonly memoryGiB: number; readonly system: string }
   readonly node: string
-  /** True if the figures were copied from the manual. `commit` is then the commit that published them. */
-  readonly imported?: boolean
-  /** A sentence to print under the table. */
-  readonly note?: string
 }
 
 export type Runs = Readonly<Record<string, Run>>

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { arch, availableParallelism, cpus, totalmem, type } from 'node:os'
+import { buildIdOf } from '../../scripts/build-id.mjs'
 import { clock, secondsSince } from '../processes.js'
 import { prepareRelease, type Release } from '../release.js'
 import { releaseComparisons, selectBenchmarks } from '../selection.js'
@@ -44,6 +45,7 @@ function runBenchmark(name: string, program: string, commit: string | undefined,
   const measurements = JSON.parse(readFileSync(output, 'utf8')) as Measurements
   const run: Run = {
     commit: commit ?? 'uncommitted',
+    build: buildIdOf('.'),
     release: columnHeadings(measurements).includes('Release') ? release?.commit : undefined,
     machine: describeMachine(),
     node: process.versions.node,

@@ -1,7 +1,8 @@
 /** Formats recorded figures as Markdown. */
 import { median } from '../processes.js'
 import { advantage } from '../report.js'
-import type { Figure, Measurements, Run, Runs, Value } from './format.js'
+import type { Figure, Measurements, Rounds, Run, Runs } from './format.js'
+import type { Peer } from './peers.js'
 
 const unitSuffixes: Readonly<Record<string, string>> = { '/s': ' per second', '% of a core': '% of one core', times: '', nodes: '' }
 
@@ -15,31 +16,28 @@ function formatNumber(value: number, unit: string): string {
   return value.toLocaleString('en-US', { maximumFractionDigits: value < 20 ? 1 : 0 })
 }
 
-export function medianValue(value: Value): number {
-  return 'published' in value ? Number(value.published.replaceAll(',', '')) : median(value)
+export function formatMedian(rounds: Rounds, unit: string): string {
+  return withUnit(formatNumber(median(rounds), unit), unit)
 }
 
-export function formatMedian(value: Value, unit: string): string {
-  return withUnit('published' in value ? value.published : formatNumber(median(value), unit), unit)
+/** Returns the median, with the lowest and the highest round unless they print the same. */
+function formatCell(rounds: Rounds | undefined, unit: string): string {
+  if (!rounds) return ''
+  const [low, high] = [Math.min(...rounds), Math.max(...rounds)].map((each) => formatNumber(each, unit))
+  return formatMedian(rounds, unit) + (low === high ? '' : ` (${low} to ${high})`)
 }
 
-/** Returns the lowest and the highest round, or undefined if they are unknown or print the same. */
-export function formatRange(value: Value, unit: string): string | undefined {
-  if ('published' in value) return value.range
-  const [low, high] = [Math.min(...value), Math.max(...value)].map((each) => formatNumber(each, unit))
-  return low === high ? undefined : `${low} to ${high}`
+/** Returns a column's ratio to the peer, or undefined if either was not measured. */
+function ratioOf({ unit, columns }: Figure, heading: string): number | undefined {
+  const [rounds, peer] = [columns[heading], columns['Upstream']]
+  return rounds && peer ? advantage(median(rounds), median(peer), unit) : undefined
 }
 
-function formatCell(value: Value | undefined, unit: string): string {
-  if (!value) return ''
-  const range = formatRange(value, unit)
-  return formatMedian(value, unit) + (range ? ` (${range})` : '')
-}
-
-/** Returns a column's ratio to upstream, or an empty string if either was not measured. */
-function formatRatio({ unit, columns }: Figure, heading: string): string {
-  const [value, upstream] = [columns[heading], columns['Upstream']]
-  return value && upstream ? advantage(medianValue(value), medianValue(upstream), unit).toFixed(1) : ''
+/** States the outcome, because a ratio just below its target is printed as that target. */
+function formatTarget(figure: Figure, target: number | undefined): string {
+  const ratio = ratioOf(figure, 'Quorate')
+  if (ratio === undefined || target === undefined) return ''
+  return `${target} (${ratio >= target ? 'met' : 'missed'})`
 }
 
 export function columnHeadings({ figures }: Measurements): string[] {
@@ -52,27 +50,37 @@ export function markdownTable(headings: readonly string[], rows: readonly (reado
 }
 
 /** Returns the table of all figures of a run. It leaves out empty columns. */
-export function figureTable(run: Run): string {
-  type Column = readonly [heading: string, cell: (figure: Figure) => string]
+export function figureTable(run: Run, peer: Peer): string {
+  type Column = readonly [heading: string, cell: (figure: Figure, name: string) => string]
   const figures = Object.entries(run.figures)
+  const titleOf = (heading: string): string => (heading === 'Upstream' ? peer.heading : label(heading))
   const all: Column[] = [
-    ...columnHeadings(run).map((heading): Column => [heading, ({ columns, unit }) => formatCell(columns[heading], unit)]),
-    ['Ratio', (figure) => formatRatio(figure, 'Quorate')],
-    ["Release's ratio", (figure) => formatRatio(figure, 'Release')],
+    ...columnHeadings(run).map((heading): Column => [titleOf(heading), ({ columns, unit }) => formatCell(columns[heading], unit)]),
+    ['Ratio', (figure) => ratioOf(figure, 'Quorate')?.toFixed(1) ?? ''],
+    ["Release's ratio", (figure) => ratioOf(figure, 'Release')?.toFixed(1) ?? ''],
+    ['Required ratio', (figure, name) => formatTarget(figure, peer.targets?.get(name))],
     ['Requirement', ({ limit, unit }) => (limit ? withUnit(label(limit), unit) : '')],
   ]
-  const shown = all.filter(([, cell]) => figures.some(([, figure]) => cell(figure)))
-  const rows = figures.map(([name, figure]) => [label(name), ...shown.map(([, cell]) => cell(figure))])
-  return markdownTable(['Measurement', ...shown.map(([heading]) => label(heading))], rows) + (run.note ? `\n\n${run.note}` : '')
+  const shown = all.filter(([, cell]) => figures.some(([name, figure]) => cell(figure, name)))
+  const rows = figures.map(([name, figure]) => [label(name), ...shown.map(([, cell]) => cell(figure, name))])
+  return markdownTable(['Measurement', ...shown.map(([heading]) => heading)], rows)
+}
+
+function describeSource({ commit, build, release, settings }: Run): string {
+  let text = `Measured at \`${commit}\``
+  if (build) text += ` (build \`${build}\`)`
+  if (release) text += ` against the release \`${release}\``
+  if (settings['ROUNDS']) text += `, ${settings['ROUNDS']} rounds`
+  return text
 }
 
 /** Returns a list of the machines, with the commits and the benchmarks that ran on each. */
 export function sourceList(runs: Runs): string {
   const machines: Record<string, Record<string, string[]>> = {}
-  for (const [name, { machine, node, commit, release, imported, settings }] of Object.entries(runs)) {
+  for (const [name, run] of Object.entries(runs)) {
+    const { machine, node } = run
     const host = `${machine.cores} cores of \`${machine.cpu}\`, ${machine.memoryGiB} GiB, ${machine.system}, Node.js ${node}`
-    const commits = `${imported ? 'Imported from' : 'Measured at'} \`${commit}\`${release ? ` against the release \`${release}\`` : ''}`
-    const source = `${commits}${settings['ROUNDS'] ? `, ${settings['ROUNDS']} rounds` : ''}`
+    const source = describeSource(run)
     machines[host] ??= {}
     machines[host][source] = [...(machines[host][source] ?? []), `\`${name}\``]
   }

@@ -32,9 +32,30 @@ it.each([0, missedStatus])('replaces only the benchmark that finished with statu
   expect(publish(copy, 'api-server', { ...valid, status })).toEqual([])
   expect(readRuns(copy)).toEqual({ ...readRuns(root), 'api-server': run })
   const [, readme, page] = contents(copy)
-  expect(readme).toContain('| 1,200 per second | 400 per second |')
+  expect(readme).toContain('| 1,200 per second | kube-apiserver: 400 per second |')
   expect(page).toContain('| 1,200 per second (1,000 to 3,000) | 800 per second | 400 per second (300 to 500) | 3.0 | 2.0 |')
   expect(page).toContain('Node.js 24.1.0\n  - Measured at `0123abcd` against the release `4567cdef`, 3 rounds: `api-server`')
+})
+
+it('names the build that was measured', () => {
+  publish(copy, 'api-server', { ...valid, run: { ...run, build: '89abcdef' } })
+
+  expect(contents(copy)[2]).toContain('Measured at `0123abcd` (build `89abcdef`) against')
+})
+
+it('publishes a comparison with kind that misses a target, and says which', () => {
+  const figures = {
+    'first pod answers': { unit: 's', columns: { Quorate: [30], Upstream: [89] } },
+    'idle memory': { unit: 'MiB', columns: { Quorate: [250], Upstream: [500] } },
+  }
+
+  expect(publish(copy, 'kind', { ...valid, run: { ...run, figures }, status: missedStatus })).toEqual([])
+
+  const [, readme, page] = contents(copy)
+  expect(readme).toContain('| 30 s | kind, locally built image: 89 s |')
+  expect(page).toContain('| Measurement | Quorate | kind | Ratio | Required ratio |')
+  expect(page).toContain('| First pod answers | 30 s | 89 s | 3.0 | 3 (missed) |')
+  expect(page).toContain('| Idle memory | 250 MiB | 500 MiB | 2.0 | 2 (met) |')
 })
 
 it.each<[string, Partial<Attempt>]>([

@@ -1,0 +1,39 @@
+/** The README's table, which compares a few of Quorate's medians with those of its peers. */
+import type { Run, Runs } from './format.js'
+import { formatMedian, markdownTable } from './tables.js'
+
+interface Row {
+  readonly title: string
+  readonly benchmark: string
+  readonly figure: string
+  readonly peer: string
+}
+
+const kwok = 'Kubernetes with kwok'
+const kind = 'kind, locally built image'
+
+const rows: readonly Row[] = [
+  { title: 'First simulated app, with three etcd members each', benchmark: 'up-stacked', figure: 'first app Available', peer: kwok },
+  { title: "First simulated app, with Quorate's single-process store", benchmark: 'up', figure: 'first app Available', peer: kwok },
+  { title: 'Idle memory of that cluster', benchmark: 'up', figure: 'idle memory', peer: kwok },
+  { title: 'Pod creations by 64 clients', benchmark: 'api-server', figure: 'creates by 64 clients', peer: 'kube-apiserver' },
+  { title: 'First real pod, on one compact node', benchmark: 'kind', figure: 'first pod answers', peer: kind },
+  { title: 'Idle memory of that node', benchmark: 'kind', figure: 'idle memory', peer: kind },
+]
+
+function medianOf(run: Run, name: string, column: string): string {
+  const figure = run.figures[name]
+  const rounds = figure?.columns[column]
+  if (!rounds) throw new Error(`The README needs "${name}" for ${column}. If that figure was renamed, update bench/results/readme.ts.`)
+  return formatMedian(rounds, figure.unit)
+}
+
+/** Leaves out the rows of a benchmark that has no published run, so that the others can be published before it. */
+export function readmeTable(runs: Runs): string {
+  const cells = rows.flatMap(({ title, benchmark, figure, peer }) => {
+    const run = runs[benchmark]
+    if (!run) return []
+    return [[title, medianOf(run, figure, 'Quorate'), `${peer}: ${medianOf(run, figure, 'Upstream')}`]]
+  })
+  return markdownTable(['Measurement', 'Quorate', 'Peer'], cells)
+}
