@@ -35,15 +35,20 @@ function resultRow(stage: Stage): string {
   return row([...cells, spans([build]), finishedAt.slice(0, 10), outcome])
 }
 
+/** The suites that have no result share a row, because the table of suites already has their estimates. */
+function rotationRows(): string[] {
+  const rotating = rotation(results)
+  const rows = rotating.filter(({ name }) => results[name]).map(resultRow)
+  const notRun = rotating.filter(({ name }) => !results[name]).map(({ name }) => name)
+  if (notRun.length > 0) rows.push(row([spans(notRun), 'In rotation', '', '', '', 'Not run']))
+  return rows
+}
+
 test('the tables in docs/internals/test-suites.md are up to date', async () => {
   const text = readFileSync(page, 'utf8')
   const tables = [
     ['| Suite | Tests | Needs | Minutes | Options |', '|---|---|---|--:|---|', ...suites.map(suiteRow)],
-    [
-      '| Stage | Runs | Minutes | Build | Date | Result |',
-      '|---|---|--:|---|---|---|',
-      ...[...stages, ...rotation(results)].map(resultRow),
-    ],
+    ['| Stage | Runs | Minutes | Build | Date | Result |', '|---|---|--:|---|---|---|', ...stages.map(resultRow), ...rotationRows()],
   ]
 
   expect(text.match(generated)).toHaveLength(tables.length)
