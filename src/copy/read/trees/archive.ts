@@ -42,7 +42,7 @@ export function archiveTree(input: string | Buffer, source: string): Tree | unde
   return { isArchive: true, files: () => filesOf(entriesOf(archive), archive) }
 }
 
-function formatOf(head: Buffer, source: string): typeof tarEntries | undefined {
+function formatOf(head: Buffer, source: string): ((archive: Archive) => AsyncGenerator<Entry>) | undefined {
   const start = head.toString('hex', 0, 32)
   if (start.startsWith('1f8b')) return gzipEntries
   if (/^504b0[357]/.test(start)) return zipEntries
