@@ -56,10 +56,11 @@ export async function baselineOf(copy: ClusterCopy, changes: readonly UnknownObj
     const rejected = await install(simulation, seed.manifests)
     const installed = changes.length > 0 && seed.manifests.length > 0 ? await startAtRest(simulation, first) : first
     if (changes.length > 0) await applyChanges(simulation, applied.manifests)
-    const start = await startAtRest(simulation, first)
+    const gaps = [...seed.gaps, ...applied.gaps, ...rejected]
+    const start = await startAtRest(simulation, { ...first, contents: { ...first.contents, gaps } })
     const rollouts = unfinishedRollouts({ simulation, manifests, before: installed.inventory, after: start.inventory })
     const disconnected = manifests.length > 0 ? disconnectedServices(installed, start) : []
-    return { start, rollouts, gaps: [...seed.gaps, ...applied.gaps, ...rejected, ...disconnected] }
+    return { start, rollouts, gaps: [...gaps, ...disconnected] }
   } finally {
     await simulation.stop()
   }

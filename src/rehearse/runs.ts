@@ -69,7 +69,7 @@ function runsNeeded({ scenario, hasControlPlane, runsMax, contendedDrainRunsMax 
 async function playRun({ player, scenario, groups, hasControlPlane, runsMax, onProgress }: RunsOptions, number: number): Promise<Run> {
   onProgress(`run ${number}`)
   const simulation = await player.next()
-  const { observer, inventory } = simulation
+  const { observer } = simulation
   const { type, nodes } = scenario
   const onNode = (done: number): void => onProgress(`run ${number}, node ${done + 1} of ${nodes.length}`)
   const onStep = (): void => onProgress(`run ${number}, at ${duration(observer.activeSeconds)}`)
@@ -80,7 +80,7 @@ async function playRun({ player, scenario, groups, hasControlPlane, runsMax, onP
   const isContended = [...observer.histories.values()].some(({ wasPreempted, unschedulable }) => wasPreempted || unschedulable)
   const effects = admissionEffects(simulation)
   const observed = workloadResults(playedOf({ simulation, scenario, hasControlPlane, isBlocked: blockers.length > 0 }), groups)
-  const results = drained ? withUpgradeRisks(inventory, scenario, drained, observed) : observed
+  const results = drained ? withUpgradeRisks(simulation, scenario, drained, observed) : observed
   const workloads = await withShortage(simulation, results, groups, runsMax < runsForRaces)
   return { simulatedSeconds, isContended, blockers, upgrade: drained?.upgrade, effects, workloads }
 }

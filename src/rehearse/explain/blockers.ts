@@ -93,7 +93,7 @@ async function explain(simulation: Simulation, leftover: Leftover, rules: DrainR
 function explainRejection(message: string): Explanation {
   const reason = `The API server rejects the eviction: ${message.replace(/\.$/, '')}.`
   if (message.includes('failed calling webhook'))
-    return { reason, fix: 'Run two replicas of the server of the webhook, with a PodDisruptionBudget.' }
+    return { reason, fix: 'Run two replicas of the server of the webhook, with a single PodDisruptionBudget.' }
   if (message.includes('AdmissionPolicy'))
     return { reason, fix: "Meet the policy's condition before the drain, or exempt the pod from it." }
   return { reason, fix: 'Resolve that error before the drain.' }

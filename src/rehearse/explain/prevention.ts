@@ -7,7 +7,7 @@ import { isInferred } from '../../copy/seed/inferred.js'
 import type { Workload } from '../inventory.js'
 import { asSentence, sentences } from '../phrases.js'
 import { needsMajority, type ReplicaGroup, replicasKept } from '../services/groups.js'
-import { budgetAdvice } from './budget-advice.js'
+import { budgetAdvice, hasOmittedBudget } from './budget-advice.js'
 import type { Played } from './played.js'
 import { operatorKindOf } from './unknowns.js'
 
@@ -37,7 +37,7 @@ export function preventionOf(played: Played, group: ReplicaGroup, workload: Work
     return { fix: 'Its volume serves one node at a time. If it can replicate its data, run replicas with volumes of their own.' }
   const isTied = scenario.type === 'lose' && group.total > 1 && claims.some(({ volume }) => volume?.spec?.nodeAffinity)
   const fix = sentences(
-    scenario.type === 'drain' ? againstDrain(group) : againstLoss(played, group, workload),
+    scenario.type === 'drain' ? againstDrain(played, group, workload) : againstLoss(played, group, workload),
     group.total === 1 && `The application must support a second replica${hasSingleWriter ? ', and replicate its data' : ''}.`,
     known.length < claims.length && 'First check whether several nodes can use its volumes.',
     isTied && 'Existing replicas stay with their volumes, so first migrate those that must move to new volumes.',
@@ -46,9 +46,9 @@ export function preventionOf(played: Played, group: ReplicaGroup, workload: Work
   return { fix, fixType: 'redundancy' }
 }
 
-function againstDrain(group: ReplicaGroup): string {
+function againstDrain({ simulation }: Played, group: ReplicaGroup, { namespace }: Workload): string {
   const { total, needed, budgets } = group
-  const change = budgetAdvice(budgets, group.members.length)
+  const change = budgetAdvice(budgets, { workloads: group.members.length, mayHaveBudget: hasOmittedBudget(simulation.gaps, namespace) })
   if (total <= needed) {
     const replicas = needsMajority(group) ? 3 : needed + 1
     const isBudgetRight = budgets.some((budget) => replicasKept(budget, replicas) === replicas - 1)

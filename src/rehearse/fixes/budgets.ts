@@ -2,7 +2,7 @@
 import type { PodDisruptionBudget } from '../../api/types/policy-v1.js'
 import type { ScenarioResult } from '../../availability/rehearsal.js'
 import { quorumOf, toleratedLosses } from '../../base/quorum.js'
-import { budgetAdvice } from '../explain/budget-advice.js'
+import { budgetAdvice, hasOmittedBudget } from '../explain/budget-advice.js'
 import { isServing } from '../inventory.js'
 import { asSentence, sentences } from '../phrases.js'
 import { replicasKept } from '../services/groups.js'
@@ -19,7 +19,7 @@ export function budgetChanges(subject: Subject, replicas: number, drains: readon
   if (others.length > 0 || selectsOthers(subject, (budget ?? subject.object).spec?.selector)) return undefined
   if (workload.ready < subject.replicas) return budget && unhealthyEviction(subject, budget, drains)
   if (replicas <= needed) return undefined
-  if (!budget) return hasOmittedBudget(subject) ? undefined : [newBudget(subject)]
+  if (!budget) return hasOmittedBudget(start.contents.gaps, workload.namespace) ? undefined : [newBudget(subject)]
 
   const kept = replicasKept(budget, replicas)
   if (kept >= needed && kept < replicas) return []
@@ -39,12 +39,6 @@ export function budgetChanges(subject: Subject, replicas: number, drains: readon
       ),
     },
   ]
-}
-
-/** A budget that could not be loaded may select the same pods, and two budgets would block every eviction. */
-function hasOmittedBudget({ start, workload }: Subject): boolean {
-  const omitted = start.contents.gaps.filter((gap) => gap.kind === kind).flatMap((gap) => gap.omitted ?? [])
-  return omitted.some(({ namespace }) => !namespace || namespace === workload.namespace)
 }
 
 function majorityCaveat({ workload, replicas, needed }: Subject): string | undefined {

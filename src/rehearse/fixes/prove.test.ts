@@ -114,3 +114,18 @@ test('no patch adds a field that the cluster lacks, or a budget next to one that
   expect(resultOf(rehearsal, 'web').outcome).toBe('interrupted')
   expect(rehearsal.fixes).toEqual([])
 })
+
+test('no advice or patch adds a budget in a namespace whose own could not be applied', async () => {
+  const budgets = [
+    { ...budget('old', { maxUnavailable: 1 }), apiVersion: 'policy/v1beta1', metadata: { name: 'old', namespace: 'old' } },
+    { ...budget('invalid', { maxUnavailable: 1, minAvailable: 1 }), metadata: { name: 'invalid', namespace: 'invalid' } },
+  ]
+  const apps = ['old', 'invalid', 'exposed'].map((name) => app(name, { namespace: name, zone: 'a' }))
+
+  const rehearsal = await prove([node('a1'), node('b1'), ...apps, ...budgets], { drain: ['node=a1'] })
+
+  for (const name of ['old', 'invalid'])
+    expect(resultOf(rehearsal, name)?.fix).toContain('check whether a PodDisruptionBudget that was not rehearsed')
+  expect(resultOf(rehearsal, 'exposed')?.fix).toContain('Add a PodDisruptionBudget')
+  expect(idsOf(rehearsal)).toEqual(['exposed'])
+})

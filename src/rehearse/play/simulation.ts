@@ -12,6 +12,7 @@ import type { Client } from '../../client/client.js'
 import type { Lister } from '../../client/informer.js'
 import type { InformerFactory } from '../../client/informers/informers.js'
 import { resources } from '../../client/resources.js'
+import type { Gap } from '../../copy/copy.js'
 import type { Seed } from '../../copy/seed/seed.js'
 import { bodyOf } from '../../sdk/runtime/activity.js'
 import { masterUser } from '../../sdk/runtime/control-plane.js'
@@ -57,6 +58,7 @@ const userName = 'quorate-rehearse'
 
 export class Simulation {
   readonly inventory: Inventory
+  readonly gaps: readonly Gap[]
   readonly clock: VirtualClock
   readonly runtime: Runtime
   readonly client: Client
@@ -128,6 +130,7 @@ export class Simulation {
     ending: AbortController,
   ) {
     this.inventory = start.inventory
+    this.gaps = start.contents.gaps
     this.replacements = start.replacements
     this.#ending = ending
     this.runtime = parts.runtime

@@ -2,10 +2,11 @@
 import { keyOf } from '../../api/object.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import type { ReadyCount, WorkloadResult } from '../../availability/rehearsal.js'
-import { budgetAdvice } from '../explain/budget-advice.js'
+import { budgetAdvice, hasOmittedBudget } from '../explain/budget-advice.js'
 import { type Inventory, isBatchPod, isEvictable, isServing, workloadId } from '../inventory.js'
 import { asSentence, sentences, someOf } from '../phrases.js'
 import type { Drained } from '../play/drain.js'
+import type { Simulation } from '../play/simulation.js'
 import type { Scenario } from '../scenarios.js'
 import { disruptionsAllowedFor, fullestFirst, stagesOf } from './order.js'
 import type { Pool } from './pools.js'
@@ -17,7 +18,7 @@ interface Sequence {
 }
 
 export function withUpgradeRisks(
-  inventory: Inventory,
+  simulation: Simulation,
   { pools }: Scenario,
   { steps }: Drained,
   results: readonly WorkloadResult[],
@@ -27,7 +28,7 @@ export function withUpgradeRisks(
   const unordered = pools.filter(({ provider }) => provider.order !== 'zone-then-age')
   return results.map((result) => {
     const removal = forced.get(workloadId(result))
-    if (!removal) return inWorstOrder(inventory, unordered, steps, result) ?? result
+    if (!removal) return inWorstOrder(simulation, unordered, steps, result) ?? result
     const fix = result.outcome === 'down' ? result.fix : removal.fix
     return { ...result, reason: sentences(result.reason, removal.reason), fix }
   })
@@ -35,7 +36,7 @@ export function withUpgradeRisks(
 
 /** No number of runs covers every order in a large cluster, so this applies the times of one run to the workload's worst order. */
 function inWorstOrder(
-  inventory: Inventory,
+  { inventory, gaps }: Simulation,
   pools: readonly Pool[],
   steps: readonly Step[],
   result: WorkloadResult,
@@ -60,6 +61,7 @@ function inWorstOrder(
   const nodes = someOf(sequence.batches.flat().map(keyOf))
   const manner = isTogether ? 'at once' : 'in a row before a new replica is ready'
   const fewest = pods.length - Math.min(allowed, sequence.evicted)
+  const budgets = pods.flatMap((pod) => inventory.budgetsOf(pod))
   return {
     ...result,
     outcome: 'interrupted',
@@ -67,7 +69,7 @@ function inWorstOrder(
     interruptedSeconds,
     replicas: { ...replicas, fewest },
     reason: sentences(result.reason, `But the upgrade can drain ${nodes} ${manner}, which leaves ${fewest} of ${replicas.total}.`),
-    fix: asSentence(budgetAdvice(pods.flatMap((pod) => inventory.budgetsOf(pod)))),
+    fix: asSentence(budgetAdvice(budgets, { mayHaveBudget: hasOmittedBudget(gaps, workload.namespace) })),
     fixType: 'redundancy',
   }
 }
