@@ -160,7 +160,7 @@ export class ContainerStarts {
       environment,
       mounts,
       devices,
-      grants,
+      grants: await Promise.all(grants.map(async (grant) => ({ ...grant, mounts: await keepReadOnly(grant.mounts) }))),
       node,
       imageRef: image.id,
       users: sandboxConfig.linux.securityContext.namespaceOptions.usernsOptions,
