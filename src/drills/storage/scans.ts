@@ -36,8 +36,11 @@ export const scans: Drill = task({
       ].join('\n'),
     ],
   },
-  inject: (context) =>
-    create(
+  async inject(context) {
+    // The user can delete or replace the class before the check.
+    const standard = await lookUpGlobal(context, resources.storageClasses, 'standard')
+    if (standard) context.notes.set('provisioner', standard.provisioner)
+    await create(
       context,
       claim('scans', name),
       app({
@@ -46,13 +49,16 @@ export const scans: Drill = task({
         container: { volumeMounts: [{ name: 'scans', mountPath: '/scans' }] },
         pod: { volumes: [{ name: 'scans', persistentVolumeClaim: { claimName: 'scans' } }] },
       }),
-    ),
+    )
+  },
   async evaluate(context) {
     const created = await lookUpGlobal(context, resources.storageClasses, name)
     const standard = (await lookUpGlobal(context, resources.storageClasses, 'standard')) ?? created
+    // A drill that an earlier release started has no note.
+    const provisioner = context.notes.get('provisioner') ?? standard?.provisioner
     const pod = (await lookUp(context, resources.deployments, 'scans'))?.spec?.template.spec
     const volume = await provisionedVolume(context, claimAt(pod, 'scans', '/scans', 'write'))
-    const isProvisioned = volume?.spec?.storageClassName === name && created?.provisioner === standard?.provisioner
+    const isProvisioned = volume?.spec?.storageClassName === name && created?.provisioner === provisioner
     return {
       goals: [
         [created?.volumeBindingMode === 'WaitForFirstConsumer', `no StorageClass ${name} waits for the scheduler`],
