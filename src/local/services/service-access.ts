@@ -3,6 +3,7 @@
  * It runs in the process that stands between this machine and the pods: the real node's, or a lab's gateway.
  */
 import type { Socket } from 'node:net'
+import { internalIps } from '../../api/node-addresses.js'
 import type { Node, Pod, Service } from '../../api/types/core-v1.js'
 import type { Cancel } from '../../base/clock.js'
 import type { ComponentDeps } from '../../base/component.js'
@@ -99,11 +100,7 @@ function watchCluster({ kubeconfig, tunnel, node }: ServiceAccessConfig, deps: C
   informers.start()
   return {
     forwards: () => clusterForwards(services.list(), pods ? viaPodPort(pods.list()) : viaNodePort),
-    nodeAddresses: () =>
-      nodes
-        .list()
-        .flatMap(({ status }) => status?.addresses ?? [])
-        .flatMap(({ type, address }) => (type === 'InternalIP' ? address : [])),
+    nodeAddresses: () => nodes.list().flatMap(internalIps),
     close() {
       informers.stop()
       return client.close()
