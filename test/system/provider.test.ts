@@ -35,12 +35,15 @@ describe('the providers', () => {
     expect(quorate(['provider', 'vagrant', '--box-url=']).stderr).toContain('Expected a non-empty value')
   })
 
-  it('use another box for libvirt only if no box is specified', () => {
-    const hasOverride = (...flags: string[]) => {
-      expect(quorate(['provider', 'vagrant', '--dir=box', '--force', '--package=example', ...flags]).status).toBe(0)
-      return readFileSync(join(dir, 'box/Vagrantfile'), 'utf8').includes('override.vm.box')
-    }
-    expect([hasOverride(), hasOverride('--box=bento/debian-12'), hasOverride('--box-url=a.box')]).toEqual([true, false, false])
+  it.each([
+    { name: 'use another box for libvirt if no box is specified', flags: [], hasOverride: true },
+    { name: 'use the box of --box for libvirt too', flags: ['--box=bento/debian-12'], hasOverride: false },
+    { name: 'use the box of --box-url for libvirt too', flags: ['--box-url=a.box'], hasOverride: false },
+  ])('$name', ({ flags, hasOverride }) => {
+    const { status } = quorate(['provider', 'vagrant', '--dir=box', '--force', '--package=example', ...flags])
+
+    expect(status).toBe(0)
+    expect(readFileSync(join(dir, 'box/Vagrantfile'), 'utf8').includes('override.vm.box')).toBe(hasOverride)
   })
 
   it('ask for a box if none is specified', () => {
