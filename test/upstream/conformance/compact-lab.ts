@@ -38,7 +38,11 @@ export async function openCompactLab(images: readonly TestImage[], signal: Abort
   const kind = (args: readonly string[], input = '') =>
     must(process.execPath, [join(packageDir, 'bin/quorate-kind.js'), ...args], { env, input, timeoutMs })
   const close = async () => {
-    await kind(['delete', 'cluster']).finally(() => engine.close())
+    try {
+      await kind(['delete', 'cluster'])
+    } finally {
+      await engine.close()
+    }
     rmSync(home, { recursive: true })
   }
   try {
