@@ -47,7 +47,7 @@ export const notAnApiServer: Check<{ readonly server: string; readonly response:
   ...connection,
   async run({ server, response: { status, headers } }) {
     const evidence = [`GET /api returned HTTP ${status}${status === 200 ? ' without a list of API versions' : ''}`]
-    // The query of a login URL can contain session tokens.
+    // Drop the query, because that of a login URL can contain session tokens.
     const target = status >= 300 && status < 400 ? headers.location?.replace(/[?#].*/, '') : undefined
     const problem = target
       ? {
@@ -102,7 +102,7 @@ async function findProblem(access: Connection): Promise<Problem> {
   }
 }
 
-/** `quorate up` renews the certificates of a local cluster unless it is a lab, whose hosts run programs. */
+/** Advises `quorate up`, which renews the certificates of a local cluster unless it is a lab, whose hosts run programs. */
 function renewedByUp({ local }: Connection): Advice | undefined {
   if (local?.cluster === undefined || local.hosts.some(({ view }) => view?.canRun)) return undefined
   return { remedy: "Renew the cluster's certificates.", commands: [sh`quorate up ${local.cluster}`] }

@@ -17,7 +17,7 @@ export function customGroupOf(apiVersion: unknown): Pick<Subject, 'group'> {
   return group === undefined || builtinResources().some((each) => each.group === group) ? {} : { group }
 }
 
-/** The caller passes the kind, because the items of a list omit it. */
+/** Returns the subject of an object. The caller passes the kind, because the items of a list omit it. */
 export function subjectOf(kind: string, { metadata }: KubeObject): Subject {
   return { kind, namespace: metadata.namespace ?? '', name: metadata.name ?? '' }
 }

@@ -1,7 +1,7 @@
 import { redact } from './host/redact.js'
 
 const lineMax = 300
-/** The end of a wrapped error often has its root cause. */
+/** The number of characters that stay at the end of a long line, where a wrapped error often has its root cause. */
 const endKept = 100
 
 /** Joins the text into one line, and shortens it for a terminal. */

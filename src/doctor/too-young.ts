@@ -90,7 +90,7 @@ function hasError(pod: Pod): boolean {
   return statusesOf(pod).some(({ state }) => state?.terminated?.exitCode || errorReason.test(state?.waiting?.reason ?? ''))
 }
 
-/** A pod that is still starting has been unready since before its containers ran. */
+/** Returns whether the pod became unready while its containers ran. A pod that is still starting has been unready since before. */
 function hasLostReadiness(pod: Pod): boolean {
   const unreadyAtMs = Date.parse(findCondition(pod, 'Ready')?.lastTransitionTime ?? '')
   return statusesOf(pod).some(({ ready, state }) => !ready && unreadyAtMs - Date.parse(state?.running?.startedAt ?? '') > statusLagMs)

@@ -11,7 +11,7 @@ export const retryMaxMs = 20 * 60_000
 
 const advisoryReason = /Violation|Audit|Deprecat|Vulnerab|Complian|Recommend|Drift|Dryrun|WarningAdmission|HintsDisabled|DNSConfigForming/i
 const auditor = /audit|scan/
-/** The controller has lost a race, and tries again. */
+/** Matches the error of a controller that has lost a race, and tries again. */
 export const lostRace = /the object has been modified|cache is out of date/
 
 /** Returns whether the warning is a remark that stops nothing, such as the result of an audit. */

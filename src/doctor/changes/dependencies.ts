@@ -21,7 +21,7 @@ export type Dependencies = ReadonlyMap<string, ReadonlySet<string>>
 export function wordsOf(value: unknown): readonly string[] {
   if (typeof value === 'string') return value.split(/[^\w.-]+/).flatMap((word) => [word, word.split('.')[0] ?? ''])
   if (typeof value !== 'object' || value === null) return []
-  // Neighbors share labels and images without depending on each other.
+  // Skip labels and images, which neighbors share without depending on each other.
   return Object.entries(value).flatMap(([key, inner]) => (key === 'labels' || key === 'image' ? [] : wordsOf(inner)))
 }
 
@@ -39,9 +39,9 @@ export function dependenciesOf(members: readonly Member[]): Dependencies {
       continue
     }
     for (const word of new Set(wordsOf(contentOf(object)))) {
-      // A word with a dot can be the address of a Service in another namespace.
+      // Keep every word with a dot, because it can be the address of a Service in another namespace.
       if (links.has(word) || word.includes('.')) links.get(name)?.add(word)
-      // A binding serves its ServiceAccount, and a custom resource can create the object that it names.
+      // Add the reverse link, because a binding serves its ServiceAccount, and a custom resource can create the object that it names.
       if (isCustom || kind.endsWith('RoleBinding')) links.get(word)?.add(name)
     }
     if (kind !== 'Service') continue

@@ -35,7 +35,7 @@ function builtinDisclosure(root: Schema, redactor: Redactor): Disclosure {
   return {
     showsItem: () => true,
     showsValue(path, value) {
-      // A recorded manifest can have fields and types that the API server never accepted.
+      // Check the schema, because a recorded manifest can have fields and types that the API server never accepted.
       const schema = path.reduce<Schema | undefined>(schemaOfStep, root)
       if (schema?.kind !== 'scalar') return schema !== undefined && typeof value === 'object'
       if (typeof value === 'object') return value === null

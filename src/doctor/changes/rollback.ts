@@ -18,7 +18,7 @@ export function rollbackOf(cluster: Snapshot, { subject, atMs = 0, rollback }: C
   const affected = cluster.pods.filter(isPodActive).filter(keepsChange)
   const restarts = affected.flatMap((pod) => {
     const owner = cluster.workloadOf(pod)
-    // A StatefulSet does not replace a pod that is not ready.
+    // Delete the pod, because a StatefulSet does not replace one that is not ready.
     if (owner.kind === 'StatefulSet' && !isReady(pod)) return [kubectlOn('delete', subjectOf('Pod', pod))]
     return hasRollouts(owner) ? [kubectlOn('rollout restart', owner)] : []
   })

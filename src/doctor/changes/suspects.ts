@@ -91,7 +91,7 @@ function suspectOf(change: ReportedChange, history: History, isRelated: boolean,
   const isNamed = (each: Difference): boolean => !each.path.includes('metadata') && isMentioned(each, terms)
   const mentioned = change.differences.filter(isNamed)
   const differences = [...mentioned, ...change.differences.filter((each) => !isNamed(each) && !history.isRoutine(each))]
-  // A workload without a new revision has only been scaled, restarted or labeled.
+  // Ignore a workload without a new revision, which has only been scaled, restarted or labeled.
   const isOnlyScaled = hasRollouts(subject) && (object as Deployment | undefined)?.spec?.replicas !== 0
   if (verb === 'changed' && differences.length === 0 && (change.differences.length > 0 || isOnlyScaled)) return undefined
   const isAmong = (some: readonly Subject[]): boolean => some.map(subjectText).includes(subjectText(subject))
@@ -99,9 +99,9 @@ function suspectOf(change: ReportedChange, history: History, isRelated: boolean,
   const isInError = isAmong(needs) || (failure.words.has(subject.name) && !subjects.some(({ name }) => name === subject.name))
   const isUsed = pods.some((pod) => uses(pod, subject))
   const isIndirect = pods.length > 0 && !isOwn && !isInError
-  // Neither a server nor the value of a setting can keep a container from starting.
+  // Rule out indirect changes if no pod has run, because neither a server nor the value of a setting can prevent a start.
   if (isIndirect && !pods.some(hasRun) && !(isUsed && failure.words.has(subject.name))) return undefined
-  // A pod does not depend on the Service or Ingress in front of it, although they often have its name.
+  // Rule out the Service or Ingress in front of a pod, which often has its name but is no dependency.
   const isInFront = (subject.kind === 'Service' || subject.kind === 'Ingress') && subjects.some(({ name }) => name === subject.name)
   if (isIndirect && isInFront && !failure.words.has(subject.name)) return undefined
   const isMaterial = differences.length > 0 || verb !== 'changed'

@@ -19,7 +19,7 @@ export function otherPort({ all, container }: Settings, wanted: number | string)
     const number = listening.exec(`${name || flag} ${value}`)?.[1]
     return number ? [{ number, source }] : []
   })
-  // A port that the container declares has another purpose.
+  // Prefer an undeclared port, because one that the container declares has another purpose.
   const meant =
     listeners.find(({ number }) => !container.ports?.some(({ containerPort }) => String(containerPort) === number)) ?? listeners[0]
   return meant && `${meant.source} sets port ${meant.number} instead of ${port === wanted ? '' : 'containerPort '}${port}`

@@ -56,7 +56,7 @@ export function linked(incidents: readonly Incident[], others: readonly Found[],
   })
 }
 
-/** Failures precede logged errors. Then come those closest to their change. */
+/** Sorts failures before logged errors, and then by the weight of the evidence against their change. */
 function byCloseness(a: Incident, b: Incident): number {
   const isLogged = ({ finding }: Incident): number => Number(finding.isLogged ?? false)
   const weight = ({ finding }: Incident): number => finding.culprit?.weight ?? 0

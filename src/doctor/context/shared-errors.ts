@@ -8,7 +8,7 @@ import { factOf, isFailedConnection } from '../logs/facts.js'
 import { errorSignature } from '../logs/signature.js'
 import { statusesOf } from '../workloads.js'
 
-/** Programs fail with "exit status 1" or "startup failed" for any reason. */
+/** An error needs this many words to be compared, because programs log "exit status 1" or "startup failed" for any reason. */
 const wordsMin = 4
 const address = /^[\w.-]+:\d+$/
 /** Matches an address that means the same in every namespace. A resolver, a loopback address or "db-0.db" identifies no server. */
@@ -22,7 +22,7 @@ export function errorKeyOf({ about, evidence, isLogged, isLatent }: Finding, pod
   const words = errorSignature(line).split(' ')
   const scope = words.some((word) => globalAddress.test(word)) ? '' : about[0]?.namespace
   const servers = words.filter((word) => address.test(word) && globalAddress.test(word))
-  // Each client library has its own words for a server that does not respond.
+  // Compare only the address, because each client library has its own words for a server that does not respond.
   if (servers.length > 0 && isFailedConnection(factOf(line))) return servers.join()
   return words.length < wordsMin ? undefined : `${scope}/${words.join(' ')}`
 }

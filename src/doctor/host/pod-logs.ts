@@ -25,7 +25,7 @@ export async function lastLinesOn(view: HostView, component: string): Promise<re
       return last ? [{ path: `${directory}/${last.name}`, modifiedMs: last.modifiedMs }] : []
     }),
   )
-  // The logs of a pod that an upgrade replaced can still exist.
+  // Take the newest, because the logs of a pod that an upgrade replaced can still exist.
   const [newest] = runs.flat().sort((a, b) => b.modifiedMs - a.modifiedMs)
   const text = newest ? await view.file(newest.path) : undefined
   return asCriLog(text ?? '')

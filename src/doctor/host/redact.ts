@@ -72,7 +72,7 @@ function publicHalf(pem: string): string {
   }
 }
 
-/** The end of a log or of a large file can start in the middle of a key. */
+/** Removes the rest of a key without its header, because the end of a log or of a large file can start in the middle of one. */
 function withoutKeyEnds(text: string): string {
   const parts = text.split(keyEnd)
   return parts

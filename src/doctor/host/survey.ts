@@ -13,7 +13,7 @@ import { type HostView, watchedView } from './view.js'
 import { certifiedName, registeredName } from './worker/kubeconfig.js'
 import { kubeadmPaths, kubeletSetup } from './worker/kubelet-setup.js'
 
-/** The certificate has the name of the Node even if the hostname has changed since the host joined. */
+/** Describes a host. It takes the Node's name from the kubelet's certificate, because the hostname may have changed since the join. */
 export async function surveyHost(view: HostView): Promise<Host> {
   // No check repeats the probes of the static pods, so their failures are noted here.
   const failures: string[] = []

@@ -50,7 +50,7 @@ const outbound =
   /upstream(?![_"])|\bdial\b|connect(?:ing|ion)? to\b(?! client)|\bcall|returned|respon(?:ded|se from)|\w "?https?:\/\/|serviceaccount|\/apis\/|\/api\/v1\/(?:namespaces|nodes|pods)/i
 /** The rest of a line of an access log. Its path and referrer are the client's words. */
 const accessRecord = /"[A-Z]+ \/\S* HTTP\/[\d.]+" \d{3}.*/
-/** An access log starts with the client's address. A scanner's request may have no method. */
+/** Recognizes an access log by the client's address at its start, because a scanner's request may have no method. */
 const fromAddress = /^(?:\S+\[\d+\]: )?[\da-f]*[.:][\da-f.:]+ (?:- \S+ )?\[/
 const lostClient = anyOf(
   /handshake error from|SSL handshake failure|while SSL handshaking|failed authentication with|InvalidReceiveException/,
@@ -63,7 +63,7 @@ const lostClient = anyOf(
 const rejection =
   /unauthori[sz]ed|unauthenticated|forbidden|(?<!permission )denied|reject|declined|invalid|malformed|expired|bad request|not found|mismatch|rate limit|(?:login|auth\w*|validation) fail|failed (?:login|password)|broken pipe|reset by peer/i
 const namesClient = /\b(?:from|client|remote|ip)(?:_?(?:ip|addr))?\W{1,4}\d+\.\d+\.\d|\bfrom client\b/i
-/** A database logs the mistakes of its clients in the words in which the clients log them. */
+/** Matches the mistakes of a database's clients. The server and its clients log them in the same words. */
 const badStatement =
   /authentication failed|access denied|WRONGPASS|NOAUTH|pg_hba|does not exist|duplicate key|violates|syntax error|frontend protocol|user name specified|canceling|terminating connection|client lost|permitted to log in|not serialize|deadlock|system is starting/i
 const telemetry = anyOf(
@@ -75,7 +75,7 @@ export const tolerated = anyOf(
   /object has been modified|too old resource version|revision has been compacted/,
 )
 
-/** The meaning of some errors depends on the container's job. */
+/** The container's job, on which the meaning of some errors depends. */
 export interface Role {
   readonly isDatabase: boolean
   readonly isCollector: boolean
@@ -98,7 +98,7 @@ export function kindOf(line: string, fact: LogFact | undefined, role: Role): Ent
   const level = levelOf(line)
   const status = Number(statusPattern.exec(line)?.[1])
   const isSevere = level === 'error' || level === 'fatal'
-  // Servers respond with 501 and 505 to requests that they do not understand.
+  // Leave out 501 and 505, with which servers respond to requests that they do not understand.
   const isServerError = [500, 502, 503, 504, 507].includes(status) || grpcFailure.test(line)
   const isInbound = !isServerError && !outbound.test(line.replace(accessRecord, ''))
   if (status >= 400 && isInbound && request.test(line) && !/failed|cannot/.test(line.replace(accessRecord, ''))) return 'client'

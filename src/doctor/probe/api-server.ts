@@ -37,7 +37,7 @@ export const apiServerProbe: Check<Probing> = {
       (each, at) => `from ${station.node} to the endpoint ${joinHostPort(each.ip, each.port)}: ${replyText[replies[at] ?? 'silent']}`,
     )
     const { evidence } = observed(attempts, ({ from, target, error }) => `from ${from} to ${target}: ${error}`)
-    // A fault of the API servers affects the pods of every node.
+    // Suspect the API servers only if the pods of every node fail.
     const servers = nodes.length === stations.length ? controlPlaneNodes(staticPods(cluster)) : []
     return [
       {

@@ -32,7 +32,7 @@ const tails = [
 export const kubeletTime = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:\d\d)(?: |$)/
 /** The pod is not scheduled, the container has not run, the pod is gone, or the cluster serves no logs. */
 const noLogCodes: ReadonlySet<number> = new Set([204, 400, 404, 405])
-/** One silent request can be the fault of its container. */
+/** A kubelet counts as silent after this many requests, because a single one can be the fault of its container. */
 const silencesMax = 2
 
 interface Contact {
@@ -117,7 +117,7 @@ export class Logs {
     return !node.status?.daemonEndpoints?.kubeletEndpoint?.Port || node.metadata.annotations?.['kwok.x-k8s.io/node'] !== undefined
   }
 
-  /** A log outside the selected namespace can explain a failure inside it, but cannot reveal one. */
+  /** Records a failed read. It excuses a log outside the selected namespace, which can explain a failure inside but not reveal one. */
   #record(pod: Pod, code: number, error: Error): void {
     const { namespace = pod.metadata.namespace } = this.#scope
     const isExcused = isOutOfReach(error) || namespace !== pod.metadata.namespace

@@ -39,9 +39,9 @@ export function redactedReport(diagnosis: Diagnosis, cluster: ClusterView | unde
   return sameJson(redacted, diagnosis) ? diagnosis : { ...redacted, hidesValues: true }
 }
 
-/** Changes have passed the allowlist already (changes/disclosure.ts). Rollbacks and retries only name objects. */
+/** Redacts a cause, except for its changes (see changes/disclosure.ts), and its rollbacks and retries, which only name objects. */
 function redactedCause(cause: Cause, { text, isSafeCommand }: Filter): Cause {
-  // A command with a placeholder would write it to the cluster.
+  // Drop the commands if one would write a placeholder to the cluster.
   const keepsCommands = cause.commands.every(isSafeCommand)
   const advice = keepsCommands ? text(cause.advice) : `${text(cause.advice)} ${commandsOmitted}`
   return {
@@ -61,14 +61,14 @@ function filterOf(lists: readonly ReadObjects[]): Filter {
   for (const { items, group } of lists) treatList({ items }, isCustomGroup(group), names)
   const redactor = new Redactor(names, { hide: (value) => value && hiddenMark })
   const parts = [...privateParts(lists, names)].map((part) => [part, part.startsWith('/') ? `/${hiddenMark}` : hiddenMark] as const)
-  // The host that an init container waits for may not exist.
+  // Keep the names that settings mention, such as the host that an init container waits for, although they may not exist.
   for (const name of names.mentioned()) names.name(name)
   // In a whole command line, even a known word such as "admin" can be hidden.
   const lines = [...names.commands].map(
     ([line, { words, options }]) => [line, redactor.command(words, options).join(' ').trim().replace(/\s+/g, ' ')] as const,
   )
   const inText = new Replacer([...parts, ...lines], redactor.keeps)
-  // A script in the cluster can have the same phrases and plain words as a command of the doctor.
+  // Ignore phrases and plain words, which a script in the cluster can share with a command of the doctor.
   const inCommands = new Replacer(
     parts.filter(([part]) => !part.includes(' ') && !isPlain(part)),
     redactor.keeps,

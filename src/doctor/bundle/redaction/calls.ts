@@ -74,7 +74,7 @@ const kernelFile = /^\/(?:proc\/(?:meminfo|swaps|sys\/net\/.+|\d+\/(?:comm|cgrou
 const factsCommand =
   /^(?:(?:stat|ip|date|nproc|uname|getent|ss|crictl images|ctr plugins ls|\w+ --version|grep .* \/proc\/net\/tcp6)(?: |$)|sh -c (?:find \/proc\/|command -v ))/
 const firewallCommand = /^(?:ip6?tables(?:-legacy)?(?:-save)?|nft)(?: |$)/
-/** An administrator can write anything in these parts of a firewall rule. */
+/** Matches the parts of a firewall rule in which an administrator can write anything. */
 const firewallText = /(?<=(?:--comment|--(?:hex-)?string|-prefix|\bcomment|\bprefix) |"(?:comment|prefix)": ?)(?:"(?:[^"\\]|\\.)*"|\S+)/g
 
 function treatFile(path: string, text: string, treatment: Treatment): string {
@@ -88,7 +88,7 @@ function treatFile(path: string, text: string, treatment: Treatment): string {
     treatObject(manifest.pod, treatment)
     treatment.name(JSON.stringify(manifest.pod, (_, value: unknown) => (typeof value === 'string' ? '' : value)))
   }
-  // The flags and fields of another program can mean anything.
+  // Treat the manifest of another program as free text, because its flags and fields can mean anything.
   const isForeign =
     (manifest || path.startsWith(manifestsDirectory)) &&
     !componentNames.some((name) => path.includes(name) || text.includes(`component: ${name}`))
@@ -108,7 +108,7 @@ function treatOutput(command: string, output: string, treatment: Treatment): str
   if (firewallCommand.test(command)) return output.replace(firewallText, (text) => treatment.text(text))
   if (command.startsWith('journalctl ') && !command.includes('--output=export')) return treatment.text(output)
   if (!/\/v3\/(?:cluster\/member\/list|kv\/range)$/.test(command)) return treatment.configuration(output)
-  // The responses of etcd's gateway have IDs, sizes, counts and the addresses of members.
+  // Keep the responses of etcd's gateway, which have IDs, sizes, counts and the addresses of members.
   return output.replace(/.+/g, (line) => (line.startsWith('{"header":') ? treatment.name(line) : treatment.text(line)))
 }
 

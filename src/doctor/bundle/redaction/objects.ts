@@ -57,7 +57,7 @@ export function treatReply([, path = '', form]: readonly string[], reply: Reply,
   if (!isRecord(json)) return { status, text: treatment.text(text ?? ''), ...(location ? { location: treatment.text(location) } : {}) }
   // An error repeats the name in the request, which the doctor may have taken from a variable. It vouches for nothing.
   if (status !== 200) return { status, json: treatAll(json, (value) => treatment.text(value)) }
-  // A server may ignore the request for metadata and return whole objects.
+  // Extract the metadata here, because a server may ignore the request for it and return whole objects.
   const isMetadata = form === 'metadata' || /^\/api\/v1\/(?:namespaces\/[^/]+\/)?secrets\b/.test(path)
   if (isMetadata) return { status, json: treatObject(metadataOf(json), treatment) }
   return { status, json: treatList(json, isCustomList(path), treatment) }
@@ -108,7 +108,7 @@ export function treatObject(value: unknown, treatment: Treatment, field = '', pa
   if (typeof value === 'number' && portFields.has(field)) treatment.port(value)
   if (Array.isArray(value)) return value.map((item) => treatObject(item, treatment, field, parent))
   if (!isRecord(value)) return value
-  // The schema of a CRD has defaults and examples.
+  // Drop the schema of a CRD, which has defaults and examples.
   if (field === 'openAPIV3Schema') return {}
   if (field === 'fieldsV1') return ownedKeys(value, treatment)
   const entry = mapTreatment(value, treatment, field)
@@ -121,7 +121,7 @@ function treatString(value: string, treatment: Treatment, field: string, parent:
   if (field === 'resourceVersion') return value
   if (field === 'key' && parent === 'matchExpressions') return treatment.selectorKey(value)
   if (field === 'topologyKey' || field === 'matchLabelKeys') return treatment.selectorKey(value)
-  // The API does not validate these two.
+  // Treat an unusual host or reason as free text, because the API does not validate them.
   if ((field === 'host' || field === 'reason') && /[\s@/=]/.test(value)) return treatment.text(value)
   if (nameFields.has(field) || nameParents[field]?.has(parent)) return treatment.name(value)
   if (field === 'image') return imageReference.test(value) ? treatment.name(value) : treatment.text(value)
@@ -148,7 +148,7 @@ function mapTreatment(
   }
 }
 
-/** Runtimes report the exit code 128 for a program that did not start. Any other message of a container can be the end of its log. */
+/** Returns whether the program never started (exit code 128). Any other message of a container can be the end of its log. */
 const isStartFailure = ({ reason, exitCode }: Fields): boolean => exitCode === 128 || startFailures.has(String(reason))
 
 /** Treats the fields whose meaning depends on their neighbors. Returns undefined for any other field. */

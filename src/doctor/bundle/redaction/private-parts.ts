@@ -15,7 +15,7 @@ import { Placeholders } from './placeholders.js'
 import { Redactor } from './redactor.js'
 import type { Treatment } from './treatment.js'
 
-/** A shorter string occurs in unrelated text by chance. */
+/** The length of the shortest part to search for. A shorter string occurs in unrelated text by chance. */
 export const partLengthMin = 4
 
 const plainWord = /^(?:k8s|[A-Z]*|[A-Z]?[a-z]+(?:[A-Z][a-z]{2,})*)$/
@@ -35,7 +35,7 @@ export function privateParts(lists: readonly ReadObjects[], names: Names): Reado
   const { settings, addresses, configurations } = new SpecValues(lists)
   const redactor = new Redactor(names, new Placeholders())
   const mentioned = names.mentioned()
-  // Most words of scripts and files repeat.
+  // Cache the results, because most words of scripts and files repeat.
   const answers = new Map<string, boolean>()
   const isPrivate: IsPrivate = (part) => {
     const answer = answers.get(part) ?? (!portOrSize.test(part) && !mentioned.has(part) && !redactor.keeps(part))
@@ -81,7 +81,7 @@ function partsOfAddress(address: string, isPrivate: IsPrivate): readonly string[
   const [, user = '', path = '', query = ''] = /^(?:.*?:\/\/)?(?:(.*)@)?[^/?#;]*([^?#;]*).?(.*)$/s.exec(address) ?? []
   const password = user.slice(user.indexOf(':') + 1)
   const parameters = query.split(/[&;]/).map((parameter) => parameter.replace(assignedName, ''))
-  // A misspelled path is a common reason for a probe to fail.
+  // Keep a misspelled path public, because it is a common reason for a probe to fail.
   const segments = path.split(separators).filter((segment) => isPrivate(segment) && !probePaths.some((each) => isSlip(each, segment)))
   return [...[user, password, ...parameters].filter(isPrivate), ...segments.map((segment) => (isPlain(segment) ? `/${segment}` : segment))]
 }
@@ -119,7 +119,7 @@ class SpecValues implements Treatment {
     if (isCustom) this.#addStrings(content)
   }
 
-  /** A custom resource can be nested too deeply for recursion. */
+  /** Uses a queue, because a custom resource can be nested too deeply for recursion. */
   #addStrings(content: Fields): void {
     const pending: unknown[] = [content]
     for (const value of pending) {
@@ -141,7 +141,7 @@ class SpecValues implements Treatment {
     return value
   }
 
-  /** The last applied manifest repeats the object, and the script of a simulated pod is its log and status. */
+  /** Skips the last applied manifest, which repeats the object, and the script of a simulated pod, which is its log and status. */
   annotation(key: string, value: string): string {
     return key === lastAppliedAnnotation || key.startsWith(simulationPrefix) ? value : this.hidden(value)
   }

@@ -44,7 +44,7 @@ const forms: readonly (readonly [name: RegExp, form: RegExp])[] = [
 /** Returns the keys of a configuration, and the parts of its values that can stay. */
 export function settingWords(text: string): readonly string[] {
   const values = Array.from(text.matchAll(setting), ([, flag, field = '', value = '']) => {
-    // An unknown flag or a variable can belong to any program.
+    // Skip an unknown flag or a variable, which can belong to any program.
     if (flag === undefined ? /^(?!INVOCATION_ID$)[A-Z\d_]+$/.test(field) : !vocabulary.has(flag)) return []
     const name = flag ?? field.replace(/(?<=[a-z])(?=[A-Z])|[_.]/g, '-').toLowerCase()
     const allowed = [...forms.flatMap(([names, form]) => (names.test(name) ? [form] : [])), ...(numericFlags.has(name) ? [amount] : [])]

@@ -89,7 +89,7 @@ function redactWord(found: string, policy: WordPolicy): string {
   const [, user = '', host = ''] = /^(.+)@([^@]+)$/s.exec(core) ?? []
   if (host.includes('.') && isKept(host, policy)) return `${policy.hide(start + user)}@${host}${end}`
   if (core.includes('/')) return start + redactPath(core, policy) + end
-  // Checks recognize the line that matters by such an ending.
+  // Keep such an ending, by which checks recognize the line that matters.
   const kind = /(?<=[a-z])(?:Error|Exception)$/.exec(core)?.[0]
   if (kind) {
     const name = core.slice(core.lastIndexOf('.') + 1)

@@ -23,7 +23,7 @@ const request =
   /(?:\b(GET|POST|PUT|PATCH|DELETE)\b.*?)?\/(?:api|apis\/([\w.-]+))\/v\d\w*(?:\/namespaces\/([\w-]+)(?=\/\w))?\/([a-z]+)(?:\/([\w.-]+)(\/[a-z]+)?)?/
 const verbs: Readonly<Record<string, string>> = { POST: 'create', PUT: 'update', PATCH: 'patch', DELETE: 'delete' }
 
-/** Many clients log only the status code and the URL. The pod's ServiceAccount has probably sent the request. */
+/** Reads a denial from a line with only the status code and the URL. It assumes that the pod's ServiceAccount sent the request. */
 function deniedRequest(line: string, pod: Pod): readonly Denial[] {
   const match = /\b403\b|forbidden/i.test(line) ? request.exec(line) : null
   if (!match) return []
@@ -35,7 +35,7 @@ function deniedRequest(line: string, pod: Pod): readonly Denial[] {
 /** Returns the denials in a log, newest first. With the pod, it also reads those that lack the API server's message. */
 export function denialsIn(lines: readonly string[], pod?: Pod): readonly Denial[] {
   return lines.toReversed().flatMap((line) => {
-    // Structured loggers escape or replace the quotes.
+    // Restore the quotes, which structured loggers escape or replace.
     const match = denied.exec(line.replace(/\\u0022|&quot;|&#34;|'/g, '"').replaceAll('\\', ''))
     if (!match) return pod ? deniedRequest(line, pod) : []
     const [, objectName = '', home = '', name = '', verb = '', resource = '', group = '', namespace = ''] = match

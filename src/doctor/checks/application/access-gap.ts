@@ -153,7 +153,7 @@ function wrongSubject({ account }: Denial, allowing: readonly Grant[], policy: P
   const candidates = allowing
     .filter(({ binding }) => !binding.name.startsWith('system:'))
     .flatMap(({ binding, subjects }) => subjects.map((subject, index) => ({ binding, subject, index, text: subjectText(subject) })))
-    // A binding for a ServiceAccount that pods use belongs to another application.
+    // Skip a binding for a ServiceAccount that pods use, because it belongs to another application.
     .filter(({ text }) => !policy.accountsInUse.has(text))
   const neighbors = candidates.filter(({ subject }) => subject.namespace === account.namespace)
   const mistyped =
@@ -201,7 +201,7 @@ function wrongRule(denial: Denial, own: readonly Grant[], { grants }: Policy): G
   return undefined
 }
 
-/** A log shows only the first request that is denied, and leader election needs three. */
+/** Returns the verbs to grant. Leader election needs three, although a log shows only the first request that is denied. */
 function verbsFor({ verb, resource, group }: Denial): readonly string[] {
   const election = ['get', 'create', 'update']
   return group === 'coordination.k8s.io' && resource === 'leases' && election.includes(verb) ? election : [verb]

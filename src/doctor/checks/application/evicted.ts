@@ -80,7 +80,7 @@ function findingOf(cluster: Snapshot, pods: readonly [Pod, ...Pod[]], working: R
   return { ...common, cause, message: quoted(message), remedy }
 }
 
-/** A node rejects a static pod whose manifest requests too much. */
+/** Returns the component of a static pod, because a node rejects the pod if its manifest requests too much. */
 function staticComponent({ metadata, spec }: Pod): readonly Subject[] {
   const isStatic = metadata.ownerReferences?.some(({ kind }) => kind === 'Node')
   return isStatic ? [componentSubject(spec?.containers[0]?.name ?? '', spec?.nodeName ?? '')] : []

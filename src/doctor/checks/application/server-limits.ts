@@ -28,7 +28,7 @@ const problems: Partial<Record<FactKind, Conclusion>> = {
   },
 }
 
-/** Such a server stays ready and its clients fail, so this check moves the blame from them to the server. */
+/** Finds databases that stay ready while they reject their clients, and moves the blame from the clients to the server. */
 export const serverLimits: Check = {
   id: 'server-limits',
   area: 'application',

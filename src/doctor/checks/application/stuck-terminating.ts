@@ -41,7 +41,7 @@ export const stuckTerminating: Check = {
   },
 }
 
-/** The kubelet deletes a terminated pod again with no grace period. After that, only finalizers can hold it. */
+/** Returns the finalizers once nothing else can hold the pod, as after the kubelet has deleted it again with no grace period. */
 function holdingFinalizers(pod: Pod): readonly string[] {
   const { finalizers = [], deletionGracePeriodSeconds } = pod.metadata
   return !pod.spec?.nodeName || deletionGracePeriodSeconds === 0 || isPodFinished(pod) ? finalizers : []

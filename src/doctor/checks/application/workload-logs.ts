@@ -25,7 +25,7 @@ export interface WorkloadLog {
   readonly current: readonly LogEntry[]
 }
 
-/** A ready pod has recovered from a single error that more entries have followed. */
+/** The number of last entries that are current. A ready pod has recovered from a single error that more entries have followed. */
 const recentEntries = 3
 
 /** Returns every failing or ready workload, with the logs of all that fail and of a sample of the others. */

@@ -54,7 +54,7 @@ export const componentPermissions: Check = {
     // Skip clusters with another authorizer, because it could allow the requests.
     if (!hasFlag('kube-apiserver', 'authorization-mode', /^(Node,RBAC|RBAC,Node|RBAC)$/)) return []
     const [bindings, roles] = await Promise.all([cluster.list(resources.clusterRoleBindings), cluster.list(resources.clusterRoles)])
-    // An export can have only the RBAC objects of an application, which say nothing about the default ones.
+    // Skip an export that has only the RBAC objects of an application, which say nothing about the default ones.
     if (![bindings, roles].every((list) => list.some(({ metadata }) => metadata.name?.startsWith('system:')))) return []
     const usesAccounts = hasFlag('kube-controller-manager', 'use-service-account-credentials', /^true$/)
     return needs.flatMap((need) => {

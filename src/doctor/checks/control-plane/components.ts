@@ -31,7 +31,7 @@ export function controlPlaneNodes(pods: readonly Pod[]): readonly string[] {
   return [...new Set(pods.filter((pod) => known.has(componentOf(pod))).flatMap(({ spec }) => spec?.nodeName ?? []))]
 }
 
-/** The kubelet names a mirror pod after the static pod and the node. */
+/** Returns the subject of a mirror pod, which the kubelet names after the static pod and the node. */
 export function staticPodOn(node: string, component: string): Subject {
   return { kind: 'Pod', namespace: 'kube-system', name: `${component}-${node}` }
 }

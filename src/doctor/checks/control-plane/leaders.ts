@@ -20,7 +20,7 @@ const duties = {
 const termSecondsMin = 15
 const termsMax = 2
 
-/** Managed clusters (EKS, GKE) may lack these Leases, and clusters without leader election do not renew them. */
+/** Finds expired leader Leases. It skips clusters that lack them (EKS, GKE), and components that run without leader election. */
 export const leaders: Check = {
   id: 'leaders',
   area: 'control-plane',
@@ -62,7 +62,7 @@ export const leaders: Check = {
   },
 }
 
-/** A working scheduler sets the PodScheduled condition on every pod that it cannot place. */
+/** Returns whether a pod lacks the PodScheduled condition, which a working scheduler sets on every pod that it cannot place. */
 function isUnprocessed(pod: Pod): boolean {
   const { nodeName, schedulerName = 'default-scheduler' } = pod.spec ?? {}
   return !nodeName && schedulerName === 'default-scheduler' && !findCondition(pod, 'PodScheduled')

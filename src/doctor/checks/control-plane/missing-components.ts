@@ -4,7 +4,7 @@ import type { Check } from '../../check.js'
 import { componentSubject, nodeSubject } from '../../subject.js'
 import { components, controlPlaneNodes, installMs, staticPodOn, staticPods } from './components.js'
 
-/** The kubelet removes a static pod whose manifest is deleted or unreadable, which leaves no failing pod to report. */
+/** Finds components without a mirror pod. A deleted or unreadable manifest leaves no failing pod for another check to report. */
 export const missingComponents: Check = {
   id: 'missing-components',
   area: 'control-plane',

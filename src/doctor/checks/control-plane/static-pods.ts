@@ -18,7 +18,7 @@ const failingReason = /^(?:CrashLoopBackOff|CreateContainer(?:Config)?Error|RunC
 const chronicRestarts = 50
 const recentCrashMs = 60 * 60_000
 
-/** A mistake in a manifest shows up as a component that logs the invalid flag or file and exits. */
+/** Finds components that fail. After a mistake in a manifest, a component usually logs the invalid flag or file and exits. */
 export const staticPodCrashes: Check = {
   id: 'static-pods',
   area: 'control-plane',
@@ -41,7 +41,7 @@ export const staticPodCrashes: Check = {
 
 function isUnhealthy({ state = {}, lastState, ready }: ContainerStatus, nowMs: number): boolean {
   if (state.waiting) return failingReason.test(state.waiting.reason ?? '')
-  // A component that was restarted on purpose exits with code 0. If that repeats, it ends up in CrashLoopBackOff.
+  // Ignore code 0, with which a component exits for a deliberate restart. If that repeats, it ends up in CrashLoopBackOff.
   if (state.terminated) return state.terminated.exitCode !== 0
   if (!state.running || ready) return false
   return Boolean(lastState?.terminated?.exitCode) || nowMs - Date.parse(state.running.startedAt ?? '') > startMs
@@ -79,7 +79,7 @@ async function findingOf(cluster: Snapshot, pod: Pod, status: ContainerStatus): 
   }
 }
 
-/** While the store fails, etcd and the API server are not ready, and the other components exit because they cannot renew their Leases. */
+/** Returns the store as a possible cause. Without it, etcd and the API server are not ready, and the others lose their Leases. */
 function storeOf(container: string, node: string): readonly Subject[] {
   return [processSubject('store'), ...(container === 'etcd' || container === 'kube-apiserver' ? [etcdMemberSubject(node)] : [])]
 }

@@ -106,7 +106,7 @@ function opensPort(policy: NetworkPolicy, { service, pods }: ServiceWithPods): b
   return destinationsOf(pods[0], service.spec?.ports).some((each) => listsPort(allowed, each))
 }
 
-/** Labels that controllers add to each pod or revision do not identify a workload. */
+/** Matches the labels that controllers add to each pod or revision, which do not identify a workload. */
 const generated = /hash$|pod-name$|pod-index$|generation$|controller-uid$/
 
 const identityText = ({ metadata: { labels = {} } }: Pod): string =>

@@ -54,6 +54,6 @@ export const ingressTls: Check = {
   },
 }
 
-/** ingress-nginx serves this certificate in place of a missing one, and it is often a valid wildcard. */
+/** Returns whether the pod is an ingress-nginx with a certificate for missing ones. That is often a valid wildcard. */
 const hasDefaultCertificate = ({ spec }: Pod): boolean =>
   spec?.containers.some(({ args }) => args?.some((arg) => arg.startsWith('--default-ssl-certificate'))) ?? false

@@ -35,7 +35,7 @@ export const loadBalancer: Check = {
   },
 }
 
-/** On kind and bare metal, clients often reach an ingress controller on its node, and its Service never gets an address. */
+/** Returns whether clients can do without a load balancer, as they often do for an ingress controller on kind and bare metal. */
 const isReachableOnNodes = ({ graph }: Snapshot, service: Service): boolean =>
   Boolean(service.spec?.externalIPs?.length) || graph.backendsOf(service).some((pod) => declared(pod).some(({ hostPort }) => hostPort))
 

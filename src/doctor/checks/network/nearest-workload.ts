@@ -12,7 +12,7 @@ export interface Near {
   readonly instead: Readonly<Record<string, string>>
 }
 
-/** `templates` and `pods` may be from any namespace. */
+/** Returns the workload whose labels come closest to the selector. `templates` and `pods` may be from any namespace. */
 export function nearestWorkload(service: Service, templates: readonly Template[], pods: readonly Pod[]): Near | undefined {
   const { name, namespace } = service.metadata
   const near = templates
@@ -49,8 +49,8 @@ function isLikelyTypo(service: Service, { template, asked }: Near): boolean {
 }
 
 /**
- * Operators add labels such as "role=primary" to running pods, so a Service for standbys may correctly be empty. Without running pods, this
- * cannot be ruled out.
+ * Returns whether an operator may add the missing labels, such as "role=primary", to running pods. A Service for standbys can then
+ * correctly be empty. Without running pods, this cannot be ruled out.
  */
 function isLabeledLater({ template, asked }: Near, pods: readonly Pod[]): boolean {
   const labels = template.pod.metadata.labels ?? {}

@@ -31,7 +31,7 @@ export async function brokenReference(catalog: Catalog, from: CustomObject, mess
 
 async function missingTarget(catalog: Catalog, from: CustomObject, link: Reference, message: string): Promise<BrokenReference | undefined> {
   const { path, form, of, target } = link
-  // A kind that seems misspelled may be one that the user cannot list.
+  // Skip a kind that seems misspelled if it may be one that the user cannot list.
   if (!of && catalog.custom.gaps.length > 0) return undefined
   const entries = of && (await catalog.entriesOf(of))
   if (of && (!entries || entries.has(subjectText(target)) || (of.namespaced && !target.namespace))) return undefined

@@ -101,7 +101,7 @@ function gapOf({ deniedPrefix }: Snapshot, of: Gap['of'], error: StatusError): G
 /** One version of an API group. Aggregated discovery (KEP-3352) includes its resources, which saves a request. */
 type Api = Required<Required<AggregatedList>['items'][number]>['versions'][number] & { readonly group: string }
 
-/** A kind without watch is computed on request and has no controller. */
+/** Returns whether a kind can be watched. Any other kind is computed on request and has no controller. */
 const isStored = ({ verbs }: { readonly verbs: readonly string[] | null }): boolean =>
   ['list', 'watch'].every((verb) => verbs?.includes(verb))
 
@@ -156,7 +156,7 @@ function hasStatus(object: KubeObject): boolean {
   return 'status' in object || (object.metadata.managedFields ?? []).some(({ fieldsV1 }) => 'f:status' in fieldsOf(fieldsV1))
 }
 
-/** The objects of Argo CD and Flux manage objects in other namespaces. */
+/** Returns whether the object lists others that it manages. Those of Argo CD and Flux can be in any namespace. */
 function hasInventory(object: KubeObject): boolean {
   const { resources, inventory } = fieldsOf(fieldsOf(object).status)
   return itemsOf(resources).some(({ kind, name }) => kind && name) || itemsOf(fieldsOf(inventory).entries).length > 0

@@ -25,7 +25,7 @@ export interface Problem extends Failure {
 
 /** A single failed run stays as a record, and counts for this long. The last run of a series counts for a day. */
 const recordMs = 60 * 60_000
-/** The status of a scanner's report is about other objects. */
+/** Matches the reports of scanners, whose status is about other objects. */
 const reportKind = /(?:Report|CheckResult|ScanResult)$/
 
 /** The fields of a spec that stop an object, each with the value that does so. */
@@ -38,7 +38,7 @@ export function problemOf(custom: CustomObject, nowMs: number): Problem | undefi
   const status = fieldsOf(object.status)
   const unchangedMs = unchangedMsOf(custom, nowMs)
   const failure = failureOf(custom, nowMs)
-  // A controller that retries resets the time of its conditions, so the age of the spec counts.
+  // Use the age of the spec, because a controller that retries resets the time of its conditions.
   if (failure) return unchangedMs > startMs ? { state: 'failing', ...failure } : undefined
   if (!of.hasStatus || unchangedMs <= progressMs) return undefined
   if (isUnanswered(status)) return { state: 'unanswered', sign: 'it has no status', message: '' }
@@ -85,7 +85,7 @@ export function pastRuns(objects: readonly CustomObject[], nowMs: number): reado
   })
 }
 
-/** An owner that works has replaced its failed attempt, as a Certificate replaces a CertificateRequest and that request's Order. */
+/** Drops past runs, and the failed attempts of an owner that works, such as the old CertificateRequest and Order of a Certificate. */
 export function withoutSuperseded(objects: readonly CustomObject[], nowMs: number): readonly CustomObject[] {
   const past = new Set(pastRuns(objects, nowMs))
   const isSettled = (each: CustomObject): boolean => past.has(each) || isWorking(each, nowMs) || isOnHold(each)
@@ -114,7 +114,7 @@ export function isOnHold({ object: { metadata, spec, status } }: CustomObject): 
   )
 }
 
-/** Without a status subresource, each report of the controller looks like a change of the object. */
+/** Returns the time since the last change. Without a status subresource, it returns the age, because each report looks like a change. */
 function unchangedMsOf({ of, object }: CustomObject, nowMs: number): number {
   return msSince(nowMs, of.hasStatus ? changedAt(object) : object.metadata.creationTimestamp)
 }

@@ -90,7 +90,7 @@ function obstacleOf(history: HelmHistory, idleMs: number, parts: readonly Part[]
 }
 
 function partsOf({ known }: Snapshot, { namespace, release }: HelmRevision): readonly Part[] {
-  // Helm does not annotate hooks with their release.
+  // Fall back on labels and names, because Helm does not annotate hooks with their release.
   const isPart = ({ metadata: { name = '', annotations = {}, labels = {}, ...metadata } }: KubeObject): boolean =>
     metadata.namespace === namespace &&
     (annotations[releaseAnnotation]
@@ -112,7 +112,7 @@ function partsOf({ known }: Snapshot, { namespace, release }: HelmRevision): rea
   ]
 }
 
-/** An upgrade starts by reading the manifest of the current revision, and fails on any kind that the cluster does not serve. */
+/** Finds a kind in the current revision that the cluster does not serve. An upgrade fails as soon as it reads that manifest. */
 async function removedApi(cluster: Snapshot, history: HelmHistory): Promise<Conclusion | undefined> {
   const current = history.find(({ status }) => status === 'deployed')
   for (const manifest of (current && (await manifestsOf(cluster, current))?.values()) ?? []) {

@@ -51,7 +51,7 @@ export function failureIn(status: Fields, nowMs: number): Failure | undefined {
   if (condition) {
     const reason = textOf(condition.reason)
     const sign = `${textOf(condition.type)} is ${textOf(condition.status) || 'set'}${reason ? ` (${reason})` : ''}`
-    // A summary often only says that a part has failed.
+    // Add the details, because a summary often only says that a part has failed.
     const details = conditions.filter((each) => !isSound && isFailedDetail(each, true))
     const messages = [condition, ...details].map(({ message }) => textOf(message)).concat(isWorking ? [] : errorIn(status))
     return { sign, message: mostSpecific(messages), isHealthCheck: /health/i.test(textOf(condition.type) + reason) }
@@ -119,7 +119,7 @@ export function failedState(status: Fields): Readonly<Record<'field' | 'word' | 
   return states.find(({ word }) => badState.test(word) && !negated.test(word))
 }
 
-/** The conditions of Argo CD have no status. They exist only while they apply. */
+/** Returns whether a summary condition reports a failure. Argo CD's have no status, and exist only while they apply. */
 function isFailedSummary({ type, status = 'True', lastTransitionTime }: Fields, isReady: boolean, nowMs: number): boolean {
   if (status === 'True') return badSummary.test(textOf(type))
   if (status === 'Unknown') return type === 'Ready' && msSince(nowMs, textOf(lastTransitionTime)) > progressMs

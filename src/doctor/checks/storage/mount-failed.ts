@@ -75,7 +75,7 @@ function conclusionOf(message: string, { metadata, spec }: Pod): Conclusion {
   }
 }
 
-/** A ReadWriteOnce volume moves only after the other node releases it, which an unreachable node cannot do. */
+/** Names the node that still has a ReadWriteOnce volume. It must release the volume first, which it cannot do while unreachable. */
 async function heldElsewhere(cluster: Snapshot, pod: Pod, claim: PersistentVolumeClaim | undefined): Promise<Conclusion> {
   const attachments = await unlessFailed(cluster.list(resources.volumeAttachments))
   const isOther = (node: string | undefined): boolean => node !== undefined && node !== pod.spec?.nodeName
@@ -91,7 +91,7 @@ async function heldElsewhere(cluster: Snapshot, pod: Pod, claim: PersistentVolum
   return { why, remedy, commands: ['kubectl get volumeattachments'], because }
 }
 
-/** Deleting the holder helps only if no controller replaces it. */
+/** Returns the advice for two pods that need one volume. It suggests deleting the holder only if no controller replaces it. */
 function sharingAdvice(pod: Pod, holder: Pod, workload: WorkloadOf): Advice {
   const owner = workload(holder)
   const limit = 'The volume attaches to one node at a time.'

@@ -78,7 +78,7 @@ const metricsApis = {
   external: ['external.metrics.k8s.io', 'install an adapter such as KEDA'],
 } as const
 
-/** The condition's reason gives only the type of metric. The cause is in the message. */
+/** Reads the cause from the condition's message, because its reason gives only the type of metric. */
 function whyInactive(message: string, target: Subject): Conclusion {
   const [, api] = /unable to fetch metrics from (resource|custom|external) metrics API/.exec(message) ?? []
   if (api === 'resource' || api === 'custom' || api === 'external') {

@@ -147,7 +147,7 @@ function tolerationCommands({ known, workloadOf }: Snapshot, pod: Pod, taints: r
   return [jsonPatch(workload, ...tolerations.map((value) => ({ op: 'add' as const, path: `${path}/tolerations/-`, value })))]
 }
 
-/** A request of 100 CPUs or more is usually meant in millicores. The API server writes 2000 as 2k. A suffix such as Mi is meant as m. */
+/** Advises millicores for a CPU request of 100 or more, or with a suffix such as Mi. The API server writes 2000 as 2k. */
 function missingUnitRemedy({ spec }: Pod): string | undefined {
   const cpu = spec?.containers
     .map(({ resources }) => resources?.requests?.cpu ?? '')

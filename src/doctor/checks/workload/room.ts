@@ -50,6 +50,6 @@ function amountText(resource: string, amount: number): string {
     value /= 1024
     unit++
   }
-  // Rounding up could make an insufficient amount look sufficient.
+  // Round down, so that an insufficient amount never looks sufficient.
   return `${Math.floor(value * 100) / 100}${units[unit]}`
 }

@@ -51,7 +51,7 @@ function blockingPod({ spec, status }: StatefulSet, pods: readonly Pod[], nowMs:
   return unready.find((pod) => Number(pod.metadata.name?.split('-').at(-1)) >= firstUpdated && isOverdue(pod))
 }
 
-/** A partition below the number of replicas is a canary. Operators that own a StatefulSet use any partition, or OnDelete, to pace a rollout. */
+/** Finds a strategy that updates no pod. It skips canaries, and operators, which use any partition or OnDelete to pace a rollout. */
 function heldByStrategy(set: StatefulSet, pods: readonly Pod[], nowMs: number): Finding | undefined {
   const { replicas = 1, updateStrategy } = set.spec ?? {}
   const { partition = 0 } = updateStrategy?.rollingUpdate ?? {}

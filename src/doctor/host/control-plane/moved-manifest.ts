@@ -7,7 +7,7 @@ import { manifestsDirectory, parseManifest } from './manifests.js'
 
 /** Each place with the number of directory levels to search under it. kubeadm's upgrade keeps copies in /etc/kubernetes/tmp. */
 const places = { '/etc/kubernetes': 2, '/root': 1, '/home': 1, '/tmp': 1, '/var/tmp': 0, '/opt': 1, '/var/backups': 1, '/': 0 }
-/** Listing a directory starts a program on the host. */
+/** Bounds the search, because listing a directory starts a program on the host. */
 const subdirectoriesMax = 12
 
 /** Returns the path of the newest file outside the kubelet's sight that defines the static pod. */

@@ -55,7 +55,7 @@ async function peerOf(host: VisibleHost, hosts: Hosts): Promise<Peer | undefined
 
 const isIpv4 = ({ local = '' }: { readonly local?: string }): boolean => local.includes('.')
 
-/** The NAT interface of VirtualBox, for example, has the same address in every VM. */
+/** Finds an InternalIP that another host has too, such as that of the NAT interface in every VirtualBox VM. */
 function sharedAddress(peer: Peer, all: readonly Peer[]): readonly Finding[] {
   const address = peer.node && addressOf(peer.node)
   const other = all.find((each) => each !== peer && each.links.some((link) => hasIp(link, address)))

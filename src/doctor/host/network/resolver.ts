@@ -13,7 +13,7 @@ const defaultPath = '/etc/resolv.conf'
 /** systemd-resolved and NetworkManager list the real servers in these files when /etc/resolv.conf names their local stub. */
 const candidates = ['/run/systemd/resolve/resolv.conf', '/run/NetworkManager/no-stub-resolv.conf', defaultPath]
 
-/** CoreDNS gets a copy of the kubelet's resolv.conf. Inside its pod, a loopback address is CoreDNS itself. */
+/** Checks the resolv.conf that the kubelet copies for CoreDNS. Inside its pod, a loopback address is CoreDNS itself. */
 export const resolver: Check<Hosts> = {
   id: 'host-resolver',
   area: 'network',

@@ -12,7 +12,7 @@ import { type NodeContext, perNode } from './node-context.js'
 const forwarding = { IPv4: 'net.ipv4.ip_forward', IPv6: 'net.ipv6.conf.all.forwarding' }
 const bridgeNetfilter = 'net.bridge.bridge-nf-call-iptables'
 
-/** Network add-ons set these only when they start, so a later `sysctl --system` can undo them. */
+/** Checks the kernel settings that network add-ons set only when they start, and that a later `sysctl --system` can undo. */
 export const sysctls: Check<Hosts> = {
   id: 'host-sysctls',
   area: 'network',

@@ -47,7 +47,7 @@ function comparison({ certificates }: Pem, ca: X509Certificate | undefined): str
   return [...certificates.slice(0, 1).map((each) => `found: ${summaryOf(each)}`), ...(ca ? [`expected: ${summaryOf(ca)}`] : [])]
 }
 
-/** Only the controller manager uses a CA's key while the cluster runs. With an external CA, the key is not on the host. */
+/** Checks the key of a CA, which only the controller manager uses at run time. With an external CA, the key is not on the host. */
 function keyProblems(survey: Survey, node: HostPki, { name, certificate, key }: CaFiles): Problem[] {
   const ca = survey.cas[name]
   const isUsed = fileOf(node.components['kube-controller-manager'], 'cluster-signing-key-file') === key.path

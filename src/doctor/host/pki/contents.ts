@@ -60,7 +60,7 @@ function wrongIssuer({ nodes, cas }: Survey, node: HostPki, { role, certificate 
   return `is signed by ${other ? `${other}.crt` : 'an unknown CA'} instead of the CA that its peers trust, ${expected}`
 }
 
-/** A certificate without the extension is valid for every purpose. */
+/** Describes a missing extended key usage. A certificate without the extension is valid for every purpose. */
 function wrongUsage({ keyUsage }: X509Certificate, { role }: Credential): string | undefined {
   const usages = keyUsage as readonly string[] | undefined
   const missing = usages && !usages.includes(anyUsage) ? role.usages.filter((usage) => !usages.includes(oids[usage])) : []
@@ -75,7 +75,7 @@ function wrongSubject(
 ): string | undefined {
   const { commonName, organizations } = readCertificateNames(leaf)
   const actual = [...organizations.map((group) => `O=${group}`), `CN=${commonName}`].join(', ')
-  // An administrator may have bound roles to the subject of a custom certificate.
+  // Accept any subject in a custom certificate, because an administrator may have bound roles to it.
   if (isCustom || organizations.includes('system:masters')) return undefined
   const isAdmin = organizations.includes('kubeadm:cluster-admins')
   if (role.name === 'apiserver-kubelet-client') {

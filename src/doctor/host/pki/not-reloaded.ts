@@ -60,7 +60,7 @@ async function staleServer(survey: Survey, node: HostPki, credential: Credential
   return [{ credential, evidence, ...(isUsable ? { isRisk: true } : {}) }]
 }
 
-/** The scheduler and the controller manager read the certificate that their kubeconfig embeds only when they start. */
+/** Finds a scheduler or controller manager with an old certificate. They read the one in their kubeconfig only when they start. */
 async function staleClient(node: HostPki, credential: Credential): Promise<Stale[]> {
   const { component } = credential.role
   if (!component || component === 'kubelet' || !credential.certificate.field) return []

@@ -68,7 +68,7 @@ export async function kubeletSetup(view: HostView): Promise<KubeletSetup | undef
 /** Returns whether this is the Kubernetes kubelet. Quorate's kubelet is a subcommand. */
 export const isUpstream = ({ commandLine }: KubeletSetup): boolean => commandLine.length > 0 && !commandLine.slice(1).includes('kubelet')
 
-/** The kubelet package starts a kubelet that fails until `kubeadm init` or `kubeadm join` writes these files. */
+/** Returns whether `kubeadm init` or `kubeadm join` has written its files. The packaged kubelet fails until then. */
 async function hasJoined(view: HostView, kubeconfigPath: string = kubeadmPaths.kubeconfig): Promise<boolean> {
   const paths = [kubeconfigPath, kubeadmPaths.kubeconfig, kubeadmPaths.config, kubeadmPaths.flags]
   return (await Promise.all(paths.map((path) => view.file(path)))).some((text) => text !== undefined)

@@ -108,7 +108,7 @@ function corednsErrors(addon: Addon, corefile: Corefile | undefined, pod: Pod): 
       because: [networkSubject('Traffic', node)],
       remedy: 'Allow traffic from pods to that server, or name another server in the forward plugin.',
       commands: editCorefile,
-      // Healthy clusters also log a few timeouts.
+      // Wait for a symptom, because healthy clusters also log a few timeouts.
       isLatent: true,
     },
   ]

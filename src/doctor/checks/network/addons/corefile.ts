@@ -37,7 +37,7 @@ export async function corefileOf(cluster: Snapshot, addon: Addon): Promise<{ cor
     return { corefile: { ...file, blocks, hasImports } }
   } catch (error) {
     if (!(error instanceof CorefileError)) throw error
-    // Upstream's CoreDNS has more protocols than this parser, and its variables can come from other objects.
+    // Report nothing if in doubt: upstream's CoreDNS has more protocols than this parser, and its variables can come from other objects.
     if (!isQuorateImage(addon) && (error.message.includes('not implemented') || /\{[$%]/.test(file.text))) return {}
     return { mistake: invalidFile(addon, file, error.message.replace(/\S+:(\d+) - (Error during parsing|Syntax error): /, 'line $1: ')) }
   }

@@ -87,7 +87,7 @@ export function daemonErrors(cluster: Snapshot, addon: Addon, pod: Pod): readonl
         "The method selects the wrong interface, or port 179 is blocked. Set it to kubernetes-internal-ip to make Calico use the Node's InternalIP, and allow 179/TCP between nodes. With the Tigera operator, set this in the Installation.",
       commands: [logCommand(pod)],
       confidence: 'likely',
-      // BGP needs some time after every start.
+      // Wait for a symptom, because BGP needs some time after every start.
       isLatent: true,
     },
     {

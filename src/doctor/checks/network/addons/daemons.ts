@@ -24,7 +24,7 @@ import { daemonErrors } from './daemon-errors.js'
 import type { ConfigMapFile } from './file-patch.js'
 import { fileText, flagReference, invalidFile, mountedFile, oldPodsNote, type Reference, rewriteCommands } from './mounted-file.js'
 
-/** kube-proxy has no readiness probe and leaves its rules in place when it fails, so existing Services can hide the fault for days. */
+/** Inspects kube-proxy even if it is ready. It has no readiness probe, and its old rules can hide a failure for days. */
 export const kubeProxy: Check = {
   id: 'kube-proxy',
   area: 'network',

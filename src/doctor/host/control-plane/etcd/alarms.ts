@@ -15,7 +15,7 @@ const defaultQuotaBytes = 2 * 2 ** 30
 const quotaBytesMax = 8 * 2 ** 30
 const disarm = { quorate: 'alarm disarm', etcdctl: 'alarm disarm' }
 
-/** A store with an alarm still serves reads, so the API servers stay ready while every write fails. */
+/** Finds alarms of the store. It still serves reads then, so the API servers stay ready while every write fails. */
 export const storeAlarms: Check<Hosts> = {
   id: 'store-alarms',
   area: 'control-plane',

@@ -52,7 +52,7 @@ export const wrongMemberUrls: Rule = async (site) => {
   return undefined
 }
 
-/** A member that does not find its data starts without any. With a single member, the result is a working but empty cluster. */
+/** Finds a member that has started without its data. With a single member, the result is a working but empty cluster. */
 export const wrongDataDirectory: Rule = async (site) => {
   const directory = site.component === 'etcd' ? site.flags.get('data-dir') : undefined
   if (directory === undefined) return undefined
@@ -76,7 +76,7 @@ export const wrongDataDirectory: Rule = async (site) => {
     }
   }
   const current = await dataIn(view, used)
-  // A restored or long-used directory has a snapshot.
+  // Accept a directory with a snapshot, which was restored or has been in use for long.
   if (current?.hasSnapshot) return undefined
   const older = await olderData(view, used, current?.createdMs ?? Number.POSITIVE_INFINITY)
   if (older === undefined) return undefined
@@ -143,7 +143,7 @@ export const unusableData: Rule = async (site) => {
 /** etcd can show this object when the doctor cannot reach the API. */
 const kubeadmConfigKey = '/registry/configmaps/kube-system/kubeadm-config'
 
-/** A kubelet gets its first certificate from the running cluster, so the cluster's data must be older than that certificate. */
+/** Detects lost data by a directory that is newer than the kubelet's first certificate, which came from the running cluster. */
 async function emptyStore(site: Site): Promise<Problem | undefined> {
   const directory = pathOnHost(site, site.flags.get('data-dir') ?? '')
   if (!directory || site.peers.length > 0) return undefined

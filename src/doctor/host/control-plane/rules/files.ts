@@ -66,7 +66,7 @@ async function existingFile(site: Site, name: string, path: string): Promise<str
   if (usual !== undefined && (await exists(site.view, pathOnHost(site, usual) ?? usual))) return usual
   const directory = posix.dirname(path)
   const entries = await site.view.list(pathOnHost(site, directory) ?? directory)
-  // A certificate and its key have similar names.
+  // Never suggest a key for a certificate or the reverse, although their names are similar.
   const isOtherHalf = (each: string) =>
     posix.extname(each) !== posix.extname(path) && [each, path].every((file) => /\.(crt|key|pub)$/.test(file))
   const names = entries.map((entry) => entry.name).filter((each) => each !== posix.basename(path) && !isOtherHalf(each))
@@ -112,7 +112,7 @@ function unmounted({ text }: Site, { pod, container }: Manifest, name: string, p
   }
 }
 
-/** The kubelet does not start a pod if such a path is missing. */
+/** Finds a hostPath volume whose file or directory is missing, which keeps the kubelet from starting the pod. */
 export const missingHostPath: Rule = async (site) => {
   const manifest = site.isFailing ? containerOf(site) : undefined
   for (const { name, hostPath } of manifest?.pod.spec?.volumes ?? []) {

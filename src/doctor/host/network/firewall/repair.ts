@@ -60,7 +60,7 @@ function scriptFor(drop: Drop, allowance: Allowance): string {
   const manager = allowance.isReply ? undefined : managerOf(drop)
   if (manager === 'ufw') return ufwScript(drop, allowance)
   const option = manager && firewalldOption(drop, allowance)
-  // A reload would remove the rules that exist only at run time.
+  // Add the rule twice, because a reload would remove the rules that exist only at run time.
   return option ? `firewall-cmd ${option} && firewall-cmd --permanent ${option}` : drop.table.allowScript(drop.entry.name, allowance)
 }
 

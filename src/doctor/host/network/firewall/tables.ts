@@ -35,7 +35,7 @@ export async function tablesOf(
   return { tables: tables.map((table) => withoutCopies(table, tables)), errors }
 }
 
-/** nft also lists the chains of iptables-nft, but cannot show their extensions. */
+/** Drops the chains of iptables-nft from the listing of nft, which cannot show their extensions. */
 function withoutCopies(table: Table, all: readonly Table[]): Table {
   const original = all.find(({ isAlsoInNft, family, name }) => isAlsoInNft && family === table.family && name[0] === table.name[1])
   return { ...table, chains: table.chains.filter(({ name }) => !original?.chains.some((chain) => chain.name === name)) }
