@@ -80,6 +80,12 @@ export function settingsOf(pod: Pod, container: Container, stores: readonly Stor
 
 export const volumeOf = ({ spec }: Pod, mount: VolumeMount): Volume | undefined => spec?.volumes?.find(({ name }) => name === mount.name)
 
+/** Returns the innermost of the mounts that contain a path. */
+export function mountAround(path: string, mounts: readonly VolumeMount[] = []): VolumeMount | undefined {
+  const around = mounts.filter(({ mountPath }) => `${path}/`.startsWith(posix.join(mountPath, '/')))
+  return around.sort((a, b) => b.mountPath.length - a.mountPath.length)[0]
+}
+
 /** Returns the stores of a volume, each with the keys that it projects. */
 export function contentsOf(volume: Volume | undefined, stores: readonly Store[]): { store: Store; items: readonly KeyToPath[] }[] {
   const direct = { configMap: volume?.configMap, secret: { ...volume?.secret, name: volume?.secret?.secretName } }

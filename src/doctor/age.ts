@@ -24,3 +24,8 @@ export function ageMs(nowMs: number, { metadata }: KubeObject): number {
 export function conditionAgeMs(nowMs: number, pod: Pod, type: string): number {
   return msSince(nowMs, findCondition(pod, type)?.lastTransitionTime ?? pod.metadata.creationTimestamp)
 }
+
+/** Returns whether the object is neither being deleted nor freshly changed. It is often applied shortly before those that it names. */
+export function isSettled({ nowMs }: { readonly nowMs: number }, object: KubeObject, graceMs = 60_000): boolean {
+  return !object.metadata.deletionTimestamp && msSince(nowMs, changedAt(object)) > graceMs
+}

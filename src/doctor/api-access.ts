@@ -62,7 +62,7 @@ export const nothingReadable: Check<FailingServer> = {
     const isThrottled = failures.every(({ error }) => error instanceof StatusError && error.code === 429)
     const failed = failedReadinessChecks(await cluster.text('/readyz?verbose'))
     const problem =
-      failed.some(isEtcdCheck) || evidence.some((line) => line.includes('etcdserver:'))
+      failed.some(isEtcdCheck) || failures.some(({ error }) => error.message.includes('etcdserver:'))
         ? withoutEtcd(host)
         : (isThrottled ? throttling : failing)(host)
     return [{ ...problem, about, because: behind, evidence: [...evidence, ...failed.map(({ line }) => line)] }]

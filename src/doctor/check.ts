@@ -41,6 +41,12 @@ export interface Finding {
   readonly cause: string
   /** Another program's message, which ends the sentence after a colon. The headline shortens it to fit. */
   readonly message?: string | undefined
+  /** The part of `cause` before its reason, if redaction can change that reason. Bundles compare it, and the output omits it. */
+  readonly summary?: string | undefined
+  /** The names in `cause` and `origin` that a bundle would otherwise redact. The output omits them. */
+  readonly mentions?: readonly Mention[] | undefined
+  /** The parts of `cause` around "on NODE", if several nodes can have the same mistake. The output omits them. */
+  readonly onNode?: { readonly before: string; readonly node: string; readonly after: string }
   /** The affected objects. This finding explains any other finding that lists one of them in `because`. */
   readonly about: readonly Subject[]
   /** The one container of those pods that the sentence is about. The output omits it. */
@@ -87,8 +93,22 @@ export interface Finding {
   readonly isObservation?: true
 }
 
+/**
+ * A name that no object has, such as that of a missing Service, or a value that may be misspelled. A bundle keeps it only if the cluster
+ * confirms it in its role (bundle/redaction/names.ts). A Service is written as "namespace/name".
+ */
+export interface Mention {
+  readonly role: 'service' | 'secret-or-config-map' | 'variable' | 'variable-reference' | 'flag' | 'value'
+  readonly text: string | undefined
+}
+
 /** A finding with the ID and area of the check that reported it. */
 export type Found = Finding & { readonly check: string; readonly area: Area }
 
 /** The next step for a finding. */
 export type Advice = Pick<Finding, 'remedy' | 'commands'>
+
+/** Returns the sentence of a finding whose reason, if it has one, follows a colon. */
+export function withReason(summary: string, reason: string | undefined): Pick<Finding, 'cause' | 'summary'> {
+  return { cause: reason ? `${summary}: ${reason}` : summary, summary }
+}

@@ -7,8 +7,8 @@ import { isRecord } from '../base/record.js'
 import type { Client, ListOptions, TransportResponse } from '../client/client.js'
 import { listAll } from '../client/list-all.js'
 import { resources } from '../client/resources.js'
-import { jsonIn } from './json-text.js'
 import { orIfNotRecorded } from './out-of-reach.js'
+import { jsonIn } from './parsing.js'
 import { Logs, type LogWindow, type TimedLine } from './reads/logs.js'
 import { type FailedRead, type OnProgress, Reader } from './reads/reader.js'
 
@@ -185,7 +185,7 @@ async function readSecret(client: Client, namespace: string, name: string): Retu
 
 const asText = ({ status, body }: TransportResponse): TextResponse => ({ status, body: new TextDecoder().decode(body) })
 
-/** The caller evaluates the target by the result, unless the API server itself is the obstacle. */
+/** Returns the target's response for the caller to evaluate. It reports a failure only if the API server itself is the obstacle. */
 async function readForwarded(reader: Reader, path: string): Promise<TextResponse | undefined> {
   const response = await reader.forward(path)
   if (!response && reader.isLost) throw timeout('the API server stopped responding')
@@ -195,7 +195,7 @@ async function readForwarded(reader: Reader, path: string): Promise<TextResponse
 
 type ReadList<T> = (scope: Pick<ListOptions, 'namespace'>) => Promise<Page<T>>
 
-/** A bundle of an earlier release has only the lists of the selected namespace, and responds to the others with 501. */
+/** Lists all namespaces, or else the selected one if the user may read no more or an older bundle has no more (501). */
 async function listWidely<T extends KubeObject>(
   of: TypedResource<T> & { readonly namespaced?: boolean },
   namespace: string | undefined,
@@ -205,7 +205,7 @@ async function listWidely<T extends KubeObject>(
     return await read({})
   } catch (error) {
     if (!(error instanceof StatusError)) throw error
-    // Older clusters, and those without an add-on, do not know every kind. Every cluster serves the core group.
+    // Treat a kind that is not served as empty, except in the core group, which every cluster serves.
     if (error.code === 404 && of.group !== '') return { items: [] }
     const isOutOfReach = error.code === 403 || error.code === 501
     if (!isOutOfReach || namespace === undefined || !(builtinResource(of) ?? of).namespaced) throw error

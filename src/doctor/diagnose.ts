@@ -41,9 +41,12 @@ export interface Diagnosis {
   readonly trafficTried: boolean
 }
 
+/** The fields of a finding that only the analysis reads. */
+type InternalField = 'container' | 'isGuess' | 'summary' | 'mentions' | 'onNode'
+
 /** A finding that no other finding explains. */
 export interface Cause
-  extends Omit<Finding, 'message' | 'container' | 'isGuess' | 'hint' | 'evidence' | 'changes' | 'culprit' | 'origin' | 'sharedWith'> {
+  extends Omit<Finding, InternalField | 'message' | 'hint' | 'evidence' | 'changes' | 'culprit' | 'origin' | 'sharedWith'> {
   /** The ID of the check that reported the finding. */
   readonly check: string
   readonly area: Area
@@ -78,7 +81,11 @@ export interface Examination {
  * if it has a bug.
  */
 export async function examine<C>(checks: readonly Check<C>[], context: C): Promise<Examination> {
-  const results = await Promise.all(checks.map((check) => examineOne(check, context)))
+  return combined(await Promise.all(checks.map((check) => examineOne(check, context))))
+}
+
+/** Returns the findings, gaps and counts of several examinations as one. */
+export function combined(results: readonly Examination[]): Examination {
   return {
     found: results.flatMap(({ found }) => found),
     notChecked: results.flatMap(({ notChecked }) => notChecked),
@@ -98,7 +105,7 @@ async function examineOne<C>({ id, area, run }: Check<C>, context: C): Promise<E
   }
 }
 
-/** A missing permission is normal for a restricted user, as is a missing read in an older bundle. Any other error or bug may hide a failure. */
+/** Treats every error or bug as one that may hide a failure, except a missing permission and a read that an older bundle lacks. */
 function failureOf(error: unknown): { readonly why: string; readonly isIncomplete: boolean } {
   if (error instanceof StatusError) return { why: whyNot(error), isIncomplete: !isOutOfReach(error) }
   if (error instanceof ConnectionError) return { why: error.message, isIncomplete: true }
@@ -123,14 +130,14 @@ export interface Analysis {
 }
 
 export function analyze(examinations: readonly Examination[], namespace?: string, target: KubectlTarget = {}): Analysis {
-  const all = examinations.flatMap((each) => each.found)
+  const { found: all, notChecked, checked, isIncomplete } = combined(examinations)
   const found = withoutNeedlessFallbacks(all.filter(({ isObservation }) => !isObservation))
   const roots = rankedRoots(found, namespace)
   const causes = roots.map(([finding, effects]) => causeOf(finding, effects, target))
   const covered = mentionedIn(found)
   const young = examinations.flatMap((each) => each.young ?? []).filter((each) => namespace === undefined || each.namespace === namespace)
   const failing = young.filter(({ isFailing }) => isFailing)
-  const verdict = verdictOf(causes, failing.length > 0 || examinations.some(({ isIncomplete }) => isIncomplete))
+  const verdict = verdictOf(causes, failing.length > 0 || isIncomplete)
   const recent = verdict === 'unhealthy' ? [] : examinations.flatMap(({ changes = [] }) => changes)
   const diagnosis: Diagnosis = {
     verdict,
@@ -139,8 +146,8 @@ export function analyze(examinations: readonly Examination[], namespace?: string
     tooYoung: young.filter((object) => !covered.has(subjectText(object))),
     recentChanges: recent.map(changeText),
     ...([...recent, ...roots.flatMap(([{ changes = [] }]) => changes)].some(hidesValues) ? { hidesValues: true } : {}),
-    notChecked: [...(verdict === 'inconclusive' ? tooRecent(failing) : []), ...examinations.flatMap(({ notChecked }) => notChecked)],
-    checked: examinations.reduce((sum, { checked }) => sum + checked, 0),
+    notChecked: [...(verdict === 'inconclusive' ? tooRecent(failing) : []), ...notChecked],
+    checked,
     trafficTried: examinations.some(({ isTrafficTried }) => isTrafficTried),
   }
   return { diagnosis, roots: roots.map(([finding]) => finding) }
@@ -176,7 +183,7 @@ function isIn(namespace: string | undefined, { isClusterWide, about }: Found): b
 function rankedRoots(found: readonly Found[], namespace: string | undefined): readonly Rooted[] {
   const roots = joinCauses([...rootCauses(found)])
   const explained = new Set(roots.flatMap(([finding, effects]) => (finding.isLatent || finding.confidence === 'likely' ? [] : effects)))
-  // A guess adds nothing if a certain cause explains the same effects.
+  // Drop a guess if a certain cause explains the same effects.
   const isNeeded = ({ confidence }: Found, effect: Found) => confidence !== 'likely' || !explained.has(effect)
   return roots
     .filter(([finding, effects]) => !finding.isLatent || effects.some((effect) => isNeeded(finding, effect)))
@@ -190,7 +197,7 @@ function withChangesOfEffects(root: Found, effects: readonly Found[]): Found {
   const failsItself = root.about.some((subject) => isInfrastructure(subject) || subject.kind === 'Pod') && !root.isLatent
   const source = failsItself ? root : ([root, ...effects].find(({ changes }) => changes?.[0]?.isRelated) ?? root)
   if (source === root) return root
-  // A certain cause needs no other explanation, and the rollout of a client may only have revealed it.
+  // Name no culprit for a certain cause, because the rollout of a client may only have revealed it.
   return { ...root, changes: source.changes, rollback: source.rollback, culprit: root.confidence === 'likely' ? source.culprit : undefined }
 }
 
@@ -199,7 +206,8 @@ const retriesMax = 3
 const isSymptom = ({ isGuess, isLatent, isRisk }: Found): boolean => !isGuess && !isLatent && !isRisk
 
 function causeOf(found: Found, effects: readonly Found[], target: KubectlTarget): Cause {
-  const { because: _, isLogged: _isLogged, container: _container, isGuess, message, hint, culprit, origin, sharedWith, ...finding } = found
+  const { because: _, isLogged, container: _container, isGuess, summary: _summary, mentions: _mentions, onNode: _onNode, ...shown } = found
+  const { message, hint, culprit, origin, sharedWith, ...finding } = shown
   const { changes = [], rollback = [], remedy } = found
   const aimed = (commands: Finding['commands'] = []) => commands.map((command) => aimedAt(target, command))
   const offered = isGuess && !effects.some(isSymptom) ? [] : finding.commands
@@ -210,7 +218,7 @@ function causeOf(found: Found, effects: readonly Found[], target: KubectlTarget)
   const advice = [remedy, hint, ...remarks].filter(Boolean).join(' ')
   const evidence = finding.evidence.map(evidenceText)
   // Show a message that the headline has shortened, unless a quoted log has it.
-  const isShown = !message || [sentence, ...evidence].some((line) => line.includes(clipped(message))) || found.isLogged
+  const isShown = !message || [sentence, ...evidence].some((line) => line.includes(clipped(message))) || isLogged
   return {
     ...finding,
     cause: sentence,
@@ -229,7 +237,7 @@ function causeOf(found: Found, effects: readonly Found[], target: KubectlTarget)
 /** Returns the criteria by which causes are ranked, most important first. A higher number ranks first. */
 function rankOf([root, effects]: Rooted): readonly number[] {
   const isCertain = ({ confidence }: Found): boolean => confidence !== 'likely'
-  // The effects of an infrastructure problem may not be visible yet.
+  // Rank an infrastructure problem higher, because its effects may not be visible yet.
   const isFoundation = root.about.some(isInfrastructure) && !root.isLogged
   const isProven = [root, ...effects].some(isCertain)
   const isTraced = root.culprit !== undefined || root.origin !== undefined

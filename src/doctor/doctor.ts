@@ -54,9 +54,9 @@ export interface ExamineOptions {
   readonly review?: (found: readonly Found[]) => readonly Found[]
 }
 
-/** An unhealthy cluster never causes an exception. Throws QuorateError TargetUnknown if the selected namespace does not exist. */
-export async function examineCluster(patient: DoctorTarget, options: ExamineOptions): Promise<Diagnosis> {
-  const { diagnosis, api } = await examineUnredacted(patient, options)
+/** Diagnoses a cluster, however unhealthy it is. Throws QuorateError TargetUnknown if the selected namespace does not exist. */
+export async function examineCluster(target: DoctorTarget, options: ExamineOptions): Promise<Diagnosis> {
+  const { diagnosis, api } = await examineUnredacted(target, options)
   return redactedReport(diagnosis, api)
 }
 
@@ -65,10 +65,10 @@ interface Unredacted extends Analysis {
   readonly api?: Snapshot
 }
 
-/** Only bundles need this result, because they redact the data instead of the report. */
-export async function examineUnredacted(patient: DoctorTarget, options: ExamineOptions): Promise<Unredacted> {
-  const hosts = { ...patient.machines, nowMs: options.nowMs }
-  const { api, ...cluster } = await examineByApi(patient, hosts, options)
+/** Returns the diagnosis before redaction. Only bundles need it, because they redact the data instead of the report. */
+export async function examineUnredacted(target: DoctorTarget, options: ExamineOptions): Promise<Unredacted> {
+  const hosts = { ...target.machines, nowMs: options.nowMs }
+  const { api, ...cluster } = await examineByApi(target, hosts, options)
   const machines = await examineMachines({ ...hosts, api })
   if (api && options.probe) {
     // The probe runs last, so that no other check sees its pods.
@@ -119,7 +119,7 @@ async function examineByApi(
   hosts: Hosts,
   options: ExamineOptions,
 ): Promise<Examination & { readonly api?: Snapshot }> {
-  // Without the store, running API servers fail every request, and starting ones make clients hang.
+  // Skip the API if the store is down, because running API servers then fail every request, and starting ones make clients hang.
   if (hosts.shared.some(({ name, isServing }) => name === 'store' && !isServing))
     return unexamined('the store is down, so the API is unavailable')
   const behind = [
@@ -156,7 +156,7 @@ async function examineByApi(
 
 const roleRemedy = 'Ask for the view role, or pass --namespace with a namespace that you can read.'
 
-/** A congested link can delay one handshake, so a second attempt decides. */
+/** Requests /api, and tries a second time if the request was not sent, because a congested link can delay one handshake. */
 async function firstResponse(client: Client): Promise<TransportResponse | ConnectionError> {
   const request = { method: 'GET', path: '/api' } as const
   const first = await attempt(client, request)
@@ -168,7 +168,7 @@ function localAccess({ hosts, cluster }: Hosts): LocalAccess {
   return { cluster, commandOn: (node, script) => shellOn(node)?.command(script) }
 }
 
-/** Without this check, a mistyped namespace would be reported as healthy. */
+/** Throws if the namespace does not exist, so that a mistyped one is not reported as healthy. */
 async function assertNamespace(cluster: Snapshot, name: string): Promise<void> {
   const { status } = await cluster.text(`/api/v1/namespaces/${encodeURIComponent(name)}`)
   if (status === 404)

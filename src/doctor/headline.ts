@@ -1,7 +1,7 @@
 /** Renders the sentence that states a root cause. It names fields but no values, so it cannot disclose a credential. */
 import type { Suspect } from './changes/change.js'
 import { fieldText } from './changes/difference-text.js'
-import { type Difference, leavesOf, type Step } from './changes/differences.js'
+import { type Difference, leavesOf, type Step, stepName } from './changes/differences.js'
 import type { Finding } from './check.js'
 import { factOf } from './logs/facts.js'
 import { subjectText } from './subject.js'
@@ -36,7 +36,7 @@ export function headline({ cause, message = '', origin, sharedWith = [], culprit
   const room = headlineMax - proseLength(cause) - separator.length
   let clauses = ''
   for (const clause of [origin, shared, change].flatMap((each) => each || [])) {
-    // The setting behind an error matters more than the error, which the evidence also has.
+    // Let the setting behind an error displace the error, which the evidence also has.
     const reserved = clause === origin ? -separator.length : Math.min(proseLength(message), messageMin)
     if (proseLength(`${clauses}; ${clause}`) + reserved <= room) clauses += `; ${clause}`
     else remarks.push(`Note that ${clause}.`)
@@ -75,7 +75,7 @@ function changeClause(cause: string, culprit: Suspect): string | undefined {
   const object = subjectText(subject)
   const paths = suspectField ? [suspectField] : differences.map((each) => (subject.group ? each.path : narrowed(each)))
   const words = new Set(cause.split(/[^\w./-]+/))
-  const isStated = (step: Step = ''): boolean => words.has(typeof step === 'string' ? step : step.item)
+  const isStated = (step: Step = ''): boolean => words.has(stepName(step))
   const isObjectStated = cause.includes(object) && words.has(object.slice(subject.kind.length + 1))
   // Add no guess to a sentence that has already traced the error to that object.
   if (isObjectStated && suspectField && !isOwn) return undefined
@@ -87,7 +87,7 @@ function changeClause(cause: string, culprit: Suspect): string | undefined {
   return `this follows a change to ${shown.length > 0 ? `${shown.join(' and ')} of ` : ''}${object}`
 }
 
-const isDistinctive = (step: Step): boolean => !/^(?:name|key|value|kind|type|\d+)$/.test(typeof step === 'string' ? step : step.item)
+const isDistinctive = (step: Step): boolean => !/^(?:name|key|value|kind|type|\d+)$/.test(stepName(step))
 
 /** Returns the path of a difference. The API server drops a list or map with its last entry, which is then the real difference. */
 function narrowed(difference: Difference): readonly Step[] {

@@ -1,5 +1,5 @@
 /** Merges failures that are harmless alone but stop the cluster together, such as two of three etcd members being down. */
-import type { Found } from './check.js'
+import { type Found, withReason } from './check.js'
 import { headline } from './headline.js'
 
 /** A root cause with the findings that follow from it. */
@@ -14,7 +14,9 @@ export function joinCauses(roots: readonly Rooted[]): readonly Rooted[] {
   const merged: Found = {
     ...joint,
     isJoint: undefined,
-    cause: `${joint.cause}: ${findings.map(({ cause, message }) => headline({ cause, message }).sentence).join('; ')}`,
+    ...withReason(joint.cause, findings.map(({ cause, message }) => headline({ cause, message }).sentence).join('; ')),
+    // Leave out the values, which are part of the reason now. Only a summary may reveal a misspelled word to a bundle.
+    mentions: findings.flatMap(({ mentions = [] }) => mentions.filter(({ role }) => role !== 'value')),
     about: [joint, ...findings].flatMap(({ about }) => about),
     evidence: [joint, ...findings].flatMap(({ evidence }) => evidence),
     remedy: [...new Set([...findings, joint].map(({ remedy }) => remedy))].join(' '),

@@ -1,6 +1,6 @@
 /** Converts the lines of --logging-format=json to the text format, which is the only one that the checks match. */
 import { isRecord } from '../base/record.js'
-import { jsonIn } from './json-text.js'
+import { jsonIn } from './parsing.js'
 
 /** Returns any other line unchanged. That includes the JSON of etcd and of most applications, which has a `level`. */
 export function asKlogText(line: string): string {

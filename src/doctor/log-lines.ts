@@ -1,12 +1,14 @@
 /** Selects the line of a log that explains a failure, and the lines to show as evidence. */
 import { stripVTControlCharacters } from 'node:util'
 import { isRecord } from '../base/record.js'
+import { fieldsOf } from './checks/resources/fields.js'
 import { logQuote, type Quote } from './evidence.js'
 import { digestOf } from './logs/digest.js'
 import { isTrouble } from './logs/entries.js'
 import { bounded, factOf } from './logs/facts.js'
 import { levelOf } from './logs/kinds.js'
 import { errorPattern } from './logs/phrases.js'
+import { jsonIn } from './parsing.js'
 import { clipped, withoutCredentials } from './text.js'
 
 const shownMax = 5
@@ -22,7 +24,7 @@ export function errorLine(lines: readonly string[]): string | undefined {
   const at = errorLineIndex(lines)
   const line = lines[at]
   if (line === undefined) return undefined
-  // Some errors have only a location on the first line, and the message on the next.
+  // Add the next line if this one has only the location of the error.
   const next = line.trimEnd().endsWith(':') ? ` ${lines[at + 1]?.trim() ?? ''}` : ''
   return clipped(`${messageOfLine(line)}${next}`)
 }
@@ -47,12 +49,12 @@ export const briefMessage = (line: string): string =>
 /** Returns the last lines, or the lines from the error onward if a stack trace follows it. */
 export function shownLines(lines: readonly string[]): readonly Quote[] {
   const last = Math.max(0, lines.length - shownMax)
-  const telling = errorLineIndex(lines)
-  const from = telling < 0 ? last : Math.min(last, telling)
+  const errorAt = errorLineIndex(lines)
+  const from = errorAt < 0 ? last : Math.min(last, errorAt)
   return lines.slice(from, from + shownMax).map(logQuote)
 }
 
-/** Frames of a stack trace, and details of an error, are indented. */
+/** Returns whether a line reports an error. It skips indented lines, which are frames of a stack trace or details. */
 export const isErrorLine = (line: string): boolean => /^\S/.test(line) && errorPattern.test(line)
 
 /** Returns whether a line of a working container is an error or a warning of its own, rather than noise. */
@@ -66,13 +68,7 @@ const errorLineIndex = (lines: readonly string[]) => lines.findLastIndex(isError
 /** Extracts the message and the error from a JSON line. */
 function textOf(line: string): string {
   if (!line.startsWith('{')) return line
-  try {
-    const { msg, message = msg, err, error = err } = JSON.parse(line) as Readonly<Record<string, unknown>>
-    const parts = [message, isRecord(error) ? error.message : error].filter(
-      (part): part is string => typeof part === 'string' && part !== '',
-    )
-    return parts.length > 0 ? parts.join(': ') : line
-  } catch {
-    return line
-  }
+  const { msg, message = msg, err, error = err } = fieldsOf(jsonIn(line))
+  const parts = [message, isRecord(error) ? error.message : error].filter((part) => typeof part === 'string' && part !== '')
+  return parts.length > 0 ? parts.join(': ') : line
 }

@@ -4,13 +4,13 @@ import type { Pod } from '../api/types/core-v1.js'
 import { sh } from '../base/shell-word.js'
 import type { Check } from './check.js'
 import { named } from './checks/lookups.js'
-import { amended } from './checks/partial-results.js'
 import { kubectlOn } from './kubectl.js'
+import { amended } from './partly-checked.js'
 import type { Subject } from './subject.js'
 import { grouped, statusesOf } from './workloads.js'
 
 const backOffReasons: ReadonlySet<string> = new Set(['CrashLoopBackOff', 'ImagePullBackOff', 'ErrImagePull', 'CreateContainerConfigError'])
-/** Nothing replaces a pod without an owner, and a Job counts a deleted pod as a failure. */
+/** The controllers whose pods are safe to delete. Nothing replaces a pod without an owner, and a Job counts a deletion as a failure. */
 const replacingKinds: ReadonlySet<string> = new Set(['ReplicaSet', 'StatefulSet', 'DaemonSet'])
 const podsMax = 5
 

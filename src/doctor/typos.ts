@@ -23,6 +23,10 @@ export function editDistance(a: string, b: string, { swapCost = 1 }: { readonly 
 /** Returns whether two words differ by exactly one slip of the hand. */
 export const isSlip = (a: string, b: string): boolean => Math.abs(a.length - b.length) <= 1 && editDistance(a, b) === 1
 
+/** Returns whether a name is nearly that of a variable, as "DB_HOTS" and "db.host" are for "DB_HOST". */
+export const isNearVariable = (name: string, variable: string): boolean =>
+  isSlip(name, variable) || name.toUpperCase().replace(/[.-]/g, '_') === variable
+
 /** Returns the most similar candidate, or undefined if each differs in more than three characters or in more than a third of them. */
 export function nearestWord(word: string, candidates: readonly string[]): string | undefined {
   const distanceMax = Math.min(3, word.length / 3)

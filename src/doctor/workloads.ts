@@ -60,6 +60,9 @@ export function grouped<T>(items: Iterable<T>, nameOf: (item: T) => string): rea
   return [...groupBy([...items], nameOf).values()] as [T, ...T[]][]
 }
 
+/** Returns the first item with each key. */
+export const distinctBy = <T>(items: Iterable<T>, keyOf: (item: T) => string): T[] => grouped(items, keyOf).map(([first]) => first)
+
 /** Returns a description such as "pod shop/web-1" or "3 pods (shop/web-1 ...)". */
 export function podsText(pods: readonly [Pod, ...Pod[]]): string {
   const [{ metadata }] = pods

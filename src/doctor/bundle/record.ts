@@ -15,18 +15,18 @@ import { gapsOf } from './verify.js'
 /** Diagnoses a cluster, or only hosts, and returns what it has read without credentials. `name` is the name in the report. */
 export async function collectBundle(
   name: string,
-  patient: DoctorTarget | Pick<DoctorTarget, 'machines'>,
+  source: DoctorTarget | Pick<DoctorTarget, 'machines'>,
   options: ExamineOptions,
 ): Promise<{ readonly diagnosis: Diagnosis; readonly bundle: Bundle }> {
-  const tape = new Tape()
-  const machines = recordedMachines(patient.machines, tape)
-  const cluster = 'client' in patient ? { ...recordedApi(patient, tape), machines } : undefined
+  const recorder = new Recorder()
+  const machines = recordedMachines(source.machines, recorder)
+  const cluster = 'client' in source ? { ...recordedApi(source, recorder), machines } : undefined
   const live = await (cluster ? examineUnredacted(cluster, options) : analyzeHosts(machines, options))
   const { diagnosis, roots, api } = live
   const redacted = redactRun({
     server: cluster?.access.server,
-    machines: machineFacts(patient.machines),
-    calls: tape.outcomes,
+    machines: machineFacts(source.machines),
+    calls: recorder.outcomes,
     objects: api?.objectsRead() ?? [],
     roots,
   })
@@ -40,26 +40,26 @@ export async function collectBundle(
   }
 }
 
-function recordedApi({ access, client }: DoctorTarget, tape: Tape): Omit<DoctorTarget, 'machines'> {
+function recordedApi({ access, client }: DoctorTarget, recorder: Recorder): Omit<DoctorTarget, 'machines'> {
   return {
     access,
     client: clientOver((request) => {
       const read = async () => replyOf(request, await client.raw(request))
-      // A ping asks about the present, so an earlier response must not stand in for it.
-      return request.path === pingPath ? read() : tape.record(requestKey(request), read)
+      // Never record a ping, because an earlier response must not stand in for it.
+      return request.path === pingPath ? read() : recorder.record(requestKey(request), read)
     }),
-    examineAccess: (examine) => tape.record(callKey('access'), examine),
+    examineAccess: (examine) => recorder.record(callKey('access'), examine),
   }
 }
 
-function recordedMachines({ hosts, ...shared }: DoctorTarget['machines'], tape: Tape): DoctorTarget['machines'] {
+function recordedMachines({ hosts, ...shared }: DoctorTarget['machines'], recorder: Recorder): DoctorTarget['machines'] {
   const recorded = (name: string, read: Read): Read => {
-    return (...args) => tape.record(callKey(name, ...args), () => read(...args))
+    return (...args) => recorder.record(callKey(name, ...args), () => read(...args))
   }
   return {
     ...shared,
     ...Object.fromEntries(Object.entries(shared).flatMap(([name, part]) => (isRead(part) ? [[name, recorded(name, part)]] : []))),
-    hosts: hosts.map((host) => (host.view ? { ...host, view: recordedView(host.node, host.view, tape) } : host)),
+    hosts: hosts.map((host) => (host.view ? { ...host, view: recordedView(host.node, host.view, recorder) } : host)),
   }
 }
 
@@ -74,7 +74,7 @@ type Read = (...args: readonly unknown[]) => Promise<unknown>
 const isRead = (part: unknown): part is Read => typeof part === 'function'
 
 /** Performs each read once, and keeps its outcome. A read that got no response can be repeated. */
-class Tape {
+class Recorder {
   readonly outcomes = new Map<string, Outcome>()
   readonly #reads = new Map<string, Promise<unknown>>()
 
@@ -100,11 +100,11 @@ class Tape {
 
 const factsOf = (view: HostView): ViewFacts => ({ canRun: view.canRun, root: view.shown('/'), sample: view.command(sampleScript) })
 
-function recordedView(node: string, view: HostView, tape: Tape): HostView {
+function recordedView(node: string, view: HostView, recorder: Recorder): HostView {
   return {
     ...view,
-    file: (path) => tape.record(callKey('file', node, path), () => view.file(path)),
-    list: (path) => tape.record(callKey('list', node, path), () => view.list(path)),
-    run: (argv) => tape.record(callKey('run', node, ...argv), () => view.run(argv)),
+    file: (path) => recorder.record(callKey('file', node, path), () => view.file(path)),
+    list: (path) => recorder.record(callKey('list', node, path), () => view.list(path)),
+    run: (argv) => recorder.record(callKey('run', node, ...argv), () => view.run(argv)),
   }
 }

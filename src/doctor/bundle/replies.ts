@@ -2,10 +2,10 @@
 import { isRecord } from '../../base/record.js'
 import type { Client, TransportRequest, TransportResponse } from '../../client/client.js'
 import { restClient } from '../../client/rest-client.js'
+import { jsonIn } from '../parsing.js'
 import { callKey, type Reply } from './format.js'
-import { jsonIn } from '../json-text.js'
 
-/** A list of metadata and a list of whole objects have the same path. Earlier releases read the tail of a log without limitBytes. */
+/** Returns a key that separates lists of metadata from whole lists. It omits the limitBytes of a log, as earlier releases did. */
 export function requestKey({ method, path, headers }: TransportRequest): string {
   return callKey(
     method,
@@ -14,7 +14,7 @@ export function requestKey({ method, path, headers }: TransportRequest): string 
   )
 }
 
-/** A log is text even if it consists of one line of JSON. */
+/** Returns the response as a bundle stores it. A log stays text even if it consists of one line of JSON. */
 export function replyOf({ path }: TransportRequest, { status, headers, body }: TransportResponse): Reply {
   const text = new TextDecoder().decode(body)
   const json = status === 200 && /\/log(?:\?|$)/.test(path) ? undefined : jsonIn(text)

@@ -1,12 +1,11 @@
 /** Compares the diagnosis of redacted data with that of the cluster, so that a bundle neither invents a cause nor loses one silently. */
-import type { Found } from '../check.js'
+import type { Finding, Found } from '../check.js'
 import type { Analysis, Diagnosis } from '../diagnose.js'
 import { redact } from '../host/redact.js'
 import { subjectText } from '../subject.js'
 import { clipped } from '../text.js'
 import type { Gap } from './format.js'
 import type { RedactedRun } from './redaction/calls.js'
-import { wholeSentence } from './redaction/names.js'
 import { placeholderIndex } from './redaction/placeholders.js'
 
 type Replay = (gaps: readonly Gap[]) => Promise<Analysis>
@@ -35,19 +34,15 @@ export async function gapsOf(live: Analysis, redacted: RedactedRun, replay: Repl
   }
 }
 
-/**
- * Compares two findings without their messages, which redaction changes. The checks of hosts quote theirs in `cause`, after a colon.
- * The remedy shows whether the same rule has matched.
- */
+/** Compares two findings without their messages and reasons, which redaction changes. The remedy shows whether the same rule matched. */
 function isSameCause(live: Found, replayed: Found, restore: (text: string) => string): boolean {
-  const [start = ''] = replayed.cause.split(/[:;] /, 1)
   return (
     live.check === replayed.check &&
     live.isRisk === replayed.isRisk &&
     live.confidence === replayed.confidence &&
     // The name of an API server is its URL, and `restore` does not undo the removal of its password.
     [findingKey(live), redact(findingKey(live))].includes(restore(findingKey(replayed))) &&
-    live.cause.startsWith(untilPlaceholder(start)) &&
+    (live.summary ?? live.cause).startsWith(untilPlaceholder(replayed.summary ?? replayed.cause)) &&
     (replayed.remedy.startsWith(live.remedy) || live.remedy.startsWith(untilPlaceholder(replayed.remedy)))
   )
 }
@@ -77,4 +72,10 @@ export function withGaps(diagnosis: Diagnosis, gaps: readonly Gap[]): Diagnosis 
     notChecked: [...added, ...notChecked],
     checked: checked - incomplete.size,
   }
+}
+
+/** Returns a finding's cause with its message and origin. A headline may shorten or omit those. */
+function wholeSentence({ cause, message, origin }: Finding): string {
+  const sentence = message ? `${cause}: ${message}` : cause
+  return origin ? `${sentence}; ${origin}` : sentence
 }

@@ -5,8 +5,8 @@ import type { Service } from '../../api/types/core-v1.js'
 import type { ManagedFieldsEntry } from '../../api/types/meta-v1.js'
 import { isRecord } from '../../base/record.js'
 import { sh } from '../../base/shell-word.js'
-import { jsonIn } from '../json-text.js'
 import { jsonPatch, kubectlOn, withBackup } from '../kubectl.js'
+import { jsonIn } from '../parsing.js'
 import type { Subject } from '../subject.js'
 import type { Change } from './change.js'
 import { type Difference, drift, type Step, unknown } from './differences.js'
@@ -52,7 +52,7 @@ export function lastApplied(subject: Subject, { metadata }: KubeObject): Manifes
   if (!isRecord(content)) return undefined
   const manifest = { content: subject.kind === 'Secret' ? undefined : content }
   if (!content.kind || !content.metadata) return manifest
-  // A copy of an object keeps the annotation of its original, and applying that would overwrite the original.
+  // Ignore the annotation that a copy has kept from its original, because applying it would overwrite the original.
   if (keyOfManifest(content, subject.namespace) !== manifestKey(subject)) return undefined
   const view = kubectlOn('apply view-last-applied', subject)
   const apply = subject.namespace ? sh`kubectl apply -n ${subject.namespace} -f -` : 'kubectl apply -f -'
@@ -66,15 +66,15 @@ export function editOf(subject: Subject, object: KubeObject, manifest: Manifest 
   const drifted = found.filter((each) => !isScaling(each))
   const change = { subject, verb: 'changed', rollback: manifest ? restoreOf(subject, manifest, found) : [] } as const
   const isByHand = isEdited && !isAuthor(latest, object)
-  // No entry has the time at which a field was removed or a workload was scaled.
+  // Omit the time, because no entry records when a field was removed or a workload was scaled.
   if (drifted.length > 0 && !isByHand) return { ...change, differences: drifted }
   if (!isEdited) return undefined
   const edit = { ...change, atMs: Date.parse(latest.time ?? ''), manager: latest.manager }
   if (drifted.length > 0) return { ...edit, differences: drifted }
-  // A change of the metadata alone leaves the generation as it is.
+  // Ignore a change of the metadata alone, which leaves the generation as it is.
   if (!isByHand) return object.metadata.generation === 1 ? undefined : { ...edit, differences: [], rollback: [] }
   const differences = ownedFields(contentOf(latest.fieldsV1, 'f:'), subject.kind === 'Secret' ? unknown : object, [])
-  // Applying a manifest again does not remove the fields that it never had.
+  // Offer a rollback only for a Secret, because applying a manifest again does not remove the fields that it never had.
   return { ...edit, differences, rollback: subject.kind === 'Secret' ? change.rollback : [] }
 }
 

@@ -1,6 +1,5 @@
 /** Collects the objects of one namespace, with the latest change of each. It is read only for a namespace that has a problem. */
 import type { KubeObject, TypedResource } from '../../api/object.js'
-import type { ConfigMap } from '../../api/types/core-v1.js'
 import type { RoleBinding } from '../../api/types/rbac-v1.js'
 import { resources } from '../../client/resources.js'
 import { entriesIn } from '../checks/lookups.js'
@@ -23,7 +22,6 @@ import { routineTest } from './routine.js'
 export interface History {
   /** The objects by their `subjectText`. */
   readonly objects: ReadonlyMap<string, KubeObject>
-  readonly configMaps: readonly ConfigMap[]
   readonly changes: readonly ReportedChange[]
   readonly dependencies: Dependencies
   readonly isRoutine: DifferenceTest
@@ -55,7 +53,7 @@ export async function historyOf(cluster: Snapshot, namespace: string): Promise<H
   const known = histories.get(cluster) ?? new Map<string, Promise<History>>()
   if (known.size >= namespacesMax && !known.has(namespace) && !cluster.isComplete && namespace !== cluster.namespace) {
     cluster.unseen.push({ check: 'changes', why: `only --complete reads the changes in more than ${namespacesMax} namespaces` })
-    return { objects: new Map(), configMaps: [], changes: [], dependencies: new Map(), isRoutine: () => false }
+    return { objects: new Map(), changes: [], dependencies: new Map(), isRoutine: () => false }
   }
   const history = known.get(namespace) ?? readHistory(cluster, namespace)
   histories.set(cluster, known.set(namespace, history))
@@ -63,9 +61,8 @@ export async function historyOf(cluster: Snapshot, namespace: string): Promise<H
 }
 
 async function readHistory(cluster: Snapshot, namespace: string): Promise<History> {
-  const configMaps = await configMapsIn(cluster, namespace)
   const lists = new Map<string, readonly KubeObject[] | undefined>([
-    ['ConfigMap', configMaps],
+    ['ConfigMap', await configMapsIn(cluster, namespace)],
     ['Secret', await unlessFailed(cluster.metadata(resources.secrets))],
   ])
   for (const [kind, of] of Object.entries(listedKinds)) lists.set(kind, await unlessFailed(cluster.list(of)))
@@ -95,7 +92,7 @@ async function readHistory(cluster: Snapshot, namespace: string): Promise<Histor
     ageMs: change.atMs === undefined ? undefined : Math.max(0, cluster.nowMs - change.atMs),
     disclosure: disclosureOf(change.subject),
   }))
-  return { objects, configMaps: configMaps ?? [], changes: reported, dependencies: dependenciesOf([...all, ...deleted]), isRoutine }
+  return { objects, changes: reported, dependencies: dependenciesOf([...all, ...deleted]), isRoutine }
 }
 
 /** Returns the ClusterRoleBindings and ClusterRoles of the namespace's ServiceAccounts. */
@@ -120,7 +117,7 @@ function changesOf(member: Member, revisions: readonly Revision[], releases: rea
   const rollouts = rolloutsOf(member, revisions, isRoutine)
   const edit = editOf(subject, object, manifest)
   const isMasking = edit && !hasRollouts(subject) && edit.differences.length > 0 && edit.differences.every(isRoutine)
-  // A revision describes a pod template better than the managed fields do.
+  // Prefer a revision, which describes a pod template better than the managed fields do.
   const isOutsideTemplate = edit?.differences.some(({ path }) => path[1] !== 'template')
   const edits = [rollouts.length === 0 || isOutsideTemplate ? edit : undefined, isMasking ? previousEditOf(subject, object) : undefined]
   const changes = [...rollouts, ...edits].filter((each) => each !== undefined)
@@ -128,7 +125,7 @@ function changesOf(member: Member, revisions: readonly Revision[], releases: rea
   if (changes.length === 0 && restrictingKinds.has(subject.kind)) return [creationOf(subject, object)]
   return changes.map((change) => {
     if (!release || change.manager !== 'helm') return change
-    // A rollback of the latest revision would keep the change of an earlier one, and undo others.
+    // Offer no rollback for the change of an earlier revision, because it would keep that change and undo others.
     return { ...change, rollback: (change.atMs ?? 0) >= release.upgradedAtMs ? release.rollback : [], rollbackScope: 'release' }
   })
 }

@@ -1,6 +1,6 @@
 /** The parts from which checks assemble their findings. */
 import type { Pod } from '../../api/types/core-v1.js'
-import type { Advice, Finding } from '../check.js'
+import { type Advice, type Finding, withReason } from '../check.js'
 import { headlineMax, proseLength } from '../headline.js'
 import { type Subject, subjectOf, subjectText } from '../subject.js'
 import { clipped, withoutCredentials } from '../text.js'
@@ -20,7 +20,7 @@ export const fullOrBrief = (full: string, brief: string): string => (proseLength
 
 /** Returns the fields of a finding whose sentence starts with the symptom. */
 export function concluded(symptom: string, { why, ...rest }: Conclusion): Omit<Finding, 'about' | 'evidence'> {
-  return { cause: why ? `${symptom}: ${why}` : symptom, ...rest }
+  return { ...withReason(symptom, why), ...rest }
 }
 
 /** Prepares another program's message for a headline, without the credentials in it. */

@@ -13,6 +13,7 @@ import type { Examination } from '../diagnose.js'
 import type { Snapshot } from '../snapshot.js'
 import { type Subject, subjectOf, subjectText } from '../subject.js'
 import { clipped } from '../text.js'
+import { clauseText, mentionsOf } from './clause.js'
 import { originOf } from './error-origin.js'
 import { type Incident, linked, remainingSuspects } from './incidents.js'
 import { managerAdvice } from './managers.js'
@@ -25,7 +26,7 @@ const changesMax = 3
 const recentMs = 60 * 60_000
 const recentMax = 5
 
-/** The findings stand without their context, so an object that cannot be evaluated must not stop the diagnosis. */
+/** Extends the findings. They stand without their context, so an object that cannot be evaluated does not stop the diagnosis. */
 export async function withContext(cluster: Snapshot, examination: Examination): Promise<Examination> {
   try {
     const found = await extendAll(cluster, examination.found, examination.young ?? [])
@@ -88,11 +89,13 @@ async function extended(cluster: Snapshot, finding: Found, symptom: Symptom, sus
   const manager = await managerOf(cluster, symptom.namespace, [...(suspect ? [suspect.subject] : []), ...symptom.subjects])
   // Prefer a recorded difference to a traced word, because a headline names only one cause.
   const isRecorded = Boolean(culprit?.differences.length)
+  const clause = clauseText(origin?.clause)
   return {
     ...finding,
-    origin: isRecorded ? undefined : origin?.clause,
+    origin: isRecorded ? undefined : clause,
+    mentions: [...(finding.mentions ?? []), ...(isRecorded ? [] : mentionsOf(origin?.clause))],
     hint: origin?.advice,
-    evidence: [...finding.evidence, ...(isRecorded && origin?.clause ? [origin.clause] : [])],
+    evidence: [...finding.evidence, ...(isRecorded && clause ? [clause] : [])],
     because: [...(finding.because ?? []), ...(origin?.because ?? [])],
     remedy: [finding.remedy, manager].filter(Boolean).join(' '),
     changes: suspects.slice(0, changesMax),

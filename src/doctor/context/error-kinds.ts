@@ -4,6 +4,7 @@ import type { APIGroup, APIResourceList } from '../../api/types/meta-v1.js'
 import { unlessFailed } from '../out-of-reach.js'
 import type { Snapshot } from '../snapshot.js'
 import { nearestWord } from '../typos.js'
+import type { Clause } from './clause.js'
 
 const group = String.raw`[a-z][a-z\d-]*(?:\.[a-z\d-]+)+|apps|autoscaling|batch|extensions|policy`
 const version = String.raw`v\d+(?:(?:alpha|beta)\d+)?`
@@ -15,7 +16,7 @@ const aboutKinds = /\bkind\b|\bresources?\b|\bCRDs?\b|discover|\/apis\//i
 const notFound = /\b([a-z]+)(?:\.[a-z\d.-]+)? \\*"([\w.-]+)\\*" not found/
 
 /** Returns a clause such as "the API example.com/v1 is not installed". */
-export async function missingInApi(cluster: Snapshot, namespace: string, line: string): Promise<string | undefined> {
+export async function missingInApi(cluster: Snapshot, namespace: string, line: string): Promise<Clause | undefined> {
   return (await missingObject(cluster, namespace, line)) ?? (aboutKinds.test(line) ? missingKind(cluster, line) : undefined)
 }
 
@@ -43,12 +44,13 @@ async function missingKind(cluster: Snapshot, line: string): Promise<string | un
 }
 
 /** The error does not have the namespace, so the object counts as missing only if the pod's namespace lacks it. */
-async function missingObject(cluster: Snapshot, namespace: string, line: string): Promise<string | undefined> {
+async function missingObject(cluster: Snapshot, namespace: string, line: string): Promise<Clause | undefined> {
   const [, resource, name = ''] = notFound.exec(line) ?? []
   const of = builtinResources().find((each) => each.resource === resource && each.namespaced && resource !== 'pods')
   const keys = of && (await unlessFailed(cluster.names(of)))
   if (!of || !keys || keys.has(`${namespace}/${name}`)) return undefined
   const neighbors = [...keys].filter((key) => key.startsWith(`${namespace}/`)).map((key) => key.slice(namespace.length + 1))
   const similar = [...keys].find((key) => key.endsWith(`/${name}`)) ?? nearestWord(name, neighbors)
-  return `${of.kind} ${namespace}/${name} does not exist${similar ? `, but ${similar} does` : ''}`
+  const text = `${of.kind} ${namespace}/${name} does not exist${similar ? `, but ${similar} does` : ''}`
+  return { text, mentions: [{ role: 'value', text: name }] }
 }

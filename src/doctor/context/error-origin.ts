@@ -17,6 +17,7 @@ import { errorPattern } from '../logs/phrases.js'
 import type { Snapshot } from '../snapshot.js'
 import { type Subject, subjectOf, subjectText } from '../subject.js'
 import { lastRunOf, statusesOf, statusOf } from '../workloads.js'
+import { type Clause, clauseText, mentionsOf } from './clause.js'
 import { missingInApi } from './error-kinds.js'
 import { emptySubPath } from './error-paths.js'
 import { loopbackMismatch, otherPort, probeMismatch } from './error-ports.js'
@@ -25,7 +26,7 @@ import { brokenSetting, missingSetting } from './odd-settings.js'
 
 export interface Origin {
   /** A fact that continues the headline, which has named the workload. */
-  readonly clause?: string | undefined
+  readonly clause?: Clause | undefined
   /** A guess or a next step, as full sentences. */
   readonly advice?: string | undefined
   /** The Services that the failed requests pass through. */
@@ -37,7 +38,7 @@ interface TracedHop extends Hop {
   readonly errors: readonly (readonly string[])[]
 }
 
-type Step = (hop: TracedHop, cluster: Snapshot) => string | undefined
+type Step = (hop: TracedHop, cluster: Snapshot) => Clause | undefined
 
 /** These checks report that a program fails. The others already name a field. */
 const symptomChecks = /^(?:crash-loop|not-ready|init-blocked|job-failed|logged-failures|listening-address|pod-settings)$/
@@ -71,13 +72,15 @@ export async function originOf(cluster: Snapshot, pod: Pod, finding: Found): Pro
   const isClient = (facts.some(isFailedLookup) ? finding.isLogged : errors.some(isAboutRequest)) && !facts.some(isOutside)
   const hops = isClient ? chain : [own]
   const missing = finding.isLogged ? undefined : await missingInApi(cluster, pod.metadata.namespace ?? '', errors.at(-1) ?? '')
-  const strong = [missing, firstClause(cluster, hops, [failedProbe, loopbackCall, loggedSetting, wrongPort])].filter(Boolean).join(', and ')
+  const setting = firstClause(cluster, hops, [failedProbe, loopbackCall, loggedSetting, wrongPort])
+  const text = [missing, setting].flatMap((clause) => clauseText(clause) || []).join(', and ')
+  const strong = text && { text, mentions: mentionsOf(setting) }
   const isOpen = !finding.culprit && (!strong || facts.some(({ kind }) => kind === 'login-rejected'))
   const guess = isOpen && firstClause(cluster, hops, [inSettings(brokenSetting), inSettings(missingSetting)])
   const services = isClient ? chain.flatMap(({ calls }) => calls.flatMap(({ service }) => service ?? [])) : []
   return {
     clause: strong || (isOpen ? firstClause(cluster, hops, [loggedAddress]) : undefined),
-    advice: [nextStep(own, facts.at(-1)), guess && `A possible reason is that ${guess}.`].filter(Boolean).join(' '),
+    advice: [nextStep(own, facts.at(-1)), guess && `A possible reason is that ${clauseText(guess)}.`].filter(Boolean).join(' '),
     because: services.filter((service) => !selectsPod(service, pod)).map((service) => subjectOf('Service', service)),
   }
 }
@@ -112,7 +115,7 @@ function nextStep({ containers, pod }: Hop, fact: LogFact | undefined): string |
 }
 
 /** Returns a clause about a rejected login that the server explains. */
-function failedLogin(cluster: Snapshot, client: Hop, chain: readonly TracedHop[]): string | undefined {
+function failedLogin(cluster: Snapshot, client: Hop, chain: readonly TracedHop[]): Clause | undefined {
   // Check the servers too, because one that did not get its password rejects the right one.
   const unexpanded = inSettings((settings) => settings.words.map((word) => unsetReference(settings, word)).find(Boolean))
   const logged = chain.slice(1).flatMap(({ errors }) => errors.flat())
@@ -120,20 +123,21 @@ function failedLogin(cluster: Snapshot, client: Hop, chain: readonly TracedHop[]
 }
 
 /** Tries each step on all hops before the next step, because strong evidence in a distant server outweighs weak evidence in the pod. */
-function firstClause(cluster: Snapshot, hops: readonly TracedHop[], steps: readonly Step[]): string | undefined {
+function firstClause(cluster: Snapshot, hops: readonly TracedHop[], steps: readonly Step[]): Clause | undefined {
   for (const step of steps)
     for (const hop of hops) {
       const clause = step(hop, cluster)
-      if (clause) return hop.via ? `in ${cluster.ownerText(hop.pod)}, ${clause.replace(/^it /, 'the pod ')}` : clause
+      if (!clause) continue
+      return hop.via ? { text: `in ${cluster.ownerText(hop.pod)}, ${clauseText(clause, 'the pod')}`, mentions: mentionsOf(clause) } : clause
     }
   return undefined
 }
 
-function inSettings(rule: (settings: Settings) => string | undefined): Step {
+function inSettings(rule: (settings: Settings) => Clause | undefined): Step {
   return ({ containers }) => containers.map(rule).findLast(Boolean)
 }
 
-function inErrors({ containers, errors }: TracedHop, isWanted: (line: string) => boolean): string | undefined {
+function inErrors({ containers, errors }: TracedHop, isWanted: (line: string) => boolean): Clause | undefined {
   return containers.map((settings, at) => settingIn(settings, errors[at]?.filter(isWanted) ?? [])).find(Boolean)
 }
 

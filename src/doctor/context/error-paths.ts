@@ -2,21 +2,21 @@
 import { posix } from 'node:path'
 import { initAndRegularContainers } from '../../api/pods/containers.js'
 import type { VolumeMount } from '../../api/types/core-v1.js'
-import { contentsOf, hasWord, keyText, type Settings, volumeOf } from '../../dependencies/settings.js'
+import { contentsOf, hasWord, keyText, mountAround, type Settings, volumeOf } from '../../dependencies/settings.js'
 import { factOf } from '../logs/facts.js'
 import { subjectText } from '../subject.js'
 import { isSlip } from '../typos.js'
+import { aboutPod, type Clause } from './clause.js'
 
 const absence =
   /no such|not (?:found|exist)|n't exist|ENOENT|nonexistent|missing|is a directory|EISDIR|(?:n't|not|to) (?:open|find|stat|load|read|create|access|chdir|change)/i
 
 export const pathsIn = (text: string): readonly string[] => text.match(/(?<![\w:/.])\/[\w./-]*\w/g) ?? []
-const isWithin = (path: string, directory: string): boolean => `${path}/`.startsWith(directory.replace(/\/?$/, '/'))
 const mountsOf = ({ container }: Settings): readonly VolumeMount[] =>
   (container.volumeMounts ?? []).filter(({ mountPath }) => !mountPath.includes('/serviceaccount'))
 
 /** Returns a clause about a file that the error cannot find. */
-export function missingPath(settings: Settings, line: string): string | undefined {
+export function missingPath(settings: Settings, line: string): Clause | undefined {
   // All files of a ConfigMap's directory are known, so the wording of the error does not matter there.
   const isMissing = (path: string) => absence.test(line) || settings.files.some(({ mount }) => mount.mountPath === posix.dirname(path))
   const paths = pathsIn(line.replace(/\b(?:GET|POST|PUT|HEAD) \S+|\b(?:in|at) \/\S+(?: on line |:)\d+/g, ''))
@@ -25,7 +25,7 @@ export function missingPath(settings: Settings, line: string): string | undefine
     .map((path) => {
       const source = sourceOfPath(settings, path)
       const gap = gapAt(settings, path)
-      if (gap) return `${source ? `${source} asks for` : 'it needs'} ${path}, but ${gap}`
+      if (gap) return source ? `${source} asks for ${path}, but ${gap}` : aboutPod(`needs ${path}, but ${gap}`)
       return source && `the path ${path} comes from ${source}`
     })
   return clauses.find(Boolean)
@@ -39,9 +39,7 @@ function sourceOfPath({ all }: Settings, path: string): string | undefined {
 
 function gapAt(settings: Settings, path: string): string | undefined {
   const name = posix.basename(path)
-  const [mount] = mountsOf(settings)
-    .filter(({ mountPath }) => isWithin(path, mountPath))
-    .sort((a, b) => b.mountPath.length - a.mountPath.length)
+  const mount = mountAround(path, mountsOf(settings))
   const directories = path.split('/').map((_, at, parts) => parts.slice(0, at + 1).join('/'))
   const misplaced =
     settings.files.find((file) => posix.basename(file.path) === name || file.mount.subPath === name)?.mount ??

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { settingsOf } from '../../dependencies/settings.js'
+import { clauseText } from './clause.js'
 import { loopbackMismatch, probeMismatch } from './error-ports.js'
 import { settingIn, unknownUser } from './error-settings.js'
 import { brokenSetting, missingSetting } from './odd-settings.js'
@@ -51,18 +52,18 @@ test.each([
   ['connect to api:8081 failed', 'the error quotes line 2 in key app.conf of ConfigMap shop/files'],
   ["KeyError: 'worker'", 'line 1 in key app.conf of ConfigMap shop/files spells a word of the error differently'],
 ])('%s', (line, expected) => {
-  expect(settingIn(settings, [line])).toContain(expected)
+  expect(clauseText(settingIn(settings, [line]))).toContain(expected)
 })
 
 test.each(['error: out of luck', 'cannot open /usr/share/zoneinfo', 'failed to load preorders'])(
   'no setting is blamed for "%s"',
   (line) => {
-    expect(settingIn(settings, [line])).toBeUndefined()
+    expect(clauseText(settingIn(settings, [line]))).toBeUndefined()
   },
 )
 
 test('a value that the error quotes is not repeated', () => {
-  expect(settingIn(settings, ['cannot use redis://:hunter2@cache:6380/0'])).toBe('the error quotes env[CACHE_URL]')
+  expect(clauseText(settingIn(settings, ['cannot use redis://:hunter2@cache:6380/0']))).toBe('the error quotes env[CACHE_URL]')
 })
 
 test.each([
@@ -71,7 +72,7 @@ test.each([
   [{ name: 'config', configMap: { name: 'files', items: [{ key: 'app.conf', path: 'app.cnof' }] } }, 'have the path app.cnof'],
   [{ name: 'other', configMap: { name: 'files' } }, 'volume other is not in the volumeMounts of container main'],
 ])('a missing file is traced to the volume %j', (volume, expected) => {
-  expect(settingIn(settingsWith(container, [volume]), ['/etc/app/app.conf: No such file'])).toContain(expected)
+  expect(clauseText(settingIn(settingsWith(container, [volume]), ['/etc/app/app.conf: No such file']))).toContain(expected)
 })
 
 test.each([
@@ -113,7 +114,7 @@ test('a refused loopback port is compared with the other container of the pod', 
 
 test('a rejected login is traced to the settings of the server that it names', () => {
   const client = withVariables({ DB_NAME: 'shpo', DB_USER: 'shpo', MAIL_PASSWORD: 'x' })
-  expect(settingIn(client, ['db: authentication failed'])).toBe('it logs in with env[DB_USER]')
+  expect(clauseText(settingIn(client, ['db: authentication failed']))).toBe('it logs in with env[DB_USER]')
   expect(unknownUser(client, ['FATAL: role "shpo" does not exist'])).toBe('the server does not know the user in env[DB_USER]')
   expect(unknownUser(client, ['FATAL: role "admin" does not exist'])).toBeUndefined()
 })
@@ -121,8 +122,8 @@ test('a rejected login is traced to the settings of the server that it names', (
 test('a rejected login points to a misspelled variable, or to a password in a file', () => {
   const errors = ['db: authentication failed']
   expect(brokenSetting(withVariables({ DB_USRE: 'shop', DB_PASSWORD: 'x' }))).toBe('the name in env[DB_USRE] looks misspelled')
-  expect(settingIn(withVariables({ MAX_USERS: '5', DB_PASSWORD: 'x' }), errors)).toBe('it logs in with env[DB_PASSWORD]')
+  expect(clauseText(settingIn(withVariables({ MAX_USERS: '5', DB_PASSWORD: 'x' }), errors))).toBe('it logs in with env[DB_PASSWORD]')
   const fields = { env: [{ name: 'DB_USER', value: 'shop' }], volumeMounts: [{ name: 'login', mountPath: '/run/db' }] }
   const mounted = settingsWith(fields, [{ name: 'login', secret: { secretName: 'login' } }])
-  expect(settingIn(mounted, errors)).toBe('it logs in with env[DB_USER] and key token of Secret shop/login')
+  expect(clauseText(settingIn(mounted, errors))).toBe('it logs in with env[DB_USER] and key token of Secret shop/login')
 })

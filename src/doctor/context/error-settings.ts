@@ -6,10 +6,11 @@ import { credentialName } from '../../dependencies/calls.js'
 import { contentsOf, hasWord, keyText, type Setting, type Settings, volumeOf } from '../../dependencies/settings.js'
 import { factOf } from '../logs/facts.js'
 import { subjectText } from '../subject.js'
-import { isSlip } from '../typos.js'
+import { isNearVariable, isSlip } from '../typos.js'
+import { aboutPod, type Clause, clauseText, mentionsOf } from './clause.js'
 import { faultyFile, missingPath } from './error-paths.js'
 
-type Rule = (settings: Settings, line: string) => string | undefined
+type Rule = (settings: Settings, line: string) => Clause | undefined
 
 const commonValue = /^(?:true|false|yes|none|null|info|debug|warn|error|default|http|https|tcp|server|0\.0\.0\.0|\d{1,2})$/i
 
@@ -17,8 +18,8 @@ const commonValue = /^(?:true|false|yes|none|null|info|debug|warn|error|default|
 const rules: readonly Rule[] = [unsetVariable, missingPath, faultyFile, namedVariable, credential, quotedValue, quotedWord, rejectedInput]
 
 /** Returns a clause that says where a path, variable or value in the errors comes from. `lines` has the latest error first. */
-export function settingIn(settings: Settings, lines: readonly string[]): string | undefined {
-  // A summary such as "errors found in FILE" follows the error that has the line number.
+export function settingIn(settings: Settings, lines: readonly string[]): Clause | undefined {
+  // Start with the error that has the line number, which a summary such as "errors found in FILE" follows.
   const located = lines.filter((line) => settings.files.some(({ path }) => line.includes(`${path}:`))).slice(-1)
   for (const rule of rules)
     for (const line of [...located, ...lines]) {
@@ -34,20 +35,23 @@ const variablesIn = (line: string): readonly string[] =>
   ) ?? []
 
 /** Returns a clause about a variable that the container lacks, if a near miss exists or if it is certainly needed. */
-function lackOf({ variables, stores, imports, container }: Settings, name: string, isNeeded = false): string | undefined {
+function lackOf({ variables, stores, imports, container }: Settings, name: string, isNeeded = false): Clause | undefined {
   if (variables.some((each) => each.name === name) || imports.some(({ hasUnknownKeys }) => hasUnknownKeys)) return undefined
-  const similar = variables.find((each) => isSlip(each.name, name) || each.name.toUpperCase().replace(/[.-]/g, '_') === name)
-  if (similar) return `it has no variable ${name}, but it sets ${similar.store ? `${similar.name} in ` : ''}${similar.source}`
+  const similar = variables.find((each) => isNearVariable(each.name, name))
+  if (similar) {
+    const setting = similar.store ? `${similar.name} in ${similar.source}` : similar.source
+    return aboutPod(`has no variable ${name}, but it sets ${setting}`, [{ role: 'variable', text: name }])
+  }
   const holder = stores.find(({ data }) => Object.hasOwn(data, name))
   const imported = imports.map(subjectText).join(' and ')
-  if (holder)
-    return `it has no variable ${name}, because ${imported ? `its envFrom has ${imported} and not` : 'no env or envFrom uses'} ${keyText(name, holder)}`
+  const gap = imported ? `its envFrom has ${imported} and not` : 'no env or envFrom uses'
+  if (holder) return aboutPod(`has no variable ${name}, because ${gap} ${keyText(name, holder)}`)
   if (!isNeeded || imports.length < (container.envFrom?.length ?? 0)) return undefined
-  return `it has no variable ${name} in its env${imported && ` or in the data of ${imported}`}`
+  return aboutPod(`has no variable ${name} in its env${imported && ` or in the data of ${imported}`}`)
 }
 
-/** An error names the variable itself, or the line of a file that refers to it. */
-function unsetVariable(settings: Settings, line: string): string | undefined {
+/** Finds a missing variable that the error names, either directly or through the line of a file that refers to it. */
+function unsetVariable(settings: Settings, line: string): Clause | undefined {
   const isNeeded = /not (?:set|defined)|unset|undefined|unbound|required|missing|must be set|KeyError/i.test(line)
   const located = settings.files.flatMap(({ path, lines }) => lines[Number.parseInt(line.split(`${path}:`)[1] ?? '', 10) - 1] ?? [])
   const clauses = [
@@ -58,13 +62,13 @@ function unsetVariable(settings: Settings, line: string): string | undefined {
 }
 
 /** Returns a clause about a reference such as $NAME or $(NAME) that no variable resolves. */
-export function unsetReference(settings: Settings, { value = '', source }: Setting, isNeeded = false): string | undefined {
+export function unsetReference(settings: Settings, { value = '', source }: Setting, isNeeded = false): Clause | undefined {
   const names = value.match(/(?<=\$[({]?)[A-Z][A-Z\d_]{2,}\b(?!:?-)/g) ?? []
   const lack = names
     .filter((name) => !/^HOSTNAME$|_SERVICE_/.test(name) && !settings.all.some((each) => each.value?.includes(`${name}=`)))
     .map((name) => lackOf(settings, name, isNeeded || value.includes(`$(${name})`)))
     .find(Boolean)
-  return lack && `${source} cannot be expanded: ${lack}`
+  return lack && { text: `${source} cannot be expanded: ${clauseText(lack)}`, mentions: mentionsOf(lack) }
 }
 
 function namedVariable({ variables }: Settings, line: string): string | undefined {
@@ -103,7 +107,7 @@ function quotedWord({ all }: Settings, line: string): string | undefined {
   return undefined
 }
 
-/** Some errors say only which kind of input is wrong. */
+/** Names the arguments, user or configuration for an error that says only which kind of input is wrong. */
 function rejectedInput({ files, words, pod, container }: Settings, line: string): string | undefined {
   const source = words.at(-1)?.source
   if (source && /^usage:|(?:invalid|unknown|unrecognized|illegal) (?:option|flag|argument)|requires an argument/i.test(line))
@@ -128,7 +132,7 @@ export function unknownUser({ all }: Settings, serverErrors: readonly string[]):
 const serverOf = ({ name }: Setting): string => name.split('_')[0] || name
 
 /** Returns a clause about the credentials that the error rejects. */
-function credential(settings: Settings, line: string): string | undefined {
+function credential(settings: Settings, line: string): Clause | undefined {
   if (factOf(line)?.kind !== 'login-rejected') return undefined
   const isNamed = (variable: Setting): boolean => hasWord(line.toUpperCase(), serverOf(variable))
   const { variables, files, imports } = settings
@@ -142,12 +146,12 @@ function credential(settings: Settings, line: string): string | undefined {
   const [only, other] = candidates.filter((each) => (candidates.length === 1 && !namedUser && !hasOthers) || isNamed(each))
   if (namedUser && !only) {
     const file = files.find(({ path }) => credentialName.test(path) && hasWord(path.toUpperCase(), serverOf(namedUser)))
-    return `it logs in with ${namedUser.source}${file ? ` and ${file.source}` : ''}`
+    return aboutPod(`logs in with ${namedUser.source}${file ? ` and ${file.source}` : ''}`)
   }
   const user = only && users.find((each) => serverOf(each) === serverOf(only))
   if (only && !other)
-    return only.value === '' ? `${only.source} is empty` : `it logs in with ${user ? `${user.source} and ` : ''}${only.source}`
+    return only.value === '' ? `${only.source} is empty` : aboutPod(`logs in with ${user ? `${user.source} and ` : ''}${only.source}`)
   const mounted = (settings.container.volumeMounts ?? []).flatMap((mount) => contentsOf(volumeOf(settings.pod, mount), settings.stores))
   const secrets = [...imports, ...mounted.map(({ store }) => store)].filter(({ kind }) => kind === 'Secret')
-  return secrets.length > 0 ? `it uses ${secrets.slice(0, 2).map(subjectText).join(' and ')}` : undefined
+  return secrets.length > 0 ? aboutPod(`uses ${secrets.slice(0, 2).map(subjectText).join(' and ')}`) : undefined
 }

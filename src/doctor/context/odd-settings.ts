@@ -2,6 +2,7 @@
 import { contentsOf, type Settings } from '../../dependencies/settings.js'
 import { subjectText } from '../subject.js'
 import { isSlip } from '../typos.js'
+import { clauseText } from './clause.js'
 import { emptySubPath, unmountedVolume } from './error-paths.js'
 import { unsetReference } from './error-settings.js'
 
@@ -15,7 +16,7 @@ export function brokenSetting(settings: Settings): string | undefined {
   )
   const notHost = variables.find(({ name, value = '' }) => name.endsWith('_HOST') && /^\d{2,}$|\w \w/.test(value))
   return (
-    all.map((each) => unsetReference(settings, each)).find(Boolean) ??
+    all.map((each) => clauseText(unsetReference(settings, each))).find(Boolean) ??
     emptySubPath(settings) ??
     (empty && `its ${subjectText(empty)} has no data`) ??
     (notNumber && `${notNumber.source} is not a number`) ??
@@ -42,7 +43,7 @@ const commonWords = 'HOST PORT ADDR ADDRESS FILE PATH NAME USER USERNAME PASSWOR
 
 const wordsOf = (text: string): readonly string[] => text.toUpperCase().match(/[A-Z]{3,}/g) ?? []
 const stemOf = (word: string): string => word.replace(/[SD]$/, '')
-/** A plural is no mistake, and USE is not meant to be USER. */
+/** Returns whether a word is one slip away from another. A plural is no mistake, and USE is not meant to be USER. */
 const isTypo = (word: string, meant: string): boolean => isSlip(word, meant) && word !== `${meant}S` && stemOf(word) !== 'USE'
 
 function misspelledVariable(settings: Settings): string | undefined {

@@ -1,4 +1,4 @@
-import type { Check, Finding } from '../check.js'
+import { type Check, type Finding, withReason } from '../check.js'
 import { shownLines, errorLine } from '../log-lines.js'
 import { apiServiceSubject, componentSubject, etcdMemberSubject, machineSubject, processSubject, type Subject } from '../subject.js'
 import { clipped } from '../text.js'
@@ -29,7 +29,7 @@ export const sharedParts: Check<Hosts> = {
   run: async ({ shared }) => shared.filter(({ isServing }) => !isServing).map(sharedPartFinding),
 }
 
-/** The log is usually on the same disk as the data, so it cannot record that the disk is full. */
+/** Prefers a full disk to the log, which is usually on the same disk and so cannot record that error. */
 function fatalErrorOf({ logFile, fullDirectory }: SharedPart): FatalError | undefined {
   if (fullDirectory === undefined) return logFile === undefined ? undefined : fatalErrorIn(logFile)
   return { message: `the disk of ${fullDirectory} is full`, remedy: 'Free up space on that disk, but delete nothing in that directory.' }
@@ -39,7 +39,7 @@ function sharedPartFinding(part: SharedPart): Finding {
   const { name, message, startCommand } = part
   const error = fatalErrorOf(part)
   return {
-    cause: `the cluster's ${name} is down${error ? `: ${error.message}` : ''}`,
+    ...withReason(`the cluster's ${name} is down`, error?.message),
     about: [processSubject(name)],
     because: [processSubject(name)],
     evidence: [message],
@@ -63,7 +63,7 @@ export const components: Check<Hosts> = {
     ),
 }
 
-/** An etcd that runs but is not ready may only lack a quorum, which the check of etcd's members finds out. */
+/** Leaves an etcd that runs but is not ready to the check of etcd's members, because it may only lack a quorum. */
 const isReported = ({ name, isServing, isRunning }: HostComponent): boolean => !isServing && !(name === 'etcd' && isRunning)
 
 /** A refused connection or a timeout shows only that the component is down. Older releases report a timeout as "no answer". */
@@ -82,9 +82,9 @@ async function findingOf(host: Host, { name, isRunning, message }: HostComponent
   const hasLostLease = !isRunning && log.slice(-3).some((line) => lostLease.test(line))
   const fromLog = isSymptom.test(message) || message === '' || isOnlyExitCode.test(message) ? errorLine(log) : undefined
   const reported = fromLog ?? (isSymptom.test(message) ? undefined : clipped(message))
-  const said = hasLostLease ? 'it exited because it could not renew its leader Lease' : reported
+  const reason = hasLostLease ? 'it exited because it could not renew its leader Lease' : reported
   return {
-    cause: `${name} on ${host.node} ${isRunning ? 'is not ready' : 'is not running'}${said ? `: ${said}` : ''}`,
+    ...withReason(`${name} on ${host.node} ${isRunning ? 'is not ready' : 'is not running'}`, reason),
     // Only an API server that runs can be the one that fails the doctor's own request for /readyz.
     about: [componentSubject(name, host.node), ...(name === 'kube-apiserver' && isRunning ? [apiServiceSubject] : [])],
     because: [
@@ -95,7 +95,7 @@ async function findingOf(host: Host, { name, isRunning, message }: HostComponent
       ...(name === 'etcd' ? [] : [processSubject('store')]),
       ...(name === 'kube-apiserver' ? [etcdMemberSubject(host.node)] : []),
     ],
-    evidence: [...(said && said === clipped(message) ? [] : [clipped(message)]), ...shownLines(log)].filter(Boolean),
+    evidence: [...(reason && reason === clipped(message) ? [] : [clipped(message)]), ...shownLines(log)].filter(Boolean),
     remedy:
       hasLostLease && !unit
         ? 'If the API accepts writes again, the kubelet restarts it after a back-off of up to five minutes.'

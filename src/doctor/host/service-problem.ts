@@ -2,6 +2,7 @@
 import { posix } from 'node:path'
 import { sh } from '../../base/shell-word.js'
 import type { Finding } from '../check.js'
+import { causeOnNode } from './control-plane/same-mistake.js'
 import { ifReadable, type VisibleHost } from './per-host.js'
 import { replaceText } from './scripts.js'
 import type { Unit } from './systemd.js'
@@ -43,26 +44,17 @@ export async function unstartable(host: VisibleHost, unit: Unit): Promise<HostPr
 }
 
 export function stopped(host: VisibleHost, unit: Unit): HostProblem {
-  return unit.fileState === 'disabled'
-    ? serviceProblem(
-        host,
-        unit,
-        'is stopped and disabled',
-        'Start it, and enable it so that it starts at boot.',
-        sh`systemctl enable --now ${unit.name}`,
-      )
-    : serviceProblem(host, unit, 'is stopped', 'Start it.', sh`systemctl start ${unit.name}`)
+  if (unit.fileState !== 'disabled') return serviceProblem(host, unit, 'is stopped', 'Start it.', sh`systemctl start ${unit.name}`)
+  const remedy = 'Start it, and enable it so that it starts at boot.'
+  return serviceProblem(host, unit, 'is stopped and disabled', remedy, sh`systemctl enable --now ${unit.name}`)
 }
+
+/** Returns the script that restarts a service with the current contents of its unit files. */
+export const reloadScript = ({ name }: Unit): string => sh`systemctl daemon-reload && systemctl restart ${name}`
 
 export function notReloaded(host: VisibleHost, unit: Unit): HostProblem {
   const problem = `runs with outdated settings: ${unit.files.at(-1)} or another of its unit files changed without a daemon-reload`
-  return serviceProblem(
-    host,
-    unit,
-    problem,
-    'Reload systemd, and restart the service.',
-    sh`systemctl daemon-reload && systemctl restart ${unit.name}`,
-  )
+  return serviceProblem(host, unit, problem, 'Reload systemd, and restart the service.', reloadScript(unit))
 }
 
 /** Returns the problems of a working service that will show after the next restart. */
@@ -77,13 +69,14 @@ export function serviceRisks(host: VisibleHost, unit: Unit): readonly HostProble
 }
 
 function serviceProblem({ node, view }: VisibleHost, unit: Unit, problem: string, remedy: string, script: string): HostProblem {
-  return { cause: `the ${unit.name} service on ${node} ${problem}`, evidence: [stateText(unit)], remedy, commands: [view.command(script)] }
+  const cause = causeOnNode(`the ${unit.name} service`, node, ` ${problem}`)
+  return { ...cause, evidence: [stateText(unit)], remedy, commands: [view.command(script)] }
 }
 
-/** The paths at the start of ExecStart= are the program and, for an interpreter, its script. */
+/** Checks the paths at the start of ExecStart=, which are the program and, for an interpreter, its script. */
 async function wrongProgram(host: VisibleHost, unit: Unit, texts: readonly string[]): Promise<HostProblem | undefined> {
   const { view } = host
-  const restart = sh`systemctl daemon-reload && systemctl restart ${unit.name}`
+  const restart = reloadScript(unit)
   const lookUp = async (program: string) => (await view.run(['sh', '-c', 'command -v -- "$1"', 'sh', program])).stdout.trim()
   for (const [at, path] of unit.execStart.slice(0, 2).entries()) {
     if (!path.startsWith('/')) return undefined

@@ -1,6 +1,7 @@
 /** Inspects the TCP ports of a host, and tests connections from it. */
 import { addressOf } from '../../client/https/address.js'
 import { type Listener, listenersOf, listenState } from '../socket-table.js'
+import { urlOf } from './control-plane/urls.js'
 import { ifReadable } from './per-host.js'
 import { type HostView, type ProgramResult, unreadable } from './view.js'
 
@@ -36,6 +37,9 @@ export interface Reply {
   readonly isSlowSuccess?: boolean
 }
 
+/** `isSlow` marks the result of a second attempt. */
+export type TimedResult = ProgramResult & { readonly isSlow?: true }
+
 const timeoutCodes = [28, 124]
 
 /** Returns the result of a request that takes a time limit. After a timeout, it tries a longer limit, because a slow server is not down. */
@@ -43,7 +47,7 @@ export async function runPatiently(
   view: HostView,
   argvFor: (seconds: string) => readonly string[],
   firstSeconds = '3',
-): Promise<ProgramResult & { readonly isSlow?: true }> {
+): Promise<TimedResult> {
   const first = await view.run(argvFor(firstSeconds))
   const second = timeoutCodes.includes(first.code) ? await ifReadable(view.run(argvFor('12'))) : undefined
   return second ? { ...second, isSlow: true } : first
@@ -61,19 +65,9 @@ const failures: Readonly<Record<number, string>> = {
 /** Sends a GET request from the host. It does not verify the certificate, and sends no secret. Without curl, it only connects. */
 export async function request(view: HostView, url: string): Promise<Reply> {
   if (!URL.canParse(url) || !/^https?:/.test(url)) return { failure: 'the URL is invalid' }
-  const options = ['--silent', '--insecure', '--globoff', '--noproxy', '*']
-  const curl = await runPatiently(view, (seconds) => [
-    'curl',
-    '--disable',
-    ...options,
-    '--max-time',
-    seconds,
-    '--output',
-    '/dev/null',
-    '--dump-header',
-    '-',
-    url,
-  ])
+  const start = ['curl', '--disable', '--silent', '--insecure', '--globoff', '--noproxy', '*']
+  const onlyHeaders = ['--output', '/dev/null', '--dump-header', '-']
+  const curl = await runPatiently(view, (seconds) => [...start, '--max-time', seconds, ...onlyHeaders, url])
   const { host, port } = addressOf(new URL(url))
   const connect = (seconds: string) => ['timeout', seconds, 'bash', '-c', ': < "/dev/tcp/$0/$1"', host, String(port)]
   const { code } = curl.code === 127 ? await runPatiently(view, connect) : curl
@@ -83,4 +77,12 @@ export async function request(view: HostView, url: string): Promise<Reply> {
     dateMs: Date.parse(/^date: (.+)$/im.exec(curl.stdout)?.[1] ?? '') || undefined,
     isSlowSuccess: curl.isSlow && /^HTTP\S+ 200/.test(curl.stdout),
   }
+}
+
+/** Returns whether an exit code of curl means a failed connection or a timeout. */
+export const isUnreachable = (code: number): boolean => code === 7 || code === 28
+
+/** Returns whether the host's attempt to connect to an API server fails. Throws if the host has no program to try with. */
+export async function cannotReach(view: HostView, host: string, port: string): Promise<boolean> {
+  return (await request(view, `${urlOf({ scheme: 'https', host, port })}/livez`)).failure !== undefined
 }

@@ -7,7 +7,7 @@ import { type TestNodes, testNodesOf } from '../../test-pods/test-nodes.js'
 import { PodStartError, runInPod } from '../../test-pods/test-pods.js'
 import type { Check, Found } from '../check.js'
 import { servicePorts } from '../checks/network/service-ports.js'
-import { type Examination, examine } from '../diagnose.js'
+import { combined, type Examination, examine } from '../diagnose.js'
 import type { Snapshot } from '../snapshot.js'
 import { subjectText } from '../subject.js'
 import { clipped } from '../text.js'
@@ -35,13 +35,7 @@ export async function probeCluster(access: TestAccess, cluster: Snapshot): Promi
     return notTried(messageOf(error), probeChecks)
   }
   const pods = await probeWithPods(access, nodes, cluster)
-  return {
-    ...pods,
-    found: [...kubelets.found, ...pods.found],
-    notChecked: [...kubelets.notChecked, ...pods.notChecked],
-    checked: kubelets.checked + pods.checked,
-    isIncomplete: kubelets.isIncomplete || pods.isIncomplete,
-  }
+  return { ...pods, ...combined([kubelets, pods]) }
 }
 
 async function probeWithPods(access: TestAccess, nodes: TestNodes, cluster: Snapshot): Promise<Examination> {

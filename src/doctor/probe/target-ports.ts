@@ -66,8 +66,8 @@ export const targetPortProbe: Check<Probing> = {
 function targetsOf(cluster: Snapshot): readonly Target[] {
   const realNodes = new Set(cluster.nodes.filter((node) => runtimeOf(node) === 'containers').map(({ metadata }) => metadata.name))
   // Skip headless Services, whose clients choose the port themselves.
-  const seen = cluster.graph.served.filter(({ service }) => !isHeadless(service))
-  return seen.flatMap(({ service, pods }) => {
+  const proxied = cluster.graph.served.filter(({ service }) => !isHeadless(service))
+  return proxied.flatMap(({ service, pods }) => {
     // Skip pods on the host network, whose sockets are mixed with the node's.
     const pod = pods.find((each) => isReady(each) && !each.spec?.hostNetwork && realNodes.has(each.spec?.nodeName))
     const ip = pod?.status?.podIP
@@ -113,7 +113,7 @@ function findingsOf(target: Target, listeners: readonly OpenPort[], nowMs: numbe
   const served = (service.spec?.ports ?? []).filter((each) => each !== servicePort).map((each) => targetPort(pod, each))
   const spare = reachable.filter((each) => !served.includes(each))
   if (spare.length === 0 && nowMs - (readySinceMs(pod) ?? nowMs) < startMs) return []
-  // Charts often publish a port for a feature that is turned off, such as metrics or TLS.
+  // Treat such a port as a risk, because charts often publish a port for a feature that is turned off, such as metrics or TLS.
   const isOptional = reachable.some((each) => served.includes(each)) && (spare.length === 0 || isDeclared(pod, port))
   const cause = `${start} its pod listens on ${reachable.length > 0 ? `port ${reachable.join(', ')}` : 'no port'}`
   const [only] = spare

@@ -1,6 +1,6 @@
 /** Describes the reads that failed, so that the report shows them even if every check continued without the data. */
 import type { NotChecked } from '../cluster-view.js'
-import { clipped } from '../text.js'
+import { andMore, clipped } from '../text.js'
 import { grouped } from '../workloads.js'
 import type { FailedRead } from './reader.js'
 
@@ -12,8 +12,7 @@ export function describeFailures(failures: readonly FailedRead[]): readonly NotC
   return grouped(sorted, ({ source, code, isExcused }) => `${source} ${code} ${isExcused}`).map((alike) => {
     const [first] = alike
     const targets = [...new Set(alike.map(({ target }) => target))]
-    const more = targets.length > targetsMax ? ` and ${targets.length - targetsMax} more` : ''
-    const names = `${first.source === 'logs' ? 'the logs of ' : ''}${targets.slice(0, targetsMax).join(', ')}${more}`
+    const names = `${first.source === 'logs' ? 'the logs of ' : ''}${targets.slice(0, targetsMax).join(', ')}${andMore(targets, targetsMax)}`
     const why = `cannot read ${names}: ${clipped(first.message)}`
     return { check: first.source, why, ...(first.isExcused ? {} : { remedy: remedyFor(first) }) }
   })

@@ -1,7 +1,8 @@
 /** Learns the words that a cluster vouches for. They are in the bundle anyway, so free text can keep them. */
+import { lazily } from '../../../base/lazily.js'
 import { targetOf } from '../../../dependencies/calls.js'
-import type { Finding } from '../../check.js'
-import { editDistance, isSlip } from '../../typos.js'
+import type { Finding, Mention } from '../../check.js'
+import { isNearVariable, isSlip } from '../../typos.js'
 import { settingWords } from './settings.js'
 import type { CommandOptions, Treatment } from './treatment.js'
 import { vocabulary } from './vocabulary.js'
@@ -21,12 +22,6 @@ const longFlag = /(?<![\w-])--([\w.-]+)/g
 
 const captured = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, name = '']) => name)
 
-/** Returns a finding's cause with its message and origin. A headline may shorten or omit those. */
-export function wholeSentence({ cause, message, origin }: Finding): string {
-  const sentence = message ? `${cause}: ${message}` : cause
-  return origin ? `${sentence}; ${origin}` : sentence
-}
-
 /** A treatment that changes nothing, and collects what it sees. */
 export class Names implements Treatment {
   readonly ports = new Set<number>()
@@ -45,6 +40,7 @@ export class Names implements Treatment {
   readonly #settings = new Map<string, Set<string>>()
   readonly #words = new Set<string>()
   readonly #seen = new Set<string>()
+  readonly #hostLabels = lazily(() => new Set(this.#hosts().flatMap((host) => host.split('.'))))
 
   /** Takes a word in lowercase. */
   readonly has = (word: string): boolean => this.#words.has(word)
@@ -122,34 +118,43 @@ export class Names implements Treatment {
   }
 
   /**
-   * Learns the names that a diagnosis is about although no object has them. A cause can quote a log or a spec, so it never vouches for one
-   * of the `privateParts` of a spec.
+   * Learns the names that a diagnosis is about although no object has them. A name can come from a log or a spec, so this skips the
+   * `privateParts` of specs.
    */
   learnMistakes(roots: readonly Finding[], privateParts: ReadonlySet<string>): void {
     const withheld = new Set([...privateParts].map((part) => part.toLowerCase()))
     const learn = (name: string): void => {
       if (!withheld.has(name.toLowerCase())) this.name(name)
     }
-    const text = roots.map(wholeSentence).join('\n')
-    for (const name of this.#confirmed(text)) learn(name)
-    for (const [, name = ''] of text.matchAll(/(?:Secret|ConfigMap) [\w-]+\/([\w.-]+)/g)) if (this.has(name)) this.reported.add(name)
-    const known = [...vocabulary, ...this.#words]
-    const words = new Set(wordsIn(text.replace(/: .*/g, '').toLowerCase()).flatMap((word) => word.split('/')))
-    for (const word of words) if (!this.has(word) && !vocabulary.has(word) && isMisspelling(word, known)) learn(word)
+    const mentions = roots.flatMap(({ mentions = [] }) => mentions)
+    for (const name of mentions.flatMap((mention) => this.#confirmed(mention))) learn(name)
+    for (const { role, text = '' } of mentions) if (role === 'secret-or-config-map' && this.has(text)) this.reported.add(text)
   }
 
-  /** Returns the names in the text of causes that a setting uses in the same role, or that nearly equal one of the cluster's names. */
-  #confirmed(text: string): string[] {
-    const services = captured(text, /Service ([\w-]+\/[\w-]+)(?:, which)? does not exist/g).flatMap((key) => key.split('/'))
-    const hostLabels = new Set(services.length > 0 ? this.#hosts().flatMap((host) => host.split('.')) : [])
-    const isNearMiss = (name: string): boolean =>
-      [...this.#seen].some((each) => isSlip(each, name) || each.toUpperCase().replace(/[.-]/g, '_') === name)
-    return [
-      ...services.filter((label) => hostLabels.has(label)),
-      ...captured(text, /\$\((\w+)\) is not expanded/g).filter((name) => this.#matches(variableReference).includes(name)),
-      ...captured(text, /has no variable ([A-Z][A-Z\d_]+), but it sets/g).filter(isNearMiss),
-      ...captured(text, /the unknown flag --([\w.-]+)/g).filter((name) => this.#matches(longFlag).includes(name)),
-    ]
+  /** Returns the parts of a mention that a setting uses in the same role, or that nearly equal a known word. */
+  #confirmed({ role, text = '' }: Mention): readonly string[] {
+    switch (role) {
+      case 'service':
+        return text.split('/').filter((label) => this.#hostLabels().has(label))
+      case 'variable-reference':
+        return this.#matches(variableReference).filter((name) => name === text)
+      case 'flag':
+        return this.#matches(longFlag).filter((name) => name === text)
+      case 'variable':
+        return [...this.#seen].some((each) => isNearVariable(each, text)) ? [text] : []
+      case 'value':
+        return this.#misspellings(text)
+      default:
+        return []
+    }
+  }
+
+  /** Accepts only letters and separators, because people make passwords by adding a digit or a symbol to a word. */
+  #misspellings(value: string): readonly string[] {
+    // Skip the value of a header or a field.
+    const words = wordsIn(value.replace(/: .*/s, '').toLowerCase()).flatMap((word) => word.split('/'))
+    const unknown = words.filter((word) => /^[a-z][a-z._-]{3,}$/.test(word) && !this.has(word) && !vocabulary.has(word))
+    return unknown.filter((word) => [...vocabulary, ...this.#words].some((each) => isSlip(each, word)))
   }
 
   #matches(pattern: RegExp): string[] {
@@ -162,11 +167,4 @@ export class Names implements Treatment {
     )
     return [...targets.map(({ host }) => host), ...hostForms.flatMap((form) => this.#matches(form))]
   }
-}
-
-/** People make passwords by adding a digit or a symbol to a word, so a misspelling may have only letters and separators. */
-function isMisspelling(word: string, known: readonly string[]): boolean {
-  return (
-    /^[a-z][a-z._-]{3,}$/.test(word) && known.some((each) => Math.abs(each.length - word.length) <= 1 && editDistance(each, word) === 1)
-  )
 }

@@ -3,6 +3,7 @@ import { createPublicKey, X509Certificate } from 'node:crypto'
 import { targetOf } from '../../../dependencies/calls.js'
 import { denialsIn } from '../../checks/application/access-denial.js'
 import { encodedPem, redact } from '../../host/redact.js'
+import { unlessInvalid } from '../../parsing.js'
 import { bootstrapTokenId, type Names } from './names.js'
 import type { Placeholders } from './placeholders.js'
 import type { CommandOptions, Treatment } from './treatment.js'
@@ -25,7 +26,7 @@ export class Redactor implements Treatment {
   readonly #policy: WordPolicy
   readonly #phrases: readonly string[]
   readonly #privateParts: ReadonlySet<string>
-  /** Most messages of a large cluster repeat. */
+  /** Caches the redacted texts, because most messages of a large cluster repeat. */
   readonly #texts = new Map<string, string>()
 
   /** `privateParts` are the strings from specs that no message can vouch for. */
@@ -81,7 +82,7 @@ export class Redactor implements Treatment {
   variable(name: string, value: string): string {
     const names = [name, ...(this.#names.aliases.get(name) ?? [])]
     const [target] = names.flatMap((each) => targetOf(each, value) ?? [])
-    // A slash in a password makes the user and the password look like a host and a port.
+    // Skip a URL with a slash in its password, which makes the user and the password look like a host and a port.
     if (target && !/:\/\/[^/]*\/.*@/.test(value)) {
       if (!isKnownHost(target.host, this.#policy)) return this.hidden(target.host)
       return `${knownSchemeOf(value)}${target.host}${value.includes(`:${target.port}`) ? `:${target.port}` : ''}`
@@ -100,7 +101,7 @@ export class Redactor implements Treatment {
 
   command(words: readonly string[], { isInit, program }: CommandOptions): readonly string[] {
     const line = words.join(' ')
-    // An init container that waits for a Service names it, and a Job that creates a Secret names that.
+    // Keep the name of a Service that an init container waits for, and that of a Secret that a Job creates.
     const isWaiting = isInit && /wait|until|while/i.test(line)
     const reported = /secret|config.?map/i.test(line) ? wordsIn(line).filter((word) => this.#names.reported.has(word)) : []
     const named = [...this.#peersIn(line), ...this.#referencesIn(line).map((each) => each.slice(2, -1).toLowerCase())]
@@ -118,7 +119,7 @@ export class Redactor implements Treatment {
     }
     return words.map((word, at) => {
       if (at === 0 && program) return program
-      // The runtime's error quotes the program, and checks compare the two.
+      // Redact the program as in the runtime's error that quotes it, because checks compare the two.
       if (at === 0 && this.#names.programs.has(word)) return this.text(word)
       return word === '--leader-elect=false' ? word : except(word, javaHeap, (rest) => redactWords(rest, policy))
     })
@@ -180,9 +181,5 @@ function exceptPublicKeys(text: string, edit: Edit): string {
 
 function isPublic(text: string): boolean {
   const unindented = text.replace(/^[ \t]+/gm, '')
-  try {
-    return Boolean(text.includes('CERTIFICATE') ? new X509Certificate(unindented) : createPublicKey(unindented))
-  } catch {
-    return false
-  }
+  return Boolean(unlessInvalid(() => (text.includes('CERTIFICATE') ? new X509Certificate(unindented) : createPublicKey(unindented))))
 }

@@ -29,11 +29,12 @@ export const accessDenied: Check = {
     return denied.flatMap(({ pods, owner, denials, isReady, digests }): Finding[] => {
       for (const denial of denials) {
         const gap = gapOf(denial, policy, owner)
-        // A ready pod that is denied once, with no similar rule or binding, may only be testing for an optional feature.
+        // Skip a ready pod that is denied once, with no similar rule or binding, because it may only be testing for an optional feature.
         if (!gap || (isReady && gap.hasNoNearMatch && denials.length === 1)) continue
         const start = `${subjectText(denial.account)} cannot`
         const finding: Finding = {
           cause: fullOrBrief(`${start} ${requestText(denial)}: ${gap.why}`, `${start} ${denial.verb} ${denial.resource}: ${gap.why}`),
+          summary: `${start} ${requestText(denial)}`,
           about: pods.flatMap((pod) => [subjectOf('Pod', pod), permissionsSubject(pod)]),
           because: [denial.account],
           evidence: [`${podsText(pods)} of ${owner}: the log shows that the request to ${requestText(denial)} is forbidden`],

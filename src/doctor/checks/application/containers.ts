@@ -16,8 +16,8 @@ export function isInit({ pod, container }: PodContainer): boolean {
 }
 
 /** Returns a description such as "container main of Deployment shop/web". */
-export function containerText(seen: PodContainer, owner: Subject): string {
-  return `${isInit(seen) ? 'init container' : 'container'} ${seen.container.name} of ${subjectText(owner)}`
+export function containerText(instance: PodContainer, owner: Subject): string {
+  return `${isInit(instance) ? 'init container' : 'container'} ${instance.container.name} of ${subjectText(owner)}`
 }
 
 /** Returns the events of one container, newest first. */
@@ -42,15 +42,9 @@ export function handlerText({ httpGet, tcpSocket, exec }: LifecycleHandler): str
 /** Returns the latest error of this kind of probe, such as "HTTP probe failed with statuscode: 503". */
 export function probeError(events: readonly Event[], kind: 'Liveness' | 'Readiness' | 'Startup'): string | undefined {
   const message = events.find((event) => event.reason === 'Unhealthy' && event.message?.startsWith(`${kind} probe `))?.message
-  // The request is left out, because the spec already shows it, and so are the bytes of a binary response.
-  return (
-    message &&
-    clipped(
-      message
-        .replace(/ "(?:\\x\w\w).*/, '')
-        .replace(/^\w+ probe (?:failed: |errored(?: and resulted in \w+ state)?: )(?:Get "[^"]*": )?/, ''),
-    )
-  )
+  // Leave out the bytes of a binary response, and the request, which the spec already shows.
+  const text = message?.replace(/ "(?:\\x\w\w).*/, '')
+  return text && clipped(text.replace(/^\w+ probe (?:failed: |errored(?: and resulted in \w+ state)?: )(?:Get "[^"]*": )?/, ''))
 }
 
 /** Returns the logs of the pod's containers that have run and are not ready or have restarted. `only` selects one container. */
@@ -98,20 +92,12 @@ export function portHint({ pod: { spec }, container }: PodContainer, { httpGet, 
 }
 
 /** Returns the fix for a probe that can never pass, because its port or its protocol is wrong. `result` is its latest error. */
-export function probeCorrection(seen: PodContainer, kind: string, probe: Probe | undefined, result = ''): string | undefined {
+export function probeCorrection(instance: PodContainer, kind: string, probe: Probe | undefined, result = ''): string | undefined {
   const field = `${kind.toLowerCase()}Probe`
   if (
     /malformed HTTP|HTTP response to HTTPS client|not look like a TLS handshake|not implement the grpc health|server preface/i.test(result)
   )
     return `The port speaks another protocol than the ${field}. Use the handler that fits it: grpc, tcpSocket, or httpGet with the right scheme.`
-  const hint = probe && portHint(seen, probe)
+  const hint = probe && portHint(instance, probe)
   return hint && `Correct the port of the ${field}, or make the application listen on that port: ${hint}.`
-}
-
-/** Returns the ports that the container's probes connect to. */
-export function probedPorts({ ports, startupProbe, readinessProbe, livenessProbe }: Container): readonly number[] {
-  return [startupProbe, readinessProbe, livenessProbe].flatMap((probe) => {
-    const port = probe?.httpGet?.port ?? probe?.tcpSocket?.port ?? probe?.grpc?.port
-    return (typeof port === 'string' ? ports?.find(({ name }) => name === port)?.containerPort : port) ?? []
-  })
 }

@@ -3,18 +3,18 @@
  * code.
  */
 import { amountOf, compareAmounts } from '../../../api/resource-usage/amount.js'
-import type { Container, ContainerStateTerminated, Event } from '../../../api/types/core-v1.js'
+import type { Container, ContainerStateTerminated, Event, LifecycleHandler } from '../../../api/types/core-v1.js'
 import { msSince } from '../../age.js'
-import type { Advice } from '../../check.js'
+import type { Advice, Finding, Mention } from '../../check.js'
 import { seenAt } from '../../cluster-view.js'
-import type { Subject } from '../../subject.js'
+import { nodeSubject, type Subject } from '../../subject.js'
 import { clipped } from '../../text.js'
 import type { PodContainer } from '../../workloads.js'
 import { handlerText, isInit, probeCorrection, probeError, probeText } from './containers.js'
 
-export interface CrashCause extends Partial<Advice> {
+export interface CrashCause extends Partial<Advice>, Pick<Finding, 'mentions'> {
   /** The phrase that follows the container's name, such as "fails with exit code 1". */
-  readonly says: string
+  readonly symptom: string
   /** The details from this pod. They can differ between pods with the same problem. */
   readonly why?: string | undefined
   /** Defaults to the objects that errors in the container's log refer to. */
@@ -49,55 +49,54 @@ const exitCodes: Readonly<Record<number, string>> = {
 const rateLimitedCount = 3
 const refillMs = 5 * 60_000
 
-export function crashCause(seen: PodContainer, lastRun: ContainerStateTerminated | undefined, events: readonly Event[]): CrashCause {
-  const { reason = '', message = '' } = seen.status?.state?.waiting ?? {}
-  if (reason === 'PostStartHookError') return hookFailure(seen.container, message)
-  if (reason !== 'CrashLoopBackOff' && blockedReasons.has(reason)) return startFailure(seen.container, message)
-  if (lastRun?.reason === 'OOMKilled') return outOfMemory(seen)
-  if (lastRun && notStarted.has(lastRun.reason ?? '')) return startFailure(seen.container, lastRun.message ?? '')
-  const killing = lastRun && killedBy(seen, lastRun, events)
+export function crashCause(instance: PodContainer, lastRun: ContainerStateTerminated | undefined, events: readonly Event[]): CrashCause {
+  const { reason = '', message = '' } = instance.status?.state?.waiting ?? {}
+  if (reason === 'PostStartHookError') return hookFailure(instance.container, message)
+  if (reason !== 'CrashLoopBackOff' && blockedReasons.has(reason)) return startFailure(instance.container, message)
+  if (lastRun?.reason === 'OOMKilled') return outOfMemory(instance)
+  if (lastRun && notStarted.has(lastRun.reason ?? '')) return startFailure(instance.container, lastRun.message ?? '')
+  const killing = lastRun && killedBy(instance, lastRun, events)
   if (killing) return killing
-  if (!lastRun) return { says: 'keeps exiting' }
+  if (!lastRun) return { symptom: 'keeps exiting' }
   const { exitCode } = lastRun
-  if (exitCode === 0 && !isInit(seen))
+  if (exitCode === 0 && !isInit(instance))
     return {
-      says: 'keeps exiting successfully (exit code 0) and being restarted',
-      why: seen.container.command
-        ? `its command ends${seen.container.args ? '' : ', and it has no args'}`
-        : `it runs the default command of image ${seen.container.image}`,
+      symptom: 'keeps exiting successfully (exit code 0) and being restarted',
+      why: instance.container.command
+        ? `its command ends${instance.container.args ? '' : ', and it has no args'}`
+        : `it runs the default command of image ${instance.container.image}`,
       remedy: 'Use a command that keeps running. For a task that runs to completion, use a Job.',
     }
   const meaning = exitCodes[exitCode]
-  return { says: `fails with exit code ${exitCode}${meaning ? ` (${meaning})` : ''}` }
+  return { symptom: `fails with exit code ${exitCode}${meaning ? ` (${meaning})` : ''}` }
 }
 
 function outOfMemory({ pod, container, status }: PodContainer): CrashCause {
   const limit = status?.resources?.limits?.memory ?? container.resources?.limits?.memory ?? pod.spec?.resources?.limits?.memory
-  const node = pod.spec?.nodeName ?? ''
   if (!limit)
     return {
-      says: 'is OOMKilled because its node is out of memory (the container has no memory limit)',
+      symptom: 'is OOMKilled because its node is out of memory (the container has no memory limit)',
       remedy: 'Set memory requests and limits on the containers. Find the pods that use the most memory.',
       commands: ['kubectl top pods -A --sort-by=memory'],
-      because: [{ kind: 'Node', namespace: '', name: node }],
+      because: [nodeSubject(pod.spec?.nodeName)],
     }
   const [heap, size, unit = ''] = /-Xmx(\d+)([mg])/i.exec(JSON.stringify([container.env, container.command, container.args])) ?? []
   if (heap && compareAmounts(amountOf(`${size}${unit.toUpperCase()}i`), amountOf(limit)) >= 0)
     return {
-      says: `is OOMKilled because its Java heap (${heap}) does not fit in its memory limit of ${limit}`,
+      symptom: `is OOMKilled because its Java heap (${heap}) does not fit in its memory limit of ${limit}`,
       because: [],
       remedy: "Lower -Xmx to about three quarters of the limit, or raise the container's resources.limits.memory.",
     }
   return {
-    says: `is OOMKilled because it exceeds its memory limit of ${limit}`,
+    symptom: `is OOMKilled because it exceeds its memory limit of ${limit}`,
     because: [],
     remedy: "Raise the container's resources.limits.memory, or reduce the application's memory use (heap size, caches, leaks).",
   }
 }
 
-/** The kubelet kills a container that fails its liveness or startup probe; the exit code then says only how it ended. */
-function killedBy(seen: PodContainer, { exitCode, startedAt }: ContainerStateTerminated, events: readonly Event[]) {
-  const { container } = seen
+/** Returns the failed probe or hook for which the kubelet killed the container. The exit code then shows only how it ended. */
+function killedBy(instance: PodContainer, { exitCode, startedAt }: ContainerStateTerminated, events: readonly Event[]) {
+  const { container } = instance
   // Events are rate limited, so the latest kill may have no event.
   const isOfLastRun = (event: Event) =>
     stopCodes.has(exitCode) ||
@@ -109,15 +108,16 @@ function killedBy(seen: PodContainer, { exitCode, startedAt }: ContainerStateTer
   if (!kill || !isOfLastRun(kill)) return undefined
   const kind = kill.message?.includes('startup probe') ? 'Startup' : 'Liveness'
   const probe = kind === 'Startup' ? container.startupProbe : container.livenessProbe
-  const answer = probeError(events, kind)
+  const result = probeError(events, kind)
   const usual =
     kind === 'Startup'
       ? 'If the application starts slowly, raise failureThreshold in the startupProbe. Otherwise, check its log for errors.'
       : 'Check the path, port and timeoutSeconds of the livenessProbe. If the application starts slowly, add a startupProbe.'
   return {
-    says: `is killed because its ${kind.toLowerCase()} probe${probe ? ` (${probeText(probe)})` : ''} fails`,
-    why: answer,
-    remedy: probeCorrection(seen, kind, probe, answer) ?? usual,
+    symptom: `is killed because its ${kind.toLowerCase()} probe${probe ? ` (${probeText(probe)})` : ''} fails`,
+    why: result,
+    mentions: handlerMentions(probe),
+    remedy: probeCorrection(instance, kind, probe, result) ?? usual,
   }
 }
 
@@ -126,27 +126,27 @@ export const isProbeKill = ({ reason, message = '' }: Event): boolean =>
 
 /** Explains why the runtime could not start a container. */
 function startFailure({ image, command }: Container, message: string): CrashCause {
-  const says = 'cannot start'
-  // The innermost error has the cause.
+  const symptom = 'cannot start'
+  // Keep only the innermost error, which has the cause.
   const why = message
     .replace(/^.*(?:unable to start container process|error during container init): /s, '')
     .replace(/: unknown$| \(pod: .*\)$/, '')
   const [, path, reason] = /^error mounting "[^"]*" to rootfs at "([^"]+)".*: (.+)$/s.exec(why) ?? []
   if (path)
     return {
-      says,
+      symptom,
       why: `the mount at mountPath ${path} failed: ${reason}`,
       because: [],
       remedy: 'Correct mountPath and subPath. You cannot mount a file over a directory, or a directory over a file.',
     }
-  const common = { says, why: clipped(why) || 'the container runtime reported no reason', because: [] }
+  const common = { symptom, why: clipped(why) || 'the container runtime reported no reason', because: [] }
   if (/non-?root/i.test(why))
     return {
       ...common,
       why: `${common.why} (its securityContext needs a runAsUser other than 0)`,
       remedy: 'Set securityContext.runAsUser to a nonzero UID that the image can run as.',
     }
-  if (/chdir to cwd/.test(why)) return { ...common, says: `${says} in its workingDir`, remedy: 'Correct workingDir.' }
+  if (/chdir to cwd/.test(why)) return { ...common, symptom: `${symptom} in its workingDir`, remedy: 'Correct workingDir.' }
   const isCommand = /executable file not found|no such file or directory|permission denied|no command specified/i.test(why)
   return {
     ...common,
@@ -160,11 +160,17 @@ function startFailure({ image, command }: Container, message: string): CrashCaus
 /** `message` comes from the kubelet, which retains the hook's output only until it restarts the container. */
 function hookFailure({ lifecycle }: Container, message: string): CrashCause {
   const [, error, output] = / failed - error: (.*?)(?:, message: "(.*)")?$/s.exec(message) ?? []
-  const said = output?.replaceAll('\\n', ' ').trim() || error
+  const details = output?.replaceAll('\\n', ' ').trim() || error
   const hook = lifecycle?.postStart
   return {
-    says: `is killed because its postStart hook${hook ? ` (${handlerText(hook)})` : ''} fails`,
-    why: said && clipped(said),
+    symptom: `is killed because its postStart hook${hook ? ` (${handlerText(hook)})` : ''} fails`,
+    why: details && clipped(details),
+    mentions: handlerMentions(hook),
     remedy: 'Fix the lifecycle.postStart hook or its dependencies.',
   }
+}
+
+/** Returns the path or the program of a probe or hook, which may be misspelled. */
+function handlerMentions({ httpGet, exec }: LifecycleHandler = {}): readonly Mention[] {
+  return [{ role: 'value', text: httpGet?.path ?? exec?.command?.[0] }]
 }

@@ -13,6 +13,7 @@ import type { Snapshot } from '../../snapshot.js'
 import { subjectOf } from '../../subject.js'
 import { clipped } from '../../text.js'
 import { grouped, lastRunOf, type PodContainer, podsText } from '../../workloads.js'
+import { concluded } from '../conclusion.js'
 import { rangeWithDefault } from '../workload/rejection.js'
 import { containerEvents, containerText, isInit } from './containers.js'
 import { blockedReasons, crashCause, type CrashCause, isProbeKill } from './crash-analysis.js'
@@ -45,52 +46,52 @@ export const crashLoop: Check = {
     commands: ['kubectl describe pod POD -n NAMESPACE', 'kubectl logs POD -n NAMESPACE --previous'],
   },
   run(cluster) {
-    const crashing = cluster.containers.filter((seen) => !isMirrorPod(seen.pod) && isCrashing(cluster, seen))
-    const crashes = crashing.map((seen): Crash => {
-      const lastRun = lastRunOf(seen.status)
-      const problem = crashCause(seen, lastRun, containerEvents(cluster, seen))
-      return { ...seen, lastRun, problem, name: containerText(seen, cluster.workloadOf(seen.pod)) }
+    const crashing = cluster.containers.filter((instance) => !isMirrorPod(instance.pod) && isCrashing(cluster, instance))
+    const crashes = crashing.map((instance): Crash => {
+      const lastRun = lastRunOf(instance.status)
+      const problem = crashCause(instance, lastRun, containerEvents(cluster, instance))
+      return { ...instance, lastRun, problem, name: containerText(instance, cluster.workloadOf(instance.pod)) }
     })
-    return Promise.all(grouped(crashes, ({ name, problem }) => `${name} ${problem.says}`).map((group) => findingOf(cluster, group)))
+    return Promise.all(grouped(crashes, ({ name, problem }) => `${name} ${problem.symptom}`).map((group) => findingOf(cluster, group)))
   },
 }
 
 /** Returns whether the container is waiting to restart, or is running but has exited repeatedly for reasons other than a node reboot. */
-export function isCrashing(cluster: Snapshot, seen: PodContainer): boolean {
-  const { pod, container, status } = seen
+export function isCrashing(cluster: Snapshot, instance: PodContainer): boolean {
+  const { pod, container, status } = instance
   const { waiting, terminated } = status?.state ?? {}
   // The missing-config check reports the other configuration errors.
   if (waiting?.reason === 'CreateContainerConfigError') return /non-?root|subPath/i.test(waiting.message ?? '')
   if (blockedReasons.has(waiting?.reason ?? '')) return true
-  if (terminated && !restartsAfter(pod, container, terminated.exitCode, isInit(seen))) return false
+  if (terminated && !restartsAfter(pod, container, terminated.exitCode, isInit(instance))) return false
   const { finishedAt = '', reason } = lastRunOf(status) ?? {}
   const restarts = status?.restartCount ?? 0
   const agoMs = cluster.nowMs - Date.parse(finishedAt)
   if (reason === 'OOMKilled' && restarts > 0 && agoMs < oomMs) return true
-  if (restarts < restartsMin || hasRecovered(cluster, seen) || wasLostWithItsNode(status)) return false
-  const events = containerEvents(cluster, seen)
+  if (restarts < restartsMin || hasRecovered(cluster, instance) || wasLostWithItsNode(status)) return false
+  const events = containerEvents(cluster, instance)
   if (events.some(isProbeKill)) return true
   const isBackedOff = events.some((event) => event.reason === 'BackOff' && event.message?.includes('restarting failed container'))
-  return isChronic(cluster, seen) || (agoMs < backOffMs && isBackedOff && !wasStoppedGracefully(status))
+  return isChronic(cluster, instance) || (agoMs < backOffMs && isBackedOff && !wasStoppedGracefully(status))
 }
 
 /** A container that runs for more than ten minutes each time never gets a back-off, so count its restarts or the kills by its probe. */
-function isChronic(cluster: Snapshot, seen: PodContainer): boolean {
-  const restarts = seen.status?.restartCount ?? 0
-  if (containerEvents(cluster, seen).some((event) => isProbeKill(event) && (event.count ?? 1) > restartsMin)) return true
-  const { reason, exitCode = 0, startedAt, finishedAt = '' } = lastRunOf(seen.status) ?? {}
+function isChronic(cluster: Snapshot, instance: PodContainer): boolean {
+  const restarts = instance.status?.restartCount ?? 0
+  if (containerEvents(cluster, instance).some((event) => isProbeKill(event) && (event.count ?? 1) > restartsMin)) return true
+  const { reason, exitCode = 0, startedAt, finishedAt = '' } = lastRunOf(instance.status) ?? {}
   if (reason === 'OOMKilled' && restarts > restartsMin && msSince(Date.parse(finishedAt), startedAt) < oomMs) return true
   const intervalMaxMs = rebootCodes.has(exitCode) ? chronic.rebootsMs : chronic.intervalMs
-  return restarts >= chronic.restarts && ageMs(cluster.nowMs, seen.pod) / restarts < intervalMaxMs
+  return restarts >= chronic.restarts && ageMs(cluster.nowMs, instance.pod) / restarts < intervalMaxMs
 }
 
-/** After a power cut, containerd reports every container that was running with this code and reason. */
+/** Returns whether the last run ended in a power cut, which containerd reports with this code and reason. */
 function wasLostWithItsNode(status: ContainerStatus | undefined): boolean {
   const { exitCode, reason } = status?.lastState?.terminated ?? {}
   return status?.ready === true && exitCode === 255 && reason === 'Unknown'
 }
 
-/** Maintenance on a node stops containers that were working, and they exit with code 0. */
+/** Returns whether a working container exited with code 0, as it does when maintenance on its node stops it. */
 function wasStoppedGracefully(status: ContainerStatus | undefined): boolean {
   const { exitCode, startedAt = '', finishedAt = '' } = status?.lastState?.terminated ?? {}
   return status?.ready === true && exitCode === 0 && Date.parse(finishedAt) - Date.parse(startedAt) > recoveredMs
@@ -101,7 +102,7 @@ async function findingOf(cluster: Snapshot, crashes: readonly [Crash, ...Crash[]
   const log = await cluster.logOf(pod, container.name, { previous: !status?.state?.terminated })
   const shown = shownLines(log.lines)
   const reported = clipped(lastRun?.message ?? '')
-  // The termination message often repeats the cause or the log.
+  // Omit a termination message that repeats the cause or the log.
   const isNews = reported && !problem.why && !shown.some(({ text }) => reported.includes(clipped(text)))
   return {
     ...(await causeOf(cluster, crashes[0], log)),
@@ -113,33 +114,33 @@ async function findingOf(cluster: Snapshot, crashes: readonly [Crash, ...Crash[]
       ...(isNews ? [reported] : []),
       ...shown,
     ],
-    // A container that ran out of memory once is likely to do so again.
+    // Report a recovery as a risk, because a container that ran out of memory once is likely to do so again.
     ...(crashes.every((each) => hasRecovered(cluster, each)) ? { isRisk: true } : {}),
   }
 }
 
 async function causeOf(cluster: Snapshot, { name, pod, container, problem, lastRun }: Crash, log: Digest) {
-  // All versions of runtimes and shells quote this kernel error.
+  // Match the kernel's error, which all versions of runtimes and shells quote.
   if ([problem.why ?? '', ...log.lines].some((line) => line.includes('exec format error')))
     return {
       cause: `${name} cannot run: its image is built for a different CPU architecture than its node (exec format error)`,
       remedy: 'Build the image for the CPU architecture of the nodes, for example with `docker buildx build --platform`.',
     }
-  const { says, why, remedy, commands, because } = problem
+  const { symptom, why, remedy, commands, because, mentions } = problem
   const range = lastRun?.reason === 'OOMKilled' ? await memoryLimitSource(cluster, pod, container) : undefined
   if (range)
     return {
-      cause: `${name} ${says}, the default of LimitRange ${range}`,
+      cause: `${name} ${symptom}, the default of LimitRange ${range}`,
       remedy: 'Set resources.limits.memory on the container, or raise the default and recreate the pod.',
       commands: [sh`kubectl edit limitrange ${range} -n ${pod.metadata.namespace}`],
     }
   const quotes = quotedFrom('log', shownLines(log.lines))
   const shown = log.parsedLines().filter(({ text }) => quotes.includes(text))
   const service = because ? undefined : await unknownService(cluster, pod, shown)
-  if (service) return { cause: `${name} ${says}: it tries to reach ${service.why}`, remedy: service.remedy, commands: service.commands }
-  if (remedy) return { cause: `${name} ${says}`, message: why, remedy, commands }
+  if (service) return concluded(`${name} ${symptom}`, { ...service, why: `it tries to reach ${service.why}` })
+  if (remedy) return { cause: `${name} ${symptom}`, message: why, remedy, commands, mentions }
   return {
-    cause: `${name} ${says}`,
+    cause: `${name} ${symptom}`,
     message: errorLine(lastRun?.message?.split('\n') ?? []) ?? exitMessage(log.lines),
     remedy: 'Read the full log.',
     commands: [`${logCommand(pod, container)} --previous`],
@@ -154,12 +155,12 @@ async function memoryLimitSource(cluster: Snapshot, { metadata }: Pod, { name, r
 }
 
 /** A crashing container can be ready between crashes, so it has recovered only once it has run much longer than last time. */
-function hasRecovered(cluster: Snapshot, seen: PodContainer): boolean {
-  const { status } = seen
+function hasRecovered(cluster: Snapshot, instance: PodContainer): boolean {
+  const { status } = instance
   if (!status?.ready) return false
   const { startedAt = '', finishedAt = '' } = status.lastState?.terminated ?? {}
   const lastRunMs = Date.parse(finishedAt) - Date.parse(startedAt)
-  if (status.restartCount < restartsMin || !(lastRunMs < (isChronic(cluster, seen) ? chronic.intervalMs : backOffMs))) return true
+  if (status.restartCount < restartsMin || !(lastRunMs < (isChronic(cluster, instance) ? chronic.intervalMs : backOffMs))) return true
   return cluster.nowMs - Date.parse(status.state?.running?.startedAt ?? '') > Math.max(recoveredMs, 2 * lastRunMs)
 }
 

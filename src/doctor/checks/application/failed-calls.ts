@@ -98,5 +98,6 @@ export async function unknownService(cluster: Snapshot, pod: Pod, lines: readonl
   const hosts = new Set(lines.flatMap(({ fact }) => (fact?.kind === 'unknown-host' && fact.host) || []))
   const key = (await Promise.all([...hosts].map((host) => missingServiceOf(cluster, pod, host)))).find(Boolean)
   if (!key) return undefined
-  return { why: `Service ${key}, which does not exist`, ...((await unlessFailed(meantHost(cluster, key))) ?? missingServiceAdvice(key)) }
+  const advice = (await unlessFailed(meantHost(cluster, key))) ?? missingServiceAdvice(key)
+  return { why: `Service ${key}, which does not exist`, mentions: [{ role: 'service', text: key }], ...advice }
 }

@@ -1,5 +1,5 @@
 import { humanDuration } from '../../../api/tables/human-duration.js'
-import type { Check, Finding } from '../../check.js'
+import type { Check, Finding, Mention } from '../../check.js'
 import { logCommand } from '../../kubectl.js'
 import { shownLines } from '../../log-lines.js'
 import type { Digest } from '../../logs/digest.js'
@@ -35,8 +35,8 @@ export const initBlocked: Check = {
     commands: ['kubectl logs POD -n NAMESPACE -c CONTAINER'],
   },
   async run(cluster) {
-    const running = cluster.containers.filter((seen) => isInit(seen) && runsMs(seen, cluster.nowMs) > unknownMs)
-    const seen = running.map(async (each): Promise<Blocked> => {
+    const running = cluster.containers.filter((instance) => isInit(instance) && runsMs(instance, cluster.nowMs) > unknownMs)
+    const inspected = running.map(async (each): Promise<Blocked> => {
       const log = await cluster.logOf(each.pod, each.container.name)
       return {
         ...each,
@@ -45,7 +45,7 @@ export const initBlocked: Check = {
         service: await unknownService(cluster, each.pod, log.parsedLines()),
       }
     })
-    const blocked = (await Promise.all(seen)).filter((each) => each.service || runsMs(each, cluster.nowMs) > reportAfterMs)
+    const blocked = (await Promise.all(inspected)).filter((each) => each.service || runsMs(each, cluster.nowMs) > reportAfterMs)
     return grouped(blocked, ({ name }) => name).map((group) => findingOf(cluster, group))
   },
 }
@@ -65,6 +65,7 @@ function findingOf(cluster: Snapshot, group: readonly [Blocked, ...Blocked[]]): 
   const ran = humanDuration(runsMs(first, cluster.nowMs))
   return {
     cause: service ? `${name} is waiting for ${service.why}` : `${name} has been running for ${ran} and blocks the pod's other containers`,
+    mentions: service?.mentions?.flatMap((mention): Mention[] => [mention, { ...mention, role: 'value' }]),
     about: group.map((each) => subjectOf('Pod', each.pod)),
     because: servicesBlamed(cluster, pod, [...log.parsedLines(), parsedLine(command)]),
     evidence: [

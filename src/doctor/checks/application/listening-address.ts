@@ -10,8 +10,8 @@ import type { Snapshot } from '../../snapshot.js'
 import { specSubject, subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
 import type { Conclusion } from '../conclusion.js'
-import { containersOf, mentions } from '../network/container-ports.js'
-import { containerEvents, probedPorts, probeError } from './containers.js'
+import { containersOf, mentions, probedPorts } from '../network/container-ports.js'
+import { containerEvents, probeError } from './containers.js'
 import { servicesNamed } from './failed-calls.js'
 import { linesOf, type WorkloadLog, workloadLogs } from './workload-logs.js'
 
@@ -33,13 +33,10 @@ export const listeningAddress: Check = {
   },
   async run(cluster) {
     const workloads = await workloadLogs(cluster)
-    const failing = workloads.flatMap(({ pods, current }) =>
-      servicesNamed(
-        cluster,
-        pods[0],
-        current.flatMap(({ fact, text }) => (isFailedConnection(fact) ? text : [])),
-      ),
-    )
+    const failing = workloads.flatMap(({ pods, current }) => {
+      const errors = current.filter(({ fact }) => isFailedConnection(fact)).map(({ text }) => text)
+      return servicesNamed(cluster, pods[0], errors)
+    })
     return workloads.flatMap((workload) => {
       const [pod] = workload.pods
       const [container, other] = containersOf(pod)
@@ -70,7 +67,7 @@ function mismatch(log: readonly string[], ports: readonly number[], caller: stri
       remedy: 'Configure the application to listen on 0.0.0.0.',
       line: called[0].line,
     }
-  // A server on a loopback address may be behind a proxy in the same container.
+  // Skip a server on a loopback address, which may be behind a proxy in the same container.
   const first = listeners.find(({ line }) => !line.includes('127.0.0.1:'))
   const isMentioned = new RegExp(`[: ](?:${ports.join('|')})\\b`)
   if (!first || log.some((line) => isMentioned.test(line))) return undefined
@@ -87,9 +84,9 @@ function ofServices(cluster: Snapshot, workload: WorkloadLog, container: Contain
   const services = cluster.graph.servicesOf(pod)
   const ports = services.flatMap(({ spec }) => spec?.ports ?? []).flatMap((port) => targetPort(pod, port) ?? [])
   const subjects = services.map((service) => subjectOf('Service', service))
-  // A probe that passes proves that its port is reachable.
+  // Skip a port that a passing probe has proven to be reachable.
   if (!subjects[0] || probedPorts(container).some((port) => ports.includes(port))) return []
-  // A container that declares several ports may log only one of them.
+  // Skip a container that declares several ports, because it may log only one of them.
   if ((container.ports?.length ?? 0) > 1) return []
   const conclusion = mismatch(linesOf(workload), ports, subjectText(subjects[0]))
   if (!conclusion) return []
@@ -97,7 +94,7 @@ function ofServices(cluster: Snapshot, workload: WorkloadLog, container: Contain
   const hasFailingClient = services.some((service) => failing.includes(service))
   const isDeclared = container.ports?.some(({ containerPort }) => containerPort === conclusion.otherPort)
   if (!conclusion.otherPort || isDeclared || hasFailingClient) return [finding]
-  // The server may also listen on the Service's port without logging it.
+  // Report at most a risk, because the server may also listen on the Service's port without logging it.
   return secondProtocol.test(conclusion.line) && ports.some((port) => mentions(container, port)) ? [] : [{ ...finding, isRisk: true }]
 }
 

@@ -1,11 +1,11 @@
 /** Chooses the ready pods whose logs a run reads, and reports those that it leaves out. */
+import { groupBy } from '../../../api/lists.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { counted } from '../../../base/counted.js'
 import { ageMs } from '../../age.js'
 import { configMapsIn } from '../../config-maps.js'
 import type { Snapshot } from '../../snapshot.js'
 import { subjectOf } from '../../subject.js'
-import { grouped } from '../../workloads.js'
 
 const workloadsMax = 2_000
 /** Additional replicas and unrelated workloads fill the sample up to this number of pods. */
@@ -38,7 +38,7 @@ export async function sampleOf(cluster: Snapshot, workloads: readonly (readonly 
   return sample
 }
 
-/** Each sign outweighs all later ones. A pod with its own ServiceAccount may be a controller that other namespaces need. */
+/** Scores a pod so that each sign outweighs all later ones. One with its own ServiceAccount may be a controller that others need. */
 function scoreOf(cluster: Snapshot, pod: Pod): number {
   const events = cluster.eventsOf(subjectOf('Pod', pod))
   const signs = [
@@ -57,8 +57,7 @@ async function relatedNamespaces(cluster: Snapshot, pods: readonly Pod[]): Promi
   const { services = [] } = cluster.known
   const configMaps = (await configMapsIn(cluster, cluster.namespace)) ?? []
   const addresses = new Set(services.map(({ metadata }) => `${metadata.name}.${metadata.namespace}`))
-  const groups = grouped([...pods, ...services, ...configMaps], ({ metadata }) => metadata.namespace ?? '')
-  const objects = new Map(groups.map((group) => [group[0].metadata.namespace, group]))
+  const objects = groupBy([...pods, ...services, ...configMaps], ({ metadata }) => metadata.namespace ?? '')
   const related = new Set([cluster.namespace])
   // Iterating over a Set also visits the items added on the way.
   for (const namespace of related)

@@ -52,7 +52,7 @@ export function surroundingsOf(
   const { namespace = '' } = pod.metadata
   const { graph, nowMs, workloadOf, ownerText } = cluster
   const status = statusOf(pod, container.name)
-  // A Job can be the migration that an application waits for. The Jobs of a CronJob complete all the time.
+  // Count a Job, which can be a migration that the application waits for, but not those of a CronJob, which complete all the time.
   const isServer = (other: Pod): boolean => graph.servicesOf(other).length > 0 || workloadOf(other).kind === 'Job'
   return {
     nowMs,
@@ -80,7 +80,9 @@ export function surroundingsOf(
       const down = named.find((service) => selectsPods(service) && !graph.backendsOf(service).some(isReady))
       if (down) return `Service ${keyOf(down)} has no ready pod`
       const missing = fact?.kind === 'unknown-host' && (await missingServiceOf(cluster, pod, fact.host ?? ''))
-      return missing ? `Service ${missing} does not exist` : missingInApi(cluster, namespace, bounded(text))
+      if (!missing) return missingInApi(cluster, namespace, bounded(text))
+      const mentions = (['service', 'value'] as const).map((role) => ({ role, text: missing }))
+      return { text: `Service ${missing} does not exist`, mentions }
     },
     harm() {
       const service = failing.find((each) => selectsPod(each, pod))
@@ -89,14 +91,14 @@ export function surroundingsOf(
   }
 }
 
-function containerHarm(cluster: Snapshot, seen: PodContainer): string | undefined {
-  const { exitCode, finishedAt } = seen.status?.lastState?.terminated ?? {}
+function containerHarm(cluster: Snapshot, instance: PodContainer): string | undefined {
+  const { exitCode, finishedAt } = instance.status?.lastState?.terminated ?? {}
   if (exitCode && msSince(cluster.nowMs, finishedAt) < recentMs) return `the container has recently exited with code ${exitCode}`
   // Ignore the probes that fail while a container starts, or now and then over days.
-  const isProbeFailing = containerEvents(cluster, seen).some((event) => {
+  const isProbeFailing = containerEvents(cluster, instance).some((event) => {
     const { reason, count = 1, firstTimestamp } = event
     const isFrequent = count >= repeatsMin && msSince(cluster.nowMs, firstTimestamp) / count < recentMs / repeatsMin
-    return reason === 'Unhealthy' && isFrequent && Date.parse(seenAt(event)) > Math.max(settledMsOf(seen.pod), cluster.nowMs - recentMs)
+    return reason === 'Unhealthy' && isFrequent && Date.parse(seenAt(event)) > Math.max(settledMsOf(instance.pod), cluster.nowMs - recentMs)
   })
   return isProbeFailing ? 'its probes keep failing' : undefined
 }

@@ -2,6 +2,8 @@
  * Decides whether the log of a ready container shows a failure, an observation or nothing. Healthy applications log errors too, so errors
  * are a failure only if they continue and take the place of the container's work, or have a second sign of harm.
  */
+import type { Mention } from '../../check.js'
+import { type Clause, clauseText, mentionsOf } from '../../context/clause.js'
 import { type Digest, hasRecovered, recurringTemplates } from '../../logs/digest.js'
 import { isError, isRoutine, isSuccess, isTrouble, type LogEntry } from '../../logs/entries.js'
 import { bounded, isFailedCall, isServerFault, isUnreachable } from '../../logs/facts.js'
@@ -20,6 +22,7 @@ export interface LogVerdict {
   readonly why: string
   /** Marks a reason that names a dependency which is missing or down. */
   readonly isDependencyLost?: true
+  readonly mentions?: readonly Mention[]
 }
 
 /** The facts around a log. Some cost a request, so they are read only if the log leaves the verdict open. */
@@ -32,7 +35,7 @@ export interface LogSurroundings {
   /** Returns the time of the change that is most likely related to the errors, or 0. */
   changedMs(errors: readonly LogEntry[]): Promise<number>
   /** Describes a dependency in the error that is really missing or down. */
-  lostDependency(error: LogEntry): Promise<string | undefined>
+  lostDependency(error: LogEntry): Promise<Clause | undefined>
   /** Describes a recent restart, failing probe or failing client. */
   harm(): string | undefined
 }
@@ -41,7 +44,7 @@ type Entries = readonly LogEntry[]
 
 const errorsMin = 3
 const recentEntries = 10
-/** A client retries for a moment when its server restarts. */
+/** Errors must last this long, because a client retries for a moment when its server restarts. */
 const lastingMs = 5_000
 /** A controller can retry this rarely. */
 const retryMs = 17 * 60_000
@@ -49,9 +52,9 @@ const retryMs = 17 * 60_000
 const idleMs = 3 * 60_000
 /** A start or a fix takes up to this long to reach all clients. */
 const settlingMs = 60_000
-/** Readiness is recorded in whole seconds, and takes a moment to reach the Service. */
+/** The allowance for readiness, which is recorded in whole seconds and takes a moment to reach the Service. */
 const spreadMs = 2_000
-/** A client that waits for its server pauses between its attempts. */
+/** The shortest pause between the attempts of a client that waits for its server. */
 const pauseMs = 500
 const oldMs = 30 * 60_000
 /** The shares of errors that count with a second sign, as failed work, and whatever else the log has. */
@@ -92,7 +95,7 @@ export async function logVerdict(digest: Digest, around: LogSurroundings): Promi
   return { isFailure: false, errors: noise, why: 'the errors are about clients or telemetry, or were handled' }
 }
 
-/** An error whose dependency is still lost will occur again, so its rate does not matter. */
+/** Returns a failure for an error whose dependency is still lost. Its rate does not matter, because it will occur again. */
 async function lostDependency({ entries: log, templates, isPartial }: Digest, around: LogSurroundings): Promise<LogVerdict | undefined> {
   for (const { entries, latest } of templates.slice(-recentEntries).reverse()) {
     const end = log.indexOf(latest) + errorsMin
@@ -100,8 +103,9 @@ async function lostDependency({ entries: log, templates, isPartial }: Digest, ar
     const isUnanswered = end >= log.length && log.slice(-1).some(isTrouble) && (isPartial || log.filter(isTrouble).length > 1)
     const isOld = latest.ms > 0 && around.nowMs - latest.ms > retryMs
     if (isOld || !(isRepeated || isUnanswered) || hasRecovered(log, entries) || isOptional(log, entries)) continue
-    const why = await around.lostDependency(latest)
-    if (why) return { ...failure(entries, why), isDependencyLost: true }
+    const lost = await around.lostDependency(latest)
+    const why = clauseText(lost)
+    if (why) return { ...failure(entries, why), isDependencyLost: true, mentions: mentionsOf(lost) }
   }
   return undefined
 }

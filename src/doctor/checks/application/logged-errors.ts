@@ -3,6 +3,8 @@ import { keyOf } from '../../../api/object.js'
 import type { Container, Pod, Service } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { serviceKeyOf } from '../../../dependencies/graph.js'
+import { mountAround, volumeOf } from '../../../dependencies/settings.js'
+import { pathsIn } from '../../context/error-paths.js'
 import { type FactKind, factOf, type LogFact } from '../../logs/facts.js'
 import type { Conclusion } from '../conclusion.js'
 import { containersOf, mentions } from '../network/container-ports.js'
@@ -52,7 +54,11 @@ function unexpandedVariable({ container: { env = [], command, args } }: Failure,
       remedy: `Move ${name} before ${env[user]?.name} in env.`,
     }
   if (defined >= 0 || !JSON.stringify([env, command, args]).includes(reference)) return undefined
-  return { why: `${reference} is not expanded, because ${name} is not defined`, remedy: `Define ${name} in env, or correct the reference.` }
+  return {
+    why: `${reference} is not expanded, because ${name} is not defined`,
+    mentions: [{ role: 'variable-reference', text: name }],
+    remedy: `Define ${name} in env, or correct the reference.`,
+  }
 }
 
 function missingToken({ pod: { spec }, container }: Failure, line: string): Conclusion | undefined {
@@ -67,14 +73,12 @@ function missingToken({ pod: { spec }, container }: Failure, line: string): Conc
 
 /** Returns the absolute path in an error, with the innermost volume mount that contains it. */
 function pathIn({ pod, container }: Failure, line: string) {
-  const path = /(?<![\w:/.])\/[\w./-]*\w/.exec(line)?.[0]
-  const mount = container.volumeMounts
-    ?.filter(({ mountPath }) => `${path}/`.startsWith(mountPath.replace(/\/?$/, '/')))
-    .sort((a, b) => b.mountPath.length - a.mountPath.length)[0]
-  return { path, mount, volume: pod.spec?.volumes?.find(({ name }) => name === mount?.name) }
+  const [path] = pathsIn(line)
+  const mount = path ? mountAround(path, container.volumeMounts) : undefined
+  return { path, mount, volume: mount && volumeOf(pod, mount) }
 }
 
-/** Databases reject a data directory that is not empty, and the root of a new ext4 volume contains lost+found. */
+/** Explains a database that rejects its data directory as not empty, because the root of a new ext4 volume contains lost+found. */
 function volumeRoot(failure: Failure, line: string): Conclusion | undefined {
   if (!/exists but is not empty|data directory has files in it|lost\+found/i.test(line)) return undefined
   const { path, mount, volume } = pathIn(failure, line)
@@ -103,7 +107,7 @@ function unsplitCommand({ container: { command, args = [] } }: Failure, line: st
   }
 }
 
-/** The files of these volumes have mode 0644 by default. */
+/** Explains a program in a ConfigMap or Secret volume, whose files have mode 0644 by default. */
 function notExecutable(failure: Failure, line: string): Conclusion | undefined {
   const program =
     /exec:? "?(\/[\w./-]+)"?: permission denied/i.exec(line)?.[1] ?? /sh: (?:.*: )?(\/[\w./-]+\.sh): Permission denied/.exec(line)?.[1]
@@ -156,9 +160,9 @@ function hiddenFile(failure: Failure, line: string, fact?: LogFact): Conclusion 
   }
 }
 
-/** The doctor does not read Secrets, so the command shows the last byte. `echo` without -n adds a newline before base64 encodes it. */
+/** Names the Secret of a rejected password without reading it. The command reveals a newline that `echo` added before base64. */
 function rejectedPassword({ pod, container }: Failure, line: string): Conclusion | undefined {
-  // An HTTP server rejects a token in the same words, and NOAUTH means that no password was sent.
+  // Skip a token that an HTTP server rejects in the same words, and NOAUTH, which means that no password was sent.
   if (/unauth|NOAUTH|\b401\b/i.test(line)) return undefined
   const [variable, ...others] = (container.env ?? []).filter(({ name, valueFrom }) => /PASS|PWD/i.test(name) && valueFrom?.secretKeyRef)
   const { name, key } = variable?.valueFrom?.secretKeyRef ?? {}

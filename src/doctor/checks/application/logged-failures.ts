@@ -43,7 +43,7 @@ export const loggedFailures: Check = {
 /** The log of a container in the first pod of a workload, with its other ready pods. */
 type FirstLog = ReplicaLog & { readonly others: readonly Pod[] }
 
-/** These pods log errors whenever a node restarts, and have checks of their own. Other controllers in kube-system have none. */
+/** Returns whether the pod has checks of its own, unlike other controllers in kube-system. It logs errors whenever a node restarts. */
 function isPartOfCluster(pod: Pod): boolean {
   const { namespace, name = '' } = pod.metadata
   return isMirrorPod(pod) || (namespace === 'kube-system' && (pod.spec?.hostNetwork === true || coreAddon.test(name)))
@@ -79,6 +79,7 @@ function findingOf(cluster: Snapshot, { pod, container, others }: FirstLog, verd
   const finding: Finding = {
     cause: `container ${container.name} of ${cluster.ownerText(pod)} is ready, but ${isFailure ? failure : 'logs errors'}${where}${isDependencyLost ? ` (${why})` : ''}`,
     message: briefMessage(error),
+    mentions: verdict.mentions,
     about: pods.map((each) => subjectOf('Pod', each)),
     // The main error comes last, where the reader of a log expects it.
     evidence: [

@@ -120,10 +120,11 @@ async function findingOf(cluster: Snapshot, [first, ...others]: readonly [Missin
   const lack = key === undefined ? 'does not exist' : `has no key ${key}${present?.length ? '' : ' in its data'}`
   return {
     ...concluded(`${subjectText(object)} ${lack}, so ${who} cannot start`, await conclusionOf(cluster, first)),
+    mentions: [{ role: 'secret-or-config-map', text: name }],
     about: pods.map((each) => subjectOf('Pod', each)),
     because: name === rootCaConfigMap ? controllerManagerSubjects : [object],
     evidence: [`${podsText(pods)} cannot start`, ...kubeletMessages(cluster, pod).slice(0, 2).map(clipped)],
-    // The missing object does not block pods that are not scheduled yet.
+    // Report only a risk until a pod is scheduled, because the missing object blocks nothing before that.
     ...(pods.every(({ spec }) => !spec?.nodeName) ? { isRisk: true } : {}),
   }
 }

@@ -2,7 +2,7 @@ import { findCondition } from '../../../api/conditions.js'
 import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import { humanDuration } from '../../../api/tables/human-duration.js'
 import type { Probe } from '../../../api/types/core-v1.js'
-import type { Advice, Check, Finding } from '../../check.js'
+import { type Advice, type Check, type Finding, withReason } from '../../check.js'
 import { logCommand } from '../../kubectl.js'
 import { shownLines } from '../../log-lines.js'
 import { factOf } from '../../logs/facts.js'
@@ -35,26 +35,25 @@ export const notReady: Check = {
     commands: ['kubectl describe pod POD -n NAMESPACE'],
   },
   run(cluster) {
-    const unready = cluster.containers.flatMap((seen): readonly Unready[] => {
-      if (isMirrorPod(seen.pod) || isCrashing(cluster, seen)) return []
-      const isStarting = seen.container.startupProbe !== undefined && !seen.status?.started
-      const probe = isStarting ? seen.container.startupProbe : seen.container.readinessProbe
-      const sinceMs = unreadySinceMs(seen)
+    const unready = cluster.containers.flatMap((instance): readonly Unready[] => {
+      if (isMirrorPod(instance.pod) || isCrashing(cluster, instance)) return []
+      const isStarting = instance.container.startupProbe !== undefined && !instance.status?.started
+      const probe = isStarting ? instance.container.startupProbe : instance.container.readinessProbe
+      const sinceMs = unreadySinceMs(instance)
       const allowedMs = (isStarting ? startupReportAfterMs : reportAfterMs) + (probe?.initialDelaySeconds ?? 0) * 1000
       if (sinceMs === undefined || cluster.nowMs - sinceMs < allowedMs) return []
-      return [
-        { ...seen, probe, sinceMs, kind: isStarting ? 'Startup' : 'Readiness', name: containerText(seen, cluster.workloadOf(seen.pod)) },
-      ]
+      const name = containerText(instance, cluster.workloadOf(instance.pod))
+      return [{ ...instance, probe, sinceMs, kind: isStarting ? 'Startup' : 'Readiness', name }]
     })
     return Promise.all(grouped(unready, ({ name, kind }) => `${name} ${kind}`).map((group) => findingOf(cluster, group)))
   },
 }
 
 /** Returns undefined if the container is ready or does not need to be. */
-function unreadySinceMs(seen: PodContainer): number | undefined {
-  const { pod, status } = seen
+function unreadySinceMs(instance: PodContainer): number | undefined {
+  const { pod, status } = instance
   const startedAt = status?.state?.running?.startedAt
-  if (!startedAt || status.ready || isInit(seen)) return undefined
+  if (!startedAt || status.ready || isInit(instance)) return undefined
   const ready = findCondition(pod, 'ContainersReady')
   return Math.max(Date.parse(startedAt), ready?.status === 'False' ? Date.parse(ready.lastTransitionTime ?? startedAt) : 0)
 }
@@ -62,17 +61,18 @@ function unreadySinceMs(seen: PodContainer): number | undefined {
 async function findingOf(cluster: Snapshot, group: readonly [Unready, ...Unready[]]): Promise<Finding> {
   const [first, ...others] = group
   const { pod, container, probe, kind, name, sinceMs } = first
-  const answer = probeError(containerEvents(cluster, first), kind)
+  const result = probeError(containerEvents(cluster, first), kind)
   const log = await cluster.logOf(pod, container.name)
   const hint = probe && portHint(first, probe)
   const which = kind === 'Startup' ? 'has not passed its startup probe' : 'is not ready'
   // If the probe has the wrong path or port, a missing Service is not the cause.
-  const service = hint || isWrongPath(answer) ? undefined : await unknownService(cluster, pod, log.parsedLines())
+  const service = hint || isWrongPath(result) ? undefined : await unknownService(cluster, pod, log.parsedLines())
   const why = service ? `it tries to reach ${service.why}` : probe && `${probeText(probe)} fails`
-  const { remedy, commands } = service ?? adviceOf(first, answer)
+  const { remedy, commands } = service ?? adviceOf(first, result)
   return {
-    cause: `${name} ${which}${why ? `: ${why}` : ''}`,
-    message: service ? undefined : answer,
+    ...withReason(`${name} ${which}`, why),
+    mentions: service?.mentions,
+    message: service ? undefined : result,
     about: group.map((each) => subjectOf('Pod', each.pod)),
     container: container.name,
     because: servicesBlamed(cluster, pod, log.parsedLines()),
@@ -83,22 +83,22 @@ async function findingOf(cluster: Snapshot, group: readonly [Unready, ...Unready
     ],
     remedy,
     commands,
-    ...(kind === 'Startup' || !answer ? { confidence: 'likely' } : {}),
+    ...(kind === 'Startup' || !result ? { confidence: 'likely' } : {}),
   }
 }
 
-const isWrongPath = (answer = '') => /statuscode: 40[45]/.test(answer)
+const isWrongPath = (result = '') => /statuscode: 40[45]/.test(result)
 
-function adviceOf(unready: Unready, answer = ''): Advice {
+function adviceOf(unready: Unready, result = ''): Advice {
   const { pod, container, kind, probe } = unready
   const field = `${kind.toLowerCase()}Probe`
-  const correction = probeCorrection(unready, kind, probe, answer)
+  const correction = probeCorrection(unready, kind, probe, result)
   if (correction) return { remedy: correction }
-  if (isWrongPath(answer)) return { remedy: `Correct the path of the ${field}, or make the application serve that path.` }
-  const failure = factOf(answer)?.kind
+  if (isWrongPath(result)) return { remedy: `Correct the path of the ${field}, or make the application serve that path.` }
+  const failure = factOf(result)?.kind
   if (failure === 'connection-refused') return { remedy: `Correct the port of the ${field}, or make the application listen on that port.` }
   // A gRPC probe reports only a timeout if it cannot connect, whatever the reason.
-  if (answer.includes('failed to connect service')) return { remedy: `Check that the application serves gRPC on the port of the ${field}.` }
+  if (result.includes('failed to connect service')) return { remedy: `Check that the application serves gRPC on the port of the ${field}.` }
   if (failure === 'connection-timeout')
     return {
       remedy: `Make the application respond faster, or raise timeoutSeconds in the ${field} (currently ${probe?.timeoutSeconds ?? 1}).`,

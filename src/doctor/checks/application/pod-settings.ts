@@ -10,12 +10,13 @@ import { bounded } from '../../logs/facts.js'
 import type { Snapshot } from '../../snapshot.js'
 import { specSubject, subjectOf } from '../../subject.js'
 import { grouped, lastRunOf, podsText, statusOf } from '../../workloads.js'
+import { concluded } from '../conclusion.js'
 import { failingLog, isFailing } from './containers.js'
 import { chainOf } from './failed-calls.js'
 import { fieldBehind } from './logged-errors.js'
 import { workloadLogs } from './workload-logs.js'
 
-/** Earlier lines may be warnings that the application survived. */
+/** The number of last lines to inspect. Earlier lines may be warnings that the application survived. */
 const linesMax = 15
 
 /** Explains failing pods whose log shows an error that a field of the pod causes. */
@@ -54,7 +55,7 @@ async function errorLines(cluster: Snapshot, pod: Pod, container: Container): Pr
 async function findingsOf(cluster: Snapshot, pods: readonly [Pod, ...Pod[]]): Promise<Finding[]> {
   const [pod] = pods
   const { services = [] } = cluster.known
-  // A pod that has only restarted in the past is not worth a list of ConfigMaps.
+  // List no ConfigMaps for a pod that has only restarted in the past.
   const [own] = isReady(pod) ? [] : await chainOf(cluster, pod)
   const hosts = own?.calls.map(({ host }) => host)
   for (const container of initAndRegularContainers(pod.spec))
@@ -62,11 +63,9 @@ async function findingsOf(cluster: Snapshot, pods: readonly [Pod, ...Pod[]]): Pr
       const conclusion = fieldBehind({ pod, container, services, hosts }, bounded(line))
       if (!conclusion) continue
       const finding: Finding = {
-        cause: `container ${container.name} of ${cluster.ownerText(pod)} fails: ${conclusion.why}`,
+        ...concluded(`container ${container.name} of ${cluster.ownerText(pod)} fails`, conclusion),
         about: pods.map((each) => subjectOf('Pod', each)).flatMap((subject) => [subject, specSubject(subject)]),
         evidence: [podsText(pods), logQuote(line)],
-        remedy: conclusion.remedy,
-        commands: conclusion.commands,
         confidence: 'likely',
         isLatent: true,
       }

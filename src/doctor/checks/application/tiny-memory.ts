@@ -17,18 +17,18 @@ export const tinyMemory: Check = {
     commands: ['kubectl describe pod POD -n NAMESPACE'],
   },
   run(cluster) {
-    const problems = cluster.containers.flatMap((seen): PodProblem | [] => {
-      const { limits, requests } = seen.container.resources ?? {}
+    const problems = cluster.containers.flatMap((instance): PodProblem | [] => {
+      const { limits, requests } = instance.container.resources ?? {}
       const resource = isTiny(limits?.memory) || isTiny(requests?.memory) ? 'memory' : 'ephemeral-storage'
       const field = isTiny(limits?.[resource]) ? 'limits' : 'requests'
-      const value = seen.container.resources?.[field]?.[resource] ?? ''
+      const value = instance.container.resources?.[field]?.[resource] ?? ''
       if (!isTiny(value)) return []
       return {
-        pod: seen.pod,
-        cause: `${containerText(seen, cluster.workloadOf(seen.pod))} has resources.${field}.${resource} ${value}, which is ${bytesOf(value)} bytes`,
+        pod: instance.pod,
+        cause: `${containerText(instance, cluster.workloadOf(instance.pod))} has resources.${field}.${resource} ${value}, which is ${bytesOf(value)} bytes`,
         observed: 'the suffix m means thousandths, and no suffix means bytes',
         remedy: unitRemedy(value),
-        ...(field === 'limits' && !seen.status?.ready ? {} : { isRisk: true }),
+        ...(field === 'limits' && !instance.status?.ready ? {} : { isRisk: true }),
       }
     })
     return podFindings(problems, ['Pod', 'PodSpec'])

@@ -14,15 +14,15 @@ import type { Check, Finding } from '../../check.js'
 import { seenAt } from '../../cluster-view.js'
 import { kubectlOn } from '../../kubectl.js'
 import { unlessFailed } from '../../out-of-reach.js'
+import { unlessUnknown } from '../../partly-checked.js'
 import type { Snapshot } from '../../snapshot.js'
 import { nodeSubject, type Subject, subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
 import { currentWarnings, isAdvisory, isWarning, occurrences, retryMaxMs } from '../../warnings.js'
-import { grouped, podsText, statusesOf } from '../../workloads.js'
+import { distinctBy, grouped, podsText, statusesOf } from '../../workloads.js'
 import { quoted } from '../conclusion.js'
 import { named, ownerOf } from '../lookups.js'
 import { settledPods } from '../node/in-transit.js'
-import { unlessUnknown } from '../partial-results.js'
 import { discoveredObjects } from '../resources/custom-objects.js'
 import { isOnHold, isWorking, withoutSuperseded } from '../resources/health.js'
 import { failedPods } from './failed-pods.js'
@@ -45,9 +45,7 @@ export const unexplained: Check = {
   async run(cluster) {
     const findings = [...(await repeatingWarnings(cluster)), ...stuckPods(cluster), ...(await failedPods(cluster))]
     // Keep one finding for each workload, because a stuck pod often has a warning too.
-    const distinct = grouped(findings, ({ about, isObservation }) => `${about.map(subjectText).at(-1)} ${isObservation}`).map(
-      ([first]) => first,
-    )
+    const distinct = distinctBy(findings, ({ about, isObservation }) => `${about.map(subjectText).at(-1)} ${isObservation}`)
     return unlessUnknown(distinct, { events: cluster.known.events })
   },
 }
@@ -57,7 +55,7 @@ function fallback(subject: Subject): Omit<Finding, 'cause' | 'about' | 'evidence
   return { remedy, commands: [kubectlOn('describe', subject)], confidence: 'likely', isFallback: true }
 }
 
-/** With an exponential back-off, the gap before the next attempt is at most as long as all earlier gaps together. */
+/** Returns whether a warning is frequent and not overdue. An exponential back-off waits at most as long as all its earlier gaps. */
 function isRepeating(nowMs: number, events: readonly Event[]): boolean {
   const { count, spanMs, silenceMs } = occurrences(nowMs, events)
   const isOften = count >= 4 && spanMs >= (count >= 10 ? 60_000 : startMs)
@@ -163,7 +161,7 @@ function stuckPods(cluster: Snapshot): readonly Finding[] {
   })
 }
 
-/** The steps of a pipeline are containers that finish one by one, and their pod is not ready meanwhile. */
+/** Recognizes the pod of a pipeline, which is not ready while its containers finish one by one. */
 function hasFinishedContainer({ spec, status }: Pod): boolean {
   return spec?.restartPolicy !== 'Always' && (status?.containerStatuses ?? []).some(({ state }) => state?.terminated?.exitCode === 0)
 }

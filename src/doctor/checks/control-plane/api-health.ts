@@ -1,4 +1,4 @@
-import type { Check } from '../../check.js'
+import { type Check, withReason } from '../../check.js'
 import { apiServiceSubject, processSubject, subjectOf } from '../../subject.js'
 import { staticPods } from './components.js'
 
@@ -23,7 +23,7 @@ export const apiHealth: Check = {
     const members = isStore && cluster.known.pods ? staticPods(cluster, 'etcd') : []
     return [
       {
-        cause: `the API server is not ready: ${isStore ? 'it cannot reach etcd' : `/readyz fails for ${names.join(', ')}`}`,
+        ...withReason('the API server is not ready', isStore ? 'it cannot reach etcd' : `/readyz fails for ${names.join(', ')}`),
         about: [apiServiceSubject],
         because: [...members.map((pod) => subjectOf('Pod', pod)), isStore ? processSubject('store') : apiServiceSubject],
         evidence: failed.map(({ line }) => line),

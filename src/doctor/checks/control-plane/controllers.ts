@@ -1,9 +1,9 @@
 import type { KubeObject } from '../../../api/object.js'
 import { changedAt, msSince } from '../../age.js'
 import type { Check } from '../../check.js'
+import { unlessUnknown } from '../../partly-checked.js'
 import { controllerManagerSubjects } from '../../subject.js'
 import { entriesIn, entriesText } from '../lookups.js'
-import { unlessUnknown } from '../partial-results.js'
 import { controllerManagerLog } from './components.js'
 
 /** Much longer than a busy controller takes to reconcile an object. */

@@ -2,15 +2,15 @@ import { humanDuration } from '../../../api/tables/human-duration.js'
 import type { Namespace } from '../../../api/types/core-v1.js'
 import { counted } from '../../../base/counted.js'
 import { sh } from '../../../base/shell-word.js'
-import type { Check, Finding } from '../../check.js'
+import { type Check, type Finding, withReason } from '../../check.js'
+import { gathered } from '../../partly-checked.js'
 import type { Snapshot } from '../../snapshot.js'
 import { controllerManagerSubjects, nodeSubject, subjectOf, subjectText } from '../../subject.js'
 import type { Conclusion } from '../conclusion.js'
-import { gathered } from '../partial-results.js'
 import { controllerManagerLog } from './components.js'
 import { deletionMs, heldObjects, obstacleOfObject, terminatingMs, unremovedText } from './terminating-objects.js'
 
-/** The namespace's conditions list the obstacles to its deletion, except for pods, which are deleted first and not counted. */
+/** Reads the obstacles to a namespace's deletion from its conditions. Those omit pods, which are deleted first and not counted. */
 export const terminatingNamespaces: Check = {
   id: 'terminating-namespaces',
   area: 'control-plane',
@@ -31,7 +31,7 @@ async function findingOf(cluster: Snapshot, namespace: Namespace): Promise<Findi
   const reported = new Map(conditions.map(({ type, message = '' }) => [type, message]))
   const { why, about = [], ...details } = await obstacleOf(cluster, namespace, reported)
   return {
-    cause: `namespace ${namespace.metadata.name} has been terminating for ${humanDuration(terminatingMs(cluster, namespace))}: ${why}`,
+    ...withReason(`namespace ${namespace.metadata.name} has been terminating for ${humanDuration(terminatingMs(cluster, namespace))}`, why),
     about: [subjectOf('Namespace', namespace), ...about],
     evidence: [...reported].map(([type, message]) => `${type}: ${message}`),
     ...details,

@@ -5,14 +5,14 @@ import { humanDuration } from '../../../api/tables/human-duration.js'
 import type { CustomResourceDefinition } from '../../../api/types/apiextensions-v1.js'
 import { resources } from '../../../client/resources.js'
 import { msSince } from '../../age.js'
-import type { Advice, Check, Finding } from '../../check.js'
+import { type Advice, type Check, type Finding, withReason } from '../../check.js'
 import { finalizerRemoval, lastResort, logCommand } from '../../kubectl.js'
 import { isOutOfReach, unlessFailed } from '../../out-of-reach.js'
 import { PartlyChecked } from '../../partly-checked.js'
 import { perRun } from '../../reads/per-run.js'
 import type { Snapshot } from '../../snapshot.js'
 import { accountOf, customGroupOf, permissionsSubject, type Subject, subjectOf, subjectText } from '../../subject.js'
-import { grouped } from '../../workloads.js'
+import { distinctBy, grouped } from '../../workloads.js'
 import { gapOf, readPolicy } from '../application/access-gap.js'
 import { linesOf, workloadLogs } from '../application/workload-logs.js'
 import type { Conclusion } from '../conclusion.js'
@@ -74,7 +74,7 @@ export const heldObjects = perRun(async (cluster) => {
   const lists = await Promise.all(reads)
   const objects = [...lists.flatMap(({ of, items }) => items.map((object) => ({ of, object }))), ...custom.objects]
   const held = objects.flatMap(({ of, object }): readonly Held[] => {
-    // Foreground deletion waits for a dependent, which is reported itself.
+    // Skip foreground deletion, because it waits for a dependent, which is reported itself.
     const finalizers = object.metadata.finalizers?.filter((each) => each !== 'foregroundDeletion') ?? []
     if (finalizers.length === 0 || terminatingMs(cluster, object) <= deletionMs) return []
     return [{ of, object, finalizers, subject: { ...subjectOf(of.kind, object), ...customGroupOf(`${of.group}/${of.version}`) } }]
@@ -99,7 +99,7 @@ function kindsToList(
   // Skip a kind that has timed out, because a second list would double the wait.
   const silent = gaps.filter(({ error }) => error.code === 504).map(({ of }) => of)
   const known = new Set([...kinds, ...silent].map(qualifiedName))
-  return grouped([...builtin, ...custom], qualifiedName).flatMap(([first]) => (known.has(qualifiedName(first)) ? [] : [first]))
+  return distinctBy([...builtin, ...custom], qualifiedName).filter((of) => !known.has(qualifiedName(of)))
 }
 
 const isProtection = (finalizer: string): boolean => /^kubernetes\.io\/pvc?-protection$/.test(finalizer)
@@ -109,7 +109,7 @@ async function findingOf(cluster: Snapshot, group: readonly [Held, ...Held[]]): 
   const { why, because = [], about = [], ...advice } = await obstacleOfObject(cluster, group[0])
   const definition = { kind: 'CustomResourceDefinition', namespace: '', name: qualifiedName(of) }
   return {
-    cause: `${entriesText(group)} cannot be deleted: ${why}`,
+    ...withReason(`${entriesText(group)} cannot be deleted`, why),
     about: [...group.map((each) => each.subject), ...about],
     because: [...because, { kind: 'Namespace', namespace: '', name: subject.namespace }, definition],
     evidence: [`terminating for ${humanDuration(terminatingMs(cluster, object))}, with finalizers: ${finalizers.join(', ')}`],

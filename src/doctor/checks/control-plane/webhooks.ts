@@ -9,6 +9,7 @@ import { seenAt } from '../../cluster-view.js'
 import { logQuote } from '../../evidence.js'
 import { kubectlOn, lastResort, patchCommand, withBackup } from '../../kubectl.js'
 import { factOf, isFailedConnection } from '../../logs/facts.js'
+import { gathered } from '../../partly-checked.js'
 import type { Snapshot } from '../../snapshot.js'
 import { type Subject, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
@@ -16,7 +17,6 @@ import { grouped } from '../../workloads.js'
 import { type Conclusion, fullOrBrief } from '../conclusion.js'
 import { type Entry, named } from '../lookups.js'
 import { policiesAgainstApiServer } from '../network/network-policy-api.js'
-import { gathered } from '../partial-results.js'
 import { simulationProblem, webhookServer, type WebhookServer } from './backend.js'
 import { installMs } from './components.js'
 import {
@@ -64,7 +64,7 @@ const certificateErrors: readonly (Problem & { readonly pattern: RegExp })[] = [
   },
 ]
 
-/** An unavailable webhook causes every matching request to be rejected, often for all new pods, and no other object shows why. */
+/** Finds unavailable webhooks. They make the API server reject every matching request, and no other object shows why. */
 export const webhooks: Check = {
   id: 'webhooks',
   area: 'control-plane',

@@ -22,3 +22,21 @@ export const portsText = (ports: readonly ContainerPort[]): string =>
   ports.length === 0
     ? 'no declared ports'
     : `declared ports: ${ports.map(({ name, containerPort, protocol = 'TCP' }) => `${name ? `${name} ` : ''}${containerPort}/${protocol}`).join(', ')}`
+
+/** Returns the ports that the kubelet probes, with the host if a probe sets one. */
+export function probeTargets({
+  startupProbe,
+  livenessProbe,
+  readinessProbe,
+  ports,
+}: Container): readonly { host?: string; port: number }[] {
+  return [startupProbe, livenessProbe, readinessProbe].flatMap((probe) => {
+    const target = probe?.httpGet ?? probe?.tcpSocket
+    const port =
+      typeof target?.port === 'string' ? ports?.find(({ name }) => name === target.port)?.containerPort : (target ?? probe?.grpc)?.port
+    return port ? { host: target?.host, port: Number(port) } : []
+  })
+}
+
+/** Returns the ports that the container's probes connect to. */
+export const probedPorts = (container: Container): readonly number[] => probeTargets(container).map(({ port }) => port)

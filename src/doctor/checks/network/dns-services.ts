@@ -1,9 +1,9 @@
 import { keyOf, type KubeObject } from '../../../api/object.js'
 import type { Check } from '../../check.js'
+import { amended } from '../../partly-checked.js'
 import type { Subject } from '../../subject.js'
-import { amended } from '../partial-results.js'
 
-/** kubeadm's name and label, which nearly every distribution has kept. */
+/** Recognizes the DNS Service by kubeadm's name or label, which nearly every distribution has kept. */
 export const isDnsService = (service: KubeObject): boolean =>
   keyOf(service) === 'kube-system/kube-dns' ||
   (service.metadata.namespace === 'kube-system' && service.metadata.labels?.['k8s-app'] === 'kube-dns')

@@ -4,6 +4,7 @@ import type { Namespace, Service } from '../../../api/types/core-v1.js'
 import type { Condition } from '../../../api/types/meta-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { brokenReference } from '../../../dependencies/edges.js'
+import { isSettled } from '../../age.js'
 import type { Check } from '../../check.js'
 import type { Page } from '../../cluster-view.js'
 import { kubectlOn } from '../../kubectl.js'
@@ -30,7 +31,6 @@ import {
 } from './gateway-api.js'
 import { similarServiceText } from './meant-host.js'
 import { portNumbers } from './services.js'
-import { isSettled } from './settled.js'
 
 /** Finds routes that carry no traffic. It compares the objects itself, because no controller reports on a route whose Gateway is missing. */
 export const gatewayRoutes: Check = {
@@ -146,7 +146,7 @@ function parentProblem(cluster: Snapshot, route: Route, parent: Reference, gatew
     const why = `no listener has a hostname that matches ${hostnames.join(', ')}, only ${ofKind.map(({ hostname }) => hostname).join(', ')}`
     return problem(why, "Correct the route's hostnames, or add a listener for them.")
   }
-  const home = cluster.known.namespaces?.find(({ metadata }) => metadata.name === subject.namespace)
+  const home = named(cluster.known.namespaces, subject.namespace)
   const limits = ofHost.map((listener) => namespaceLimit(listener, namespace === subject.namespace, home))
   if (limits.includes(undefined)) return undefined
   const why = `listener ${ofHost[0]?.name} allows only routes from ${limits[0]}`
@@ -161,7 +161,7 @@ const kindsByProtocol: ReadonlyMap<string, readonly string[]> = new Map([
   ['UDP', ['UDPRoute']],
 ])
 
-/** An implementation can define protocols of its own, which may carry any kind. */
+/** Returns whether a listener accepts this kind of route. An implementation's own protocols may carry any kind. */
 function allowsKind({ allowedRoutes, protocol }: Listener, kind: string): boolean {
   if (allowedRoutes?.kinds?.length) return allowedRoutes.kinds.some((each) => each.kind === kind)
   return kindsByProtocol.get(protocol)?.includes(kind) ?? true

@@ -2,13 +2,13 @@ import { findCondition } from '../../../api/conditions.js'
 import type { Condition } from '../../../api/types/meta-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import { startMs } from '../../age.js'
+import { isSettled, startMs } from '../../age.js'
 import type { Check } from '../../check.js'
+import { gathered } from '../../partly-checked.js'
 import type { Snapshot } from '../../snapshot.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { clipped } from '../../text.js'
 import { concluded, type Conclusion, quoted } from '../conclusion.js'
-import { gathered } from '../partial-results.js'
 import {
   conditionText,
   currentConditions,
@@ -18,7 +18,6 @@ import {
   gatewayObjects,
   missingGrant,
 } from './gateway-api.js'
-import { isSettled } from './settled.js'
 
 /** Finds Gateways that serve no traffic on at least one listener. A load balancer or certificate may take a few minutes to appear. */
 export const gateways: Check = {

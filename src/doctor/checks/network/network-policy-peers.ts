@@ -6,14 +6,14 @@ import type { LabelSelector } from '../../../api/types/meta-v1.js'
 import type { NetworkPolicy, NetworkPolicyPeer } from '../../../api/types/networking-v1.js'
 import { rulesOf } from '../../../dependencies/policies.js'
 import type { Direction } from '../../../network/policy/compile.js'
+import { isSettled } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import type { Snapshot } from '../../snapshot.js'
 import { subjectOf, subjectText } from '../../subject.js'
-import { grouped } from '../../workloads.js'
+import { distinctBy } from '../../workloads.js'
 import type { Conclusion } from '../conclusion.js'
 import { conclusivePolicies, editPolicy, policiesText } from './policies.js'
 import { labelsText } from './services.js'
-import { isSettled } from './settled.js'
 import { type Template, templatesOf } from './templates.js'
 
 /** Pods and pod templates by namespace, one for each set of labels. */
@@ -43,7 +43,7 @@ export const networkPolicyPeers: Check = {
     if (settled.length === 0) return []
     const policies = await conclusivePolicies(cluster)
     const all = [...templatesOf(cluster), ...cluster.pods.filter(isPodActive).map((pod) => ({ pod }))]
-    const distinct = grouped(all, ({ pod }) => `${pod.metadata.namespace} ${labelsText(pod.metadata.labels ?? {})}`).map(([first]) => first)
+    const distinct = distinctBy(all, ({ pod }) => `${pod.metadata.namespace} ${labelsText(pod.metadata.labels ?? {})}`)
     const population = groupBy(distinct, ({ pod }) => pod.metadata.namespace ?? '')
 
     function findingOf(policy: NetworkPolicy, direction: Direction): Finding | [] {

@@ -60,6 +60,7 @@ function wrongRoutes(cluster: Snapshot, { pod, containers, calls }: Hop, request
     if (!service || !meant || isSpelled(service)) return []
     return {
       cause: `${cluster.ownerText(pod)} routes ${prefix} to Service ${service.metadata.name}, and those requests get 404, while no route leads to Service ${meant.metadata.name}`,
+      mentions: [{ role: 'value', text: prefix }],
       about: [connectionsSubject(pod), cluster.workloadOf(pod)],
       evidence: [`the last ${latest.length} requests for that path got 404`],
       remedy: `Check the backend in ${setting?.source}. The route is probably meant for Service ${meant.metadata.name}.`,

@@ -6,7 +6,7 @@ import { type Call, type Hop, hopOf, targetOf } from '../../../dependencies/call
 import { selectsPod } from '../../../dependencies/graph.js'
 import { hasWord, type Setting } from '../../../dependencies/settings.js'
 import { ageMs, startMs } from '../../age.js'
-import type { Check, Finding } from '../../check.js'
+import { type Check, type Finding, withReason } from '../../check.js'
 import { storesIn } from '../../config-maps.js'
 import { logQuote } from '../../evidence.js'
 import { isTrouble, type LogEntry } from '../../logs/entries.js'
@@ -16,14 +16,13 @@ import type { Snapshot } from '../../snapshot.js'
 import { lookupsSubject, networkSubject, specSubject, subjectOf } from '../../subject.js'
 import { spells } from '../../typos.js'
 import { grouped, podsText } from '../../workloads.js'
-import { probedPorts } from '../application/containers.js'
 import { chainOf, connectionsSubject, isNamedIn, isOutside, missingServiceOf, textWithHost } from '../application/failed-calls.js'
 import { settledMsOf } from '../application/log-surroundings.js'
 import { linesOf, type WorkloadLog, workloadLogs } from '../application/workload-logs.js'
 import type { Conclusion } from '../conclusion.js'
 import { inNamespace } from '../lookups.js'
 import { callProblem } from './call-problem.js'
-import { containersOf, declared } from './container-ports.js'
+import { containersOf, declared, probedPorts } from './container-ports.js'
 import { meantHost, missingServiceAdvice } from './meant-host.js'
 
 /** A young pod that has failed repeatedly for this long does not merely wait for its Service. */
@@ -32,7 +31,7 @@ const currentMs = 2 * 60_000
 const repeatedErrors = 3
 
 /** A call that may be broken. */
-interface Suspect {
+interface SuspectCall {
   readonly caller: Pod
   readonly call: Call
   /** The error that has the call's address. */
@@ -70,8 +69,12 @@ async function findingsOf(cluster: Snapshot, workload: WorkloadLog): Promise<rea
   const { pods, isReady, current } = workload
   const errors = current.filter(({ fact }) => isFailedCall(fact)).reverse()
   const suspects = await suspectsAmongCalls(cluster, workload, errors)
-  const findingOf = ({ caller, call, error = errors[0] }: Suspect, { why, remedy, commands, because = [] }: Conclusion): Finding => ({
-    cause: `${cluster.ownerText(caller)} cannot reach ${callText(call)}: ${why}`,
+  const findingOf = (
+    { caller, call, error = errors[0] }: SuspectCall,
+    { why, remedy, commands, because = [], mentions = [] }: Conclusion,
+  ): Finding => ({
+    ...withReason(`${cluster.ownerText(caller)} cannot reach ${callText(call)}`, why),
+    mentions: [...mentions, { role: 'value', text: call.host }],
     about: pods.flatMap((each) => [connectionsSubject(each), ...(isReady ? [] : [subjectOf('Pod', each)])]),
     because: [...because, specSubject(subjectOf('Pod', caller)), lookupsSubject(caller)],
     evidence: [podsText(pods), ...(error ? [logQuote(error.text)] : [])],
@@ -111,26 +114,26 @@ async function suspectsAmongCalls(
   cluster: Snapshot,
   { pods: [pod], isReady }: WorkloadLog,
   errors: readonly LogEntry[],
-): Promise<readonly Suspect[]> {
+): Promise<readonly SuspectCall[]> {
   if (errors.length === 0) {
     const { calls } = hopOf(cluster.graph, pod, isReady ? [] : await storesIn(cluster, pod.metadata.namespace ?? ''))
     return calls.filter(({ setting }) => setting && targetOf(setting.name, setting.value)).map((call) => ({ caller: pod, call }))
   }
-  const callsIn = (chain: readonly Hop[]): readonly Suspect[] =>
+  const callsIn = (chain: readonly Hop[]): readonly SuspectCall[] =>
     chain.flatMap((hop) => hop.calls.map((call) => ({ caller: hop.pod, call })))
   const configured = callsIn(await chainOf(cluster, pod))
   // A server often passes on the error of another, so blame the pod whose settings have the address.
-  const named = errors.flatMap((error): readonly Suspect[] => {
+  const named = errors.flatMap((error): readonly SuspectCall[] => {
     const { host, port } = error.fact ?? {}
     if (!host || !isUnreachable(error.fact)) return []
     const service = cluster.graph.serviceAt(pod, host)
-    const isSame = ({ call }: Suspect): boolean =>
+    const isSame = ({ call }: SuspectCall): boolean =>
       (service ? call.service === service : call.host === host) && (call.port ?? port) === (port ?? call.port)
     const { caller = pod, call } = configured.find(isSame) ?? {}
     return [{ caller, call: { host, service, ...call, port: call?.port ?? port }, error }]
   })
   // Test no other calls if an error names its server, unless that server may itself be waiting for another.
-  const isConclusive = ({ call, error }: Suspect): boolean =>
+  const isConclusive = ({ call, error }: SuspectCall): boolean =>
     call.service
       ? error?.fact?.kind !== 'connection-timeout'
       : Boolean(call.setting) || isFailedLookup(error?.fact) || /^[a-z].*\./.test(call.host)
@@ -143,7 +146,7 @@ async function suspectsAmongCalls(
 /** Marks a missing Service that nothing resembles. Many applications have the addresses of optional servers. */
 type BrokenCall = Conclusion & { readonly isOptional?: boolean }
 
-async function brokenCall(cluster: Snapshot, workload: WorkloadLog, { caller, call, error }: Suspect): Promise<BrokenCall | undefined> {
+async function brokenCall(cluster: Snapshot, workload: WorkloadLog, { caller, call, error }: SuspectCall): Promise<BrokenCall | undefined> {
   const { host, port, service, setting } = call
   const isOwn = caller === workload.pods[0]
   if (service) {
@@ -155,15 +158,15 @@ async function brokenCall(cluster: Snapshot, workload: WorkloadLog, { caller, ca
   const { hostname, hostAliases = [], dnsConfig } = caller.spec ?? {}
   const aliases = [hostname, caller.metadata.name, ...hostAliases.flatMap(({ hostnames = [] }) => hostnames)]
   const isUnresolved = error?.fact?.kind === 'unknown-host'
-  // The checks of failing pods report an unknown name in the log themselves.
+  // Leave an unknown name in the log of a failing pod to the check of that pod.
   const isReported = isOwn && !workload.isReady && workload.current.some(({ fact }) => fact?.kind === 'unknown-host' && fact.host === host)
   if (aliases.includes(host) || dnsConfig?.searches || isReported) return undefined
   const key = await missingServiceOf(cluster, caller, host)
   if (!key) return isUnresolved && setting ? unknownName(cluster, caller, setting) : undefined
-  const why = `Service ${key} does not exist`
+  const missing = { why: `Service ${key} does not exist`, mentions: [{ role: 'service', text: key }] } as const
   const advice = await unlessFailed(meantHost(cluster, key, isUnresolved ? setting?.name : undefined))
-  if (advice) return { why, ...advice }
-  return isUnresolved && setting ? { why, ...missingServiceAdvice(key), isOptional: true } : undefined
+  if (advice) return { ...missing, ...advice }
+  return isUnresolved && setting ? { ...missing, ...missingServiceAdvice(key), isOptional: true } : undefined
 }
 
 /** Explains a name that does not resolve and is not that of a Service, if its variable is named after one. */
@@ -172,7 +175,7 @@ function unknownName({ services }: Snapshot, caller: Pod, { name }: Setting): Co
   return meant && { why: 'that name does not resolve', remedy: `Correct the variable. It may be meant for Service ${meant.metadata.name}.` }
 }
 
-/** A client of UDP rarely logs a failed connection. If no error names the Service, its backends must also declare only TCP. */
+/** Infers TCP from a failed connection, which UDP clients rarely log. If no error names the Service, its pods must declare only TCP. */
 function usesTcp(backends: readonly Pod[], named: LogEntry | undefined, others: readonly LogEntry[]): boolean {
   const protocols = backends.flatMap(declared).map(({ protocol = 'TCP' }) => protocol)
   const failed = (named ? [named] : others).find(({ fact, text }) => isFailedConnection(fact) && !/udp/i.test(text))
@@ -203,7 +206,7 @@ function ownPod(cluster: Snapshot, workload: WorkloadLog, call: Call): Conclusio
 }
 
 /** Explains connections that fail although their edge passes every rule and all backends are ready. */
-function lostTraffic({ graph, known, nowMs }: Snapshot, { caller, call: { service, port }, error }: Suspect): Conclusion | undefined {
+function lostTraffic({ graph, known, nowMs }: Snapshot, { caller, call: { service, port }, error }: SuspectCall): Conclusion | undefined {
   const used = service?.spec?.ports?.find((each) => each.port === port)
   if (!service || !used || !error || !isFailedConnection(error.fact) || nowMs - error.ms > currentMs) return undefined
   // Skip the errors of a connection that was established, including those that the server has passed on.

@@ -10,9 +10,8 @@ import { kubectlOn } from '../../kubectl.js'
 import type { Snapshot } from '../../snapshot.js'
 import { subjectOf } from '../../subject.js'
 import { grouped, podsText } from '../../workloads.js'
-import { probedPorts } from '../application/containers.js'
 import type { Conclusion } from '../conclusion.js'
-import { containersOf, declared, mentions, numberOf, portsText } from './container-ports.js'
+import { containersOf, declared, mentions, numberOf, portsText, probedPorts } from './container-ports.js'
 import { labelsText, selectorSubject, servicePortPatch, serviceText } from './services.js'
 
 /**

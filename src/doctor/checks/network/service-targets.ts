@@ -4,11 +4,11 @@ import { selectsPods } from '../../../dependencies/graph.js'
 import { ageMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { editCommand } from '../../kubectl.js'
+import { gathered } from '../../partly-checked.js'
 import { readObject } from '../../read-object.js'
 import type { Snapshot } from '../../snapshot.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { concluded, type Conclusion } from '../conclusion.js'
-import { gathered } from '../partial-results.js'
 import { serviceUsers } from './service-users.js'
 import { servicePortPatch, slicesOf } from './services.js'
 
@@ -76,6 +76,7 @@ async function brokenAlias(cluster: Snapshot, service: Service): Promise<Conclus
     return undefined
   return {
     why: `its externalName refers to Service ${namespace}/${name}, which does not exist`,
+    mentions: [{ role: 'service', text: `${namespace}/${name}` }],
     remedy: 'Correct externalName, or create that Service.',
   }
 }

@@ -1,6 +1,6 @@
+import { visible } from '../../read-object.js'
 import type { Snapshot } from '../../snapshot.js'
 import { type Subject, subjectOf } from '../../subject.js'
-import { visible } from '../../visible.js'
 import { configurationsIn } from '../control-plane/webhook-rules.js'
 import { routesOf, serviceBackendsOf } from './gateway-api.js'
 import { ingressRoutesOf } from './ingress-routes.js'

@@ -5,11 +5,11 @@ import { nodeLeaseNamespace, zoneLabel } from '../../../api/well-known.js'
 import { ageMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { unlessFailed } from '../../out-of-reach.js'
+import { unlessUnknown } from '../../partly-checked.js'
 import type { Snapshot } from '../../snapshot.js'
 import { componentSubject, machineSubject, subjectOf } from '../../subject.js'
 import { grouped } from '../../workloads.js'
 import { leaseAges } from '../control-plane/leases.js'
-import { unlessUnknown } from '../partial-results.js'
 import { nodesInTransit } from './in-transit.js'
 import { nodesText } from './nodes.js'
 import { onNode, runtimeJournal } from './on-node.js'
@@ -44,7 +44,7 @@ interface Unhealthy {
   /** Absent if the kubelet has stopped reporting. */
   readonly problem?: KubeletProblem
   readonly silentMs: number
-  readonly seen: string
+  readonly evidence: string
 }
 
 /** Distinguishes a kubelet that has stopped reporting (a host, network or kubelet failure) from one that reports its own error. */
@@ -72,11 +72,11 @@ export const nodeNotReady: Check = {
   },
 }
 
-function observationOf({ node, seen }: Unhealthy): Finding {
+function observationOf({ node, evidence }: Unhealthy): Finding {
   return {
     cause: `${nodesText([node])} is not ready while it is being added or removed`,
     about: [subjectOf('Node', node)],
-    evidence: [seen],
+    evidence: [evidence],
     remedy: 'No application runs on it. If it stays in this state, read the log of the autoscaler or the cloud controller manager.',
     isObservation: true,
   }
@@ -93,21 +93,21 @@ function unhealthyOf({ nowMs }: Snapshot, node: Node, leases: ReadonlyMap<string
   if (!ready || ready.status === 'Unknown') {
     if (!ready && isYoung) return undefined
     const silentMs = leaseMs ?? nowMs - Date.parse(ready?.lastHeartbeatTime ?? node.metadata.creationTimestamp ?? '')
-    const said = ready ? `Ready is Unknown (${ready.reason ?? ''}): ${ready.message ?? ''}` : 'the kubelet has never reported a status'
-    return { node, silentMs, seen: `Node ${name}: ${said}${renewed}` }
+    const state = ready ? `Ready is Unknown (${ready.reason ?? ''}): ${ready.message ?? ''}` : 'the kubelet has never reported a status'
+    return { node, silentMs, evidence: `Node ${name}: ${state}${renewed}` }
   }
   if (ready.status === 'True') {
     // Trust the verdict of an active controller manager, because it does not depend on the nodes' clocks.
     const isUnwatched = (leases?.get('kube-system/kube-controller-manager') ?? 0) > unmarkedMs
     if (!isUnwatched || leaseMs === undefined || leaseMs < unmarkedMs) return undefined
-    const seen = `Node ${name} is still marked Ready because no kube-controller-manager is active${renewed}`
-    return { node, silentMs: leaseMs, seen }
+    const evidence = `Node ${name} is still marked Ready because no kube-controller-manager is active${renewed}`
+    return { node, silentMs: leaseMs, evidence }
   }
   const message = ready.message ?? ''
   // Leave a missing network to the node-network check, which can name the pods that should provide it.
   if (isYoung || message.startsWith('container runtime network not ready')) return undefined
   const problem = kubeletProblems.find(([pattern]) => pattern.test(message))
-  return { node, problem, silentMs: 0, seen: `Node ${name}: ${message || ready.reason || 'Ready is False'}` }
+  return { node, problem, silentMs: 0, evidence: `Node ${name}: ${message || ready.reason || 'Ready is False'}` }
 }
 
 function findingOf(cluster: Snapshot, group: readonly [Unhealthy, ...Unhealthy[]], all: readonly Node[]): Finding {
@@ -124,7 +124,7 @@ function findingOf(cluster: Snapshot, group: readonly [Unhealthy, ...Unhealthy[]
     about: unhealthy.map((each) => subjectOf('Node', each)),
     // A control plane node's kubelet reports to the local API server (kubeadm's ControlPlaneKubeletLocalMode).
     because: unhealthy.flatMap(({ metadata: { name: node = '' } }) => [machineSubject(node), componentSubject('kube-apiserver', node)]),
-    evidence: group.slice(0, evidenceMax).map(({ seen }) => seen),
+    evidence: group.slice(0, evidenceMax).map(({ evidence }) => evidence),
     ...onNode(cluster, node, remedy, journal),
   }
 }

@@ -1,4 +1,5 @@
 /** Builds the advice whose commands run on a node. */
+import { internalIps } from '../../../api/node-addresses.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { containerd, runtimeNamed, servicesOf } from '../../../kubelet/runtimes/cri/known-runtimes.js'
@@ -12,7 +13,7 @@ export function onNode({ local }: Snapshot, node: Node, remedy: string, script: 
   if (command) return { remedy, commands: [command] }
   // The nodes of `quorate up` have no SSH server.
   if (local?.cluster !== undefined) return { remedy, commands: [sh`kubectl describe node ${name}`] }
-  const address = node.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? name
+  const address = internalIps(node)[0] ?? name
   return {
     remedy: `${remedy} The doctor can inspect the host over SSH, or when you run it there.`,
     commands: [sh`quorate doctor --ssh ${address}`],

@@ -1,5 +1,5 @@
 /** Finds the objects that a custom resource is meant to create, and explains why one is missing. */
-import type { Finding } from '../../check.js'
+import { type Finding, withReason } from '../../check.js'
 import { jsonPatch, kubectlOn } from '../../kubectl.js'
 import type { Snapshot } from '../../snapshot.js'
 import { type Subject, subjectText } from '../../subject.js'
@@ -17,7 +17,7 @@ type Product = Required<Subject>
 /** Returns the objects that the status lists as applied, in the form of Argo CD or in that of Flux and kstatus. */
 export function inventoryOf(status: unknown): readonly Product[] {
   const { resources, inventory } = fieldsOf(status)
-  // A hook is deleted after it has run.
+  // Skip hooks, which are deleted after they have run.
   const listed = itemsOf(resources)
     .filter(({ hook, requiresPruning }) => !hook && !requiresPruning)
     .map(({ namespace, name, group, kind }) => [namespace, name, group, kind].map(textOf))
@@ -63,7 +63,7 @@ export function productFindings(cluster: Snapshot, creator: CustomObject, missin
   const { why, remedy, ...details } = delayOf(cluster, creator)
   return missing.map((product) => ({
     ...details,
-    cause: `${subjectText(product)} does not exist: ${subjectText(creator.subject)} should create it, but ${why}`,
+    ...withReason(`${subjectText(product)} does not exist`, `${subjectText(creator.subject)} should create it, but ${why}`),
     about: [product],
     evidence: details.message ? [details.message] : [],
     remedy: `Do not create the ${product.kind} by hand. ${remedy}`,

@@ -1,4 +1,4 @@
-import type { Check, Finding } from '../../check.js'
+import { type Check, type Finding, withReason } from '../../check.js'
 import { seenAt } from '../../cluster-view.js'
 import { kubectlOn } from '../../kubectl.js'
 import { isOutOfReach } from '../../out-of-reach.js'
@@ -6,7 +6,7 @@ import { PartlyChecked } from '../../partly-checked.js'
 import type { Snapshot } from '../../snapshot.js'
 import { type Subject, subjectText } from '../../subject.js'
 import { currentWarnings } from '../../warnings.js'
-import { grouped } from '../../workloads.js'
+import { distinctBy, grouped } from '../../workloads.js'
 import { quoted } from '../conclusion.js'
 import { entriesIn, entriesText, type Entry } from '../lookups.js'
 import { brokenReference, type BrokenReference } from './broken-reference.js'
@@ -128,7 +128,7 @@ async function reportsOf({ cluster, custom }: Catalog, failing: Failing, depende
       reports.push({ sign: `event ${reason} of ${subjectText(entry.subject)}`, message })
     }
   }
-  const distinct = grouped(reports, ({ message }) => message).map(([first]) => first)
+  const distinct = distinctBy(reports, ({ message }) => message)
   const logged = distinct.length === 1 && (await loggedAbout(cluster, failing))
   return logged && logged.message !== failing.failure.message ? [...distinct, logged] : distinct.slice(0, evidenceMax)
 }
@@ -140,13 +140,13 @@ async function failureFinding(catalog: Catalog, failing: Failing, others: readon
   const evidence = reports.map(lineOf)
   // Include the outputs that exist, because a Secret can be outdated or incomplete.
   const outputs = [...describedBy(failing).map(({ group: _, ...output }) => output), ...withheld]
-  const about = [subject, ...grouped(outputs, subjectText).map(([first]) => first)]
+  const about = [subject, ...distinctBy(outputs, subjectText)]
   if (broken) {
     const { target, why, ...advice } = broken
     // A controller copies references from an owner to its dependents, so the owner is the place to fix them.
     const sources = others.filter((other) => owns(other, failing) && other.broken && other.broken.target?.name === target?.name)
     const because = [...(target ? [target] : []), ...sources.map((source) => source.subject)]
-    return { cause: `${subjectText(subject)} is failing: ${why}`, about, because, evidence, ...advice }
+    return { ...withReason(`${subjectText(subject)} is failing`, why), about, because, evidence, ...advice }
   }
   // Do not blame the parts that exist while others are missing, because they may fail for that reason.
   const parts = withheld.length > 0 ? [] : inventoryOf(object.status)

@@ -4,13 +4,13 @@ import { credentialsFor, credentialsInSecret } from '../../../kubelet/runtimes/c
 import { parseImageName } from '../../../kubelet/runtimes/cri/image-name.js'
 import type { Check, Finding } from '../../check.js'
 import type { SecretData } from '../../cluster-view.js'
-import { PartlyChecked } from '../../partly-checked.js'
+import { unlessInvalid } from '../../parsing.js'
+import { PartlyChecked, unlessUnknown } from '../../partly-checked.js'
 import type { Snapshot } from '../../snapshot.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import type { PodContainer } from '../../workloads.js'
 import { pullSecretsOf, registryOf } from '../application/pull-failure.js'
 import { podFindings, type PodProblem } from '../conclusion.js'
-import { unlessUnknown } from '../partial-results.js'
 
 /** The only check that reads the values of Secrets. No finding contains a value, or an error that could quote one. */
 export const secretContents: Check = {
@@ -113,8 +113,8 @@ async function certificateFindings(cluster: Snapshot, read: SecretData): Promise
 }
 
 function certificateProblem(data: ReadonlyMap<string, Buffer>, hosts: readonly string[], nowMs: number): string | undefined {
-  const certificate = parsed(() => new X509Certificate(data.get('tls.crt') ?? ''))
-  const key = parsed(() => createPrivateKey(data.get('tls.key') ?? ''))
+  const certificate = unlessInvalid(() => new X509Certificate(data.get('tls.crt') ?? ''))
+  const key = unlessInvalid(() => createPrivateKey(data.get('tls.key') ?? ''))
   if (!certificate) return 'no valid certificate in tls.crt'
   if (!key || !certificate.checkPrivateKey(key)) return 'a tls.key that does not belong to its certificate'
   const [from, to] = [new Date(certificate.validFrom), new Date(certificate.validTo)]
@@ -123,12 +123,4 @@ function certificateProblem(data: ReadonlyMap<string, Buffer>, hosts: readonly s
   // Only a wildcard certificate matches an arbitrary label.
   const missing = hosts.find((host) => !certificate.checkHost(host.replace('*', 'any-label'), { subject: 'never' }))
   return missing && `a certificate that is not valid for ${missing}, only for ${certificate.subjectAltName ?? 'its subject'}`
-}
-
-function parsed<T>(parse: () => T): T | undefined {
-  try {
-    return parse()
-  } catch {
-    return undefined
-  }
 }

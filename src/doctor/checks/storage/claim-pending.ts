@@ -4,10 +4,10 @@ import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { lastResort } from '../../kubectl.js'
 import { unlessFailed } from '../../out-of-reach.js'
+import { unlessUnknown } from '../../partly-checked.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { objectFindings, quoted } from '../conclusion.js'
 import { inNamespace } from '../lookups.js'
-import { unlessUnknown } from '../partial-results.js'
 import { claimProblem, failedProvisioning, mounts } from './claim-problem.js'
 
 /** Finds unbound PVCs. A PVC that waits for its first consumer, as its StorageClass requires, is healthy. */

@@ -4,6 +4,7 @@ import type { ReplicationController } from '../../../api/types/core-v1.js'
 import { isJobFinished } from '../../../controllers/common/jobs.js'
 import { changedAt, msSince } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
+import { gathered, unlessUnknown } from '../../partly-checked.js'
 import { controllerRetry } from '../../retries.js'
 import type { Snapshot } from '../../snapshot.js'
 import { type Subject, subjectText } from '../../subject.js'
@@ -12,7 +13,6 @@ import { bytesOf, isTiny, unitRemedy } from '../application/tiny-memory.js'
 import { concluded } from '../conclusion.js'
 import { configurationsIn, type Webhook } from '../control-plane/webhook-rules.js'
 import { entriesIn, type Entry, ownerOf } from '../lookups.js'
-import { gathered, unlessUnknown } from '../partial-results.js'
 import { rejectionOf, violatedRange } from './rejection.js'
 
 /** In a new namespace the first attempts may come before its ServiceAccount. */
@@ -43,8 +43,8 @@ export const createRefused: Check = {
       Job: jobs?.filter(isIdleJob),
       CronJob: cronJobs?.filter(isIdleCronJob),
     })
-    const refusals = lacking.flatMap((each) => refusalsOf(cluster, each))
-    const findings = await gathered(grouped(refusals, ({ workload }) => subjectText(workload)).map(([first]) => findingOf(cluster, first)))
+    const failures = lacking.flatMap((each) => failedCreationsOf(cluster, each))
+    const findings = await gathered(grouped(failures, ({ workload }) => subjectText(workload)).map(([first]) => findingOf(cluster, first)))
     return unlessUnknown(findings, { replicaSets, statefulSets, daemonSets, jobs, events: cluster.known.events })
   },
 }
@@ -57,7 +57,7 @@ const lacksDaemons = ({ status }: DaemonSet): boolean =>
 const isIdleJob = (job: Job): boolean => !job.spec?.suspend && !job.status?.active && !isJobFinished(job)
 const isIdleCronJob = ({ spec, status }: CronJob): boolean => !spec?.suspend && !status?.active?.length
 
-interface Refusal {
+interface FailedCreation {
   readonly workload: Subject
   /** The object whose requests are rejected, such as the ReplicaSet of a Deployment. */
   readonly creator: Subject
@@ -66,7 +66,7 @@ interface Refusal {
 }
 
 /** Returns the last error of a controller, from its conditions or else its events. */
-function refusalsOf(cluster: Snapshot, { subject: creator, object }: Entry): readonly Refusal[] {
+function failedCreationsOf(cluster: Snapshot, { subject: creator, object }: Entry): readonly FailedCreation[] {
   const reports = [...((object as ReplicaSet).status?.conditions ?? []), ...cluster.eventsOf(creator)]
   const { reason, message: error } = reports.find((each) => outcome.test(each.reason ?? '')) ?? {}
   if (!error || (reason !== 'FailedCreate' && reason !== 'ReplicaSetCreateError')) return []
@@ -74,7 +74,7 @@ function refusalsOf(cluster: Snapshot, { subject: creator, object }: Entry): rea
   return isDue ? [{ workload: creator.kind === 'Deployment' ? creator : ownerOf(creator.kind, object), creator, reason, error }] : []
 }
 
-async function findingOf(cluster: Snapshot, { workload, creator, reason, error }: Refusal): Promise<Finding> {
+async function findingOf(cluster: Snapshot, { workload, creator, reason, error }: FailedCreation): Promise<Finding> {
   const rejection = rejectionOf(error, workload.namespace, await violatedRange(cluster, workload.namespace, error))
   const usual = creator.kind === 'CronJob' ? 'Jobs' : 'pods'
   const hasFailed = ({ name }: Webhook): boolean => error.includes(`failed calling webhook "${name}"`)

@@ -1,13 +1,14 @@
-import { CronError, parseSchedule } from '../../../api/cron/parse.js'
+import { parseSchedule } from '../../../api/cron/parse.js'
 import type { Schedule } from '../../../api/cron/schedule.js'
 import type { CronJob, Job } from '../../../api/types/batch-v1.js'
 import { changedAt } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { jsonPatch, kubectlOn } from '../../kubectl.js'
+import { unlessInvalid } from '../../parsing.js'
+import { unlessUnknown } from '../../partly-checked.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import type { Conclusion } from '../conclusion.js'
 import { controlledBy } from '../lookups.js'
-import { unlessUnknown } from '../partial-results.js'
 
 /** The controller creates a Job well within this time of its schedule. */
 const graceMs = 30_000
@@ -54,14 +55,9 @@ export const cronJobSchedule: Check = {
   },
 }
 
-/** The cluster's API server has accepted the schedule, so one that cannot be parsed here is no fault. */
+/** Returns undefined for a schedule that cannot be parsed here. That is no fault, because the cluster's API server has accepted it. */
 function scheduleOf({ spec }: CronJob): Schedule | undefined {
-  try {
-    return spec && parseSchedule(spec.schedule, spec.timeZone)
-  } catch (error) {
-    if (error instanceof CronError) return undefined
-    throw error
-  }
+  return spec && unlessInvalid(() => parseSchedule(spec.schedule, spec.timeZone))
 }
 
 function conclusionOf(cronJob: CronJob, schedule: Schedule, runs: readonly Job[], nowMs: number): Conclusion | undefined {

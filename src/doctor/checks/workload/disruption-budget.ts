@@ -5,6 +5,7 @@ import type { Pod } from '../../../api/types/core-v1.js'
 import type { PodDisruptionBudget } from '../../../api/types/policy-v1.js'
 import { counted } from '../../../base/counted.js'
 import { resources } from '../../../client/resources.js'
+import { PodIndex } from '../../../dependencies/pod-index.js'
 import { changedAt, msSince } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { kubectlOn } from '../../kubectl.js'
@@ -34,7 +35,9 @@ export const disruptionBudget: Check = {
   async run(cluster) {
     const budgets = (await cluster.list(resources.podDisruptionBudgets)).filter((each) => msSince(cluster.nowMs, changedAt(each)) > graceMs)
     if (budgets.length === 0) return []
-    const coverages = coveragesOf(budgets, cluster.pods.filter(isDrained))
+    const index = new PodIndex(cluster.pods.filter(isDrained))
+    const podsOf = ({ metadata, spec }: PodDisruptionBudget): Pod[] => index.matching(metadata.namespace, labelSelectorOf(spec?.selector))
+    const coverages = budgets.map((budget) => ({ budget, pods: podsOf(budget) }))
     const obstacles = [...overlaps(coverages), ...coverages.flatMap((each) => unscalable(each) ?? tooStrict(cluster, each) ?? [])]
     return obstacles.map(({ pods, ...finding }): Finding => {
       const node = cordonedNode(cluster, pods)
@@ -49,25 +52,10 @@ type Obstacle = Finding & Pick<Coverage, 'pods'>
 const cordonedNode = ({ known }: Snapshot, pods: readonly Pod[]): string | undefined =>
   pods.map(({ spec }) => spec?.nodeName).find((name) => named(known.nodes, name)?.spec?.unschedulable)
 
-/** A drain skips DaemonSet and static pods, and an eviction ignores the budgets of a pending pod. */
+/** Returns whether a budget can keep a drain from evicting the pod. That excludes DaemonSet pods, static pods and pending pods. */
 function isDrained(pod: Pod): boolean {
   const isDaemon = pod.metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet')
   return isPodActive(pod) && pod.status?.phase === 'Running' && !isMirrorPod(pod) && !isDaemon
-}
-
-function coveragesOf(budgets: readonly PodDisruptionBudget[], pods: readonly Pod[]): readonly Coverage[] {
-  // The index keeps a namespace with many budgets from testing each of them against each pod.
-  const entries = pods.flatMap((pod) =>
-    [[], ...Object.entries(pod.metadata.labels ?? {})].map((label) => ({ pod, key: [pod.metadata.namespace, ...label].join() })),
-  )
-  const index = new Map(grouped(entries, ({ key }) => key).map((group) => [group[0].key, group.map(({ pod }) => pod)]))
-  return budgets.map((budget) => {
-    const selector = labelSelectorOf(budget.spec?.selector)
-    const candidates = [[], ...Object.entries(budget.spec?.selector?.matchLabels ?? {})]
-      .map((label) => index.get([budget.metadata.namespace, ...label].join()) ?? [])
-      .reduce((a, b) => (a.length < b.length ? a : b))
-    return { budget, pods: candidates.filter(({ metadata }) => selector.matches(metadata.labels ?? {})) }
-  })
 }
 
 const budgetSubject = (budget: PodDisruptionBudget): Subject => subjectOf('PodDisruptionBudget', budget)
@@ -90,7 +78,7 @@ function overlaps(coverages: readonly Coverage[]): readonly Obstacle[] {
   })
 }
 
-/** A percentage or maxUnavailable is relative to the scale of the pods' controllers. Jobs and bare pods have none. */
+/** Finds a percentage or maxUnavailable for Jobs or bare pods, which lack the scale that those values are relative to. */
 function unscalable({ budget, pods }: Coverage): Obstacle | undefined {
   const { minAvailable, maxUnavailable } = budget.spec ?? {}
   if (maxUnavailable === undefined && typeof minAvailable !== 'string') return undefined

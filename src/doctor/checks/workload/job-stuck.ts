@@ -7,12 +7,12 @@ import { ageMs, msSince } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { seenAt } from '../../cluster-view.js'
 import { lastResort } from '../../kubectl.js'
+import { unlessUnknown } from '../../partly-checked.js'
 import type { Snapshot } from '../../snapshot.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { isLikeSidecar, sidecarRemedy } from '../application/containers.js'
 import { podFindings, type PodProblem } from '../conclusion.js'
 import { controlledBy } from '../lookups.js'
-import { unlessUnknown } from '../partial-results.js'
 
 /** A sidecar may need this long to flush its data and exit. */
 const sidecarGraceMs = 60_000

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { saidByExtender } from './scheduler-message.js'
+import { extenderReason } from './scheduler-message.js'
 
 const tail = 'no new claims to deallocate, preemption: 0/3 nodes are available: 3 No preemption victims found for incoming pod.'
 
@@ -13,7 +13,7 @@ test.each([
   [`0/3 nodes are available: 1 no seat, 2 Insufficient cpu. ${tail}`, undefined],
   [`0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims. ${tail}`, undefined],
 ])('the part of an extender in %s', (message, why) => {
-  const conclusion = saidByExtender(message)
+  const conclusion = extenderReason(message)
 
   expect(conclusion && [conclusion.why, conclusion.message].filter(Boolean).join(': ')).toBe(why)
 })

@@ -27,7 +27,7 @@ const reasons: readonly (readonly [RegExp, string, string])[] = [
   [/Insufficient (\S+?)[,.]/, 'no node has enough $1 available', 'Add a node, or lower the resource requests.'],
 ]
 
-export function saidByScheduler(message: string): Conclusion | undefined {
+export function schedulerReason(message: string): Conclusion | undefined {
   for (const [pattern, why, remedy] of reasons) {
     const match = pattern.exec(message)
     if (match) return { why: why.replace('$1', match[1] ?? ''), remedy }
@@ -40,7 +40,7 @@ const foreignReason =
   /(?:: |, )\d+ (?!node|pod |Insufficient|Too many pods|cannot |resourceclaim|persistentvolume|\S+ CSI driver)(.+?)(?=, \d+ |\.(?: |$))/i
 
 /** An extender can manage resources that no node advertises, so its verdict comes before any comparison of the pod with the nodes. */
-export function saidByExtender(message: string): Conclusion | undefined {
+export function extenderReason(message: string): Conclusion | undefined {
   if (/^Post "|^failed \S+ with extender at URL/.test(message))
     return { why: 'a call to a scheduler extender fails', remedy: 'Check that the extender is running and reachable, and read its log.' }
   const [filtered = ''] = message.split('preemption: ')

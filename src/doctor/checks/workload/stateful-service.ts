@@ -8,6 +8,7 @@ import { ageMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { jsonPatch } from '../../kubectl.js'
 import type { ParsedLine } from '../../logs/facts.js'
+import { gathered } from '../../partly-checked.js'
 import type { Snapshot } from '../../snapshot.js'
 import { specSubject, subjectOf, subjectText } from '../../subject.js'
 import { failingDigests } from '../application/containers.js'
@@ -15,7 +16,6 @@ import { failedPeerLookups, podNamesSubject } from '../application/failed-calls.
 import { concluded, type Conclusion } from '../conclusion.js'
 import { controlledBy, inNamespace, named } from '../lookups.js'
 import { templatePod } from '../network/templates.js'
-import { gathered } from '../partial-results.js'
 
 /** A StatefulSet is often applied shortly before its Service. */
 const graceMs = 60_000

@@ -9,6 +9,7 @@ import { targetNode } from '../../../controllers/daemonset/daemon-pods.js'
 import { changedAt, conditionAgeMs, msSince, startMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { kubectlOn } from '../../kubectl.js'
+import { unlessUnknown } from '../../partly-checked.js'
 import type { Snapshot } from '../../snapshot.js'
 import { controllerManagerSubjects, type Subject, subjectOf, subjectText } from '../../subject.js'
 import { currentWarnings } from '../../warnings.js'
@@ -16,7 +17,6 @@ import { podsText, statusesOf } from '../../workloads.js'
 import { quoted } from '../conclusion.js'
 import { nodesInTransit } from '../node/in-transit.js'
 import { unreadyReasons } from '../node/nodes.js'
-import { unlessUnknown } from '../partial-results.js'
 
 interface Workload {
   readonly subject: Subject

@@ -6,13 +6,13 @@ import { changedAt, msSince } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { jsonPatch } from '../../kubectl.js'
 import { unlessFailed } from '../../out-of-reach.js'
+import { unlessUnknown } from '../../partly-checked.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { inNamespace } from '../lookups.js'
 import { nearestWorkload } from '../network/nearest-workload.js'
 import { allowedTrafficSubject, conclusivePolicies } from '../network/policies.js'
 import { labelsText } from '../network/services.js'
 import { templatesOf } from '../network/templates.js'
-import { unlessUnknown } from '../partial-results.js'
 
 /** These objects are often applied shortly before their workloads. */
 const graceMs = 60_000

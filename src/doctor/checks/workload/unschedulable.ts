@@ -17,7 +17,7 @@ import { settledPods } from '../node/in-transit.js'
 import { currentMisfit, eligibleNodes, type Residents, type WaitingPod, withExcludedNodes } from './node-fit.js'
 import { brokenRule, rolloutDeadlock } from './placement-rules.js'
 import { podClaims, type PodClaims } from './pod-claims.js'
-import { saidByExtender, saidByScheduler } from './scheduler-message.js'
+import { extenderReason, schedulerReason } from './scheduler-message.js'
 
 /** The longest back-off of the scheduler. */
 const retryMs = 10_000
@@ -108,7 +108,7 @@ async function conclusionOf(cluster: Snapshot, pod: WaitingPod, residents: Resid
     }
   const message = schedulerMessage(pod)
   const { unbound, boundLater, volumes } = await podClaims(cluster, pod)
-  const stated = rolloutDeadlock(cluster, pod, message) ?? unbound ?? saidByExtender(message)
+  const stated = rolloutDeadlock(cluster, pod, message) ?? unbound ?? extenderReason(message)
   if (stated) return stated
   const fallback: Conclusion = {
     why: '',
@@ -121,7 +121,7 @@ async function conclusionOf(cluster: Snapshot, pod: WaitingPod, residents: Resid
   if ('why' in eligible) return eligible
   const misfit = currentMisfit(pod, eligible, residents)
   if (misfit) return withExcludedNodes(misfit, pod, cluster.nodes)
-  return brokenRule(cluster, pod, message) ?? saidByScheduler(message) ?? boundLater ?? fallback
+  return brokenRule(cluster, pod, message) ?? schedulerReason(message) ?? boundLater ?? fallback
 }
 
 export const defaultScheduler = 'default-scheduler'

@@ -8,7 +8,7 @@ import { staticPodManifests } from './manifest-files.js'
 import { mergeAcrossNodes } from './same-mistake.js'
 import { componentServices } from './services.js'
 
-const merging = (check: Check<Hosts>): Check<Hosts> => ({ ...check, run: async (hosts) => mergeAcrossNodes(hosts, await check.run(hosts)) })
+const merging = (check: Check<Hosts>): Check<Hosts> => ({ ...check, run: async (hosts) => mergeAcrossNodes(await check.run(hosts)) })
 
 /** The checks of the control plane's manifests, its endpoint and etcd. */
 export const controlPlaneChecks: readonly Check<Hosts>[] = [

@@ -3,6 +3,7 @@ import { isReady } from '../../../api/conditions.js'
 import { resources } from '../../../client/resources.js'
 import type { Check, Finding } from '../../check.js'
 import { staticPodOn } from '../../checks/control-plane/components.js'
+import { named } from '../../checks/lookups.js'
 import { shownLines } from '../../log-lines.js'
 import { componentSubject, flagsSubject } from '../../subject.js'
 import { certificatesSubject } from '../components.js'
@@ -30,6 +31,7 @@ import { wrongKubeletAccess } from './rules/kubelet-access.js'
 import { noHostNetwork, unknownField, wrongCommand, wrongImage, wrongResources } from './rules/program.js'
 import { listIfAllowed, type Problem, type Rule, type Site } from './rules/rule.js'
 import { noDefaultProfile } from './rules/scheduler-profiles.js'
+import { causeOnNode } from './same-mistake.js'
 
 /** In the order in which a pod would fail. The rules with the weakest evidence come last. */
 const rules: readonly Rule[] = [
@@ -88,10 +90,10 @@ export const componentConfiguration: Check<Hosts> = {
   ),
 }
 
-/** The flags of a component that a shell or another wrapper starts are not in the manifest's command. */
+/** Returns false if a shell or another wrapper starts the component, whose flags are then not in the manifest's command. */
 const runsDirectly = ({ manifest }: Instance): boolean => !/(^|\/)(sh|bash|go-runner)$/.test(manifest?.argv[0] ?? '')
 
-/** The check of services reports a unit that is invalid, or whose file has changed since systemd read it. */
+/** Returns false for a unit that is invalid or has changed since systemd read it, which the check of services reports. */
 const isAsLoaded = ({ unit }: Instance): boolean => !unit || (unit.loadState === 'loaded' && !unit.needsReload)
 
 async function inspect(instance: Instance, hosts: Hosts): Promise<Finding[]> {
@@ -125,19 +127,18 @@ async function failsByItself({ host, component, manifest, unit }: Instance, host
   if (isBlocked) return false
   if (isDown(component)) return true
   if (unit) return !unit.isRunning
-  // A container that crashes is running now and then.
+  // Also check the mirror pod, because a container that crashes is running now and then.
   const { namespace, name } = staticPodOn(host.node, component)
-  const mirror = (await listIfAllowed(hosts, resources.pods)).find(
-    ({ metadata }) => metadata.name === name && metadata.namespace === namespace,
-  )
+  const mirror = named(await listIfAllowed(hosts, resources.pods), name, namespace)
   return mirror !== undefined && !isReady(mirror) && (mirror.status?.containerStatuses?.[0]?.restartCount ?? 0) > 0
 }
 
 function findingOf(site: Site, problem: Problem): Finding {
-  const { what, remedy, edits = [], scripts = [], evidence = [], about = [], mayBeInFile, isLikely, isRisk } = problem
+  const { what, reason, mentions, remedy, edits = [], scripts = [], evidence = [], about = [], mayBeInFile, isLikely, isRisk } = problem
   const { component, host, view, file, log } = site
   return {
-    cause: `${view.shown(file)} on ${host.node} ${what}`,
+    ...causeOnNode(view.shown(file), host.node, ` ${what}`, reason),
+    mentions,
     about: [
       componentSubject(component, host.node),
       staticPodOn(host.node, component),

@@ -4,11 +4,11 @@ import type { Check, Finding } from '../../check.js'
 import { componentSubject, machineSubject, processSubject } from '../../subject.js'
 import type { Hosts } from '../host.js'
 import { coversName, readPem } from '../pki/pem-files.js'
+import { pkiDirectory } from '../pki/roles.js'
+import { cannotReach } from '../sockets.js'
 import { unitOn } from '../systemd.js'
 import { serverIn } from '../worker/kubeconfig.js'
-import { cannotReach } from './curl.js'
 import { editScript, lineOf, replaceField, replaceText, setFlag } from './edits.js'
-import { defaultPkiDirectory } from './expected.js'
 import { allInstances, type Instance, mostFrequent } from './instances.js'
 import { type Manifest, manifestFiles, manifestPathOf } from './manifests.js'
 import { movedManifest } from './moved-manifest.js'
@@ -34,7 +34,7 @@ export const apiEndpoint: Check<Hosts> = {
     const endpoint = addressOf(mostFrequent(kubeconfigs.map(serverIn)) ?? '')
     if (!endpoint || servers.some(({ flags }) => flags.get('advertise-address') === endpoint.host)) return []
     // An address that the API server's certificate lacks is a mistake in the kubeconfig.
-    const [certificate] = (await readPem(first.view, `${defaultPkiDirectory}/apiserver.crt`)).certificates
+    const [certificate] = (await readPem(first.view, `${pkiDirectory}/apiserver.crt`)).certificates
     if (certificate && !coversName(certificate, endpoint.host)) return []
     const reachable = await Promise.all(ready.map(async ({ view }) => !(await cannotReach(view, endpoint.host, endpoint.port || '443'))))
     if (reachable.includes(true)) return []

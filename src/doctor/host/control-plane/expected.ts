@@ -2,10 +2,10 @@
 import { controlPlanePod } from '../../../manifests/control-plane.js'
 import { etcdPod } from '../../../manifests/etcd.js'
 import { manifestText } from '../../../manifests/static-pod.js'
+import { pkiDirectory } from '../pki/roles.js'
 import { type Instance, mostFrequent } from './instances.js'
 import { type ComponentName, type Manifest, manifestPathOf, parseManifest } from './manifests.js'
 
-export const defaultPkiDirectory = '/etc/kubernetes/pki'
 export const defaultDataDirectory = '/var/lib/etcd'
 
 /** Flags whose values differ between the nodes of a healthy cluster. */
@@ -16,7 +16,7 @@ const clusterSpecific = /^(service-cluster-ip-range|cluster-name|.*feature-gates
 export const isNodeSpecific = (flag: string): boolean => nodeSpecific.test(flag)
 
 /** Returns the manifest that kubeadm generates. Its addresses are placeholders. */
-export function defaultManifest(component: ComponentName, pki = defaultPkiDirectory): Manifest {
+export function defaultManifest(component: ComponentName, pki = pkiDirectory): Manifest {
   const url = 'https://127.0.0.1:2379'
   const client = `${pki}/apiserver-etcd-client`
   const pod =
@@ -48,12 +48,12 @@ export function defaultManifest(component: ComponentName, pki = defaultPkiDirect
 export function defaultsFor({ component, flags }: Instance): Manifest {
   const standard = defaultManifest(component)
   const directories = [...standard.flags].flatMap(([name, path]) => {
-    const suffix = path.slice(defaultPkiDirectory.length)
+    const suffix = path.slice(pkiDirectory.length)
     const value = flags.get(name)
-    return path.startsWith(defaultPkiDirectory) && value?.endsWith(suffix) ? [value.slice(0, -suffix.length)] : []
+    return path.startsWith(pkiDirectory) && value?.endsWith(suffix) ? [value.slice(0, -suffix.length)] : []
   })
-  const pki = mostFrequent(directories) ?? defaultPkiDirectory
-  return pki === defaultPkiDirectory ? standard : defaultManifest(component, pki)
+  const pki = mostFrequent(directories) ?? pkiDirectory
+  return pki === pkiDirectory ? standard : defaultManifest(component, pki)
 }
 
 /** Returns the value that a flag should have, or undefined if it is unknown or the flag is normally not set. */

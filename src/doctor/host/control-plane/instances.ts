@@ -98,8 +98,7 @@ export async function exists(view: HostView, path: string): Promise<boolean> {
 
 /** Returns the most frequent value. Of equally frequent values, it returns the first. */
 export function mostFrequent<T>(values: readonly T[]): T | undefined {
-  const count = (value: T) => values.filter((each) => each === value).length
-  return values.toSorted((a, b) => count(b) - count(a))[0]
+  return mostSupported(values, (value) => values.filter((each) => each === value).length)
 }
 
 /** Returns the command that applies the edits and restarts the component, or none if an edit is not possible. */
@@ -116,4 +115,10 @@ export async function logOf({ view, component, manifest, unit: own }: Instance):
   if (manifest) return (await ifReadable(lastLinesOn(view, component))) ?? []
   const unit = await ifReadable(unitOn(view, component))
   return (unit && (await ifReadable(journalOf(view, unit)))) ?? []
+}
+
+/** Returns the candidate with the most support. The first one wins a tie. */
+export function mostSupported<T>(candidates: readonly T[], supportOf: (candidate: T) => number): T | undefined {
+  const supports = candidates.map(supportOf)
+  return candidates[supports.indexOf(Math.max(...supports))]
 }

@@ -8,11 +8,12 @@ import { componentSubject, type Subject } from '../../subject.js'
 import { clipped } from '../../text.js'
 import type { Hosts } from '../host.js'
 import { ifReadable, perHost, type VisibleHost } from '../per-host.js'
+import { pkiDirectory } from '../pki/roles.js'
 import { moveAside } from '../scripts.js'
 import { isUpstream, kubeletSetup } from '../worker/kubelet-setup.js'
 import { editScript } from './edits.js'
 import { etcdAnswers } from './etcd/survey.js'
-import { defaultManifest, defaultPkiDirectory } from './expected.js'
+import { defaultManifest } from './expected.js'
 import { allInstances, instancesOn } from './instances.js'
 import {
   type BrokenManifest,
@@ -25,6 +26,7 @@ import {
   manifestsDirectory,
 } from './manifests.js'
 import { movedManifest } from './moved-manifest.js'
+import { causeOnNode } from './same-mistake.js'
 import { lineRepair } from './syntax.js'
 
 export const staticPodManifests: Check<Hosts> = {
@@ -42,13 +44,8 @@ export const staticPodManifests: Check<Hosts> = {
       'error' in file && /\.(ya?ml|json)$/.test(file.file) ? [invalidManifest(host, hosts, file)] : [],
     )
     const missing = (await missingComponents(host, hosts, files)).map((component) => missingManifest(host, hosts, component))
-    return [
-      ...(await Promise.all([...invalid, ...missing])),
-      ...copies(
-        host,
-        files.filter((file) => 'pod' in file),
-      ),
-    ]
+    const valid = files.filter((file) => 'pod' in file)
+    return [...(await Promise.all([...invalid, ...missing])), ...copies(host, valid)]
   }),
 }
 
@@ -62,11 +59,11 @@ async function invalidManifest(host: VisibleHost, hosts: Hosts, broken: BrokenMa
   const repair = lineRepair(broken, [defaultManifest(component ?? 'kube-scheduler').text, ...peers.map((peer) => peer.text)])
   const script = editScript(host.view, file, [repair?.edit])
   const reason = text.trim() === '' ? 'the file is empty' : clipped(error.replace(`${file}: `, '').replace(`${file}:`, 'line '))
-  // The parser can notice a mistake some lines after it.
+  // Prefer the line of the repair, because the parser can notice a mistake some lines after it.
   const number = repair?.line ?? Number(/line (\d+)/.exec(reason)?.[1])
   const line = text.split('\n')[number - 1]
   return {
-    cause: `${host.view.shown(file)} on ${host.node} is not a valid YAML manifest of a Pod: ${reason}`,
+    ...causeOnNode(host.view.shown(file), host.node, ' is not a valid YAML manifest of a Pod', reason),
     about: subjectsOf(host, name),
     evidence: [...(line ? [`line ${number} is: ${clipped(line)}`] : []), 'the kubelet does not start a pod for this file'],
     remedy: repair?.remedy ?? 'Correct the file. The kubelet starts the pod as soon as the file is valid.',
@@ -81,7 +78,7 @@ async function missingComponents(host: VisibleHost, hosts: Hosts, files: readonl
   const [instances, kubeconfig, etcdCertificate, kubeletConfig] = await Promise.all([
     instancesOn(host),
     view.file('/etc/kubernetes/controller-manager.conf'),
-    view.file(`${defaultPkiDirectory}/etcd/server.crt`),
+    view.file(`${pkiDirectory}/etcd/server.crt`),
     view.file('/var/lib/kubelet/config.yaml'),
   ])
   const podPath = /^staticPodPath: *["']?([^\s"']+)/m.exec(kubeletConfig ?? '')?.[1] ?? manifestsDirectory
@@ -104,23 +101,22 @@ async function missingManifest(host: VisibleHost, hosts: Hosts, component: Compo
   const { view, node } = host
   const file = manifestPathOf(component)
   const moved = await movedManifest(view, component)
+  const whereabouts = moved ? `; it was moved to ${view.shown(moved)}` : ''
   const shared = {
+    ...causeOnNode(`the manifest ${view.shown(file)} is missing`, node, `, so ${component} does not run${whereabouts}`),
     about: subjectsOf(host, component),
     evidence: [`no file in ${manifestsDirectory} defines the pod ${component}`],
     isClusterWide: true as const,
   }
-  const cause = `the manifest ${view.shown(file)} is missing on ${node}, so ${component} does not run`
   if (moved)
     return {
       ...shared,
-      cause: `${cause}; it was moved to ${view.shown(moved)}`,
       remedy: 'Move the manifest back.',
       commands: [view.command(sh`mv ${view.shown(moved)} ${view.shown(file)}`)],
     }
   if (!view.canRun)
     return {
       ...shared,
-      cause,
       remedy: 'Restore the file from a backup, or copy it from another control plane node and change its addresses and ports.',
     }
   const kubelet = hosts.cluster === undefined ? undefined : await ifReadable(kubeletSetup(view))
@@ -131,14 +127,13 @@ async function missingManifest(host: VisibleHost, hosts: Hosts, component: Compo
   const phase = component === 'etcd' ? ['etcd', 'local'] : ['control-plane', component.replace('kube-', '')]
   return {
     ...shared,
-    cause,
     remedy:
       "Restore the file from a backup, or generate it again. Add --config with the cluster's configuration if that differs from the defaults.",
     commands: [view.command(sh`${tool} init phase ${phase}`)],
   }
 }
 
-/** The kubelet runs only one of the files that define the same pod, and which one is not defined. */
+/** Reports files that define the same pod. The kubelet runs only one of them, and which one is not defined. */
 function copies(host: VisibleHost, manifests: readonly Manifest[]): readonly Finding[] {
   const { view, node } = host
   const keyOf = ({ component, pod }: Manifest) => component ?? `${pod.metadata.namespace ?? 'default'}/${pod.metadata.name}`
@@ -151,8 +146,9 @@ function copies(host: VisibleHost, manifests: readonly Manifest[]): readonly Fin
     const isSame = JSON.stringify(copy.pod) === JSON.stringify(original.pod)
     const only = (one: Manifest, other: Manifest) =>
       one.argv.filter((word) => !other.argv.includes(word)).map((word) => `only ${posix.basename(one.file)} has ${clipped(word)}`)
+    const problem = ` is a stray copy of ${posix.basename(original.file)}, and the kubelet may run it instead of the original`
     return {
-      cause: `${view.shown(copy.file)} on ${node} is a stray copy of ${posix.basename(original.file)}, and the kubelet may run it instead of the original`,
+      ...causeOnNode(view.shown(copy.file), node, problem),
       about: subjectsOf(host, copy.component ?? copy.pod.metadata.name ?? ''),
       evidence: ['the kubelet reads every file whose name does not start with a dot', ...only(copy, original), ...only(original, copy)],
       remedy: 'Move the copy out of the manifests directory.',

@@ -1,20 +1,27 @@
-import type { Finding } from '../../check.js'
+import { type Finding, withReason } from '../../check.js'
 import { grouped } from '../../workloads.js'
-import type { Hosts } from '../host.js'
+
+/** Returns the sentence of a mistake that several nodes can share. `after` starts with a space or a comma. */
+export function causeOnNode(before: string, node: string, after: string, reason?: string): Pick<Finding, 'cause' | 'summary' | 'onNode'> {
+  const onNode = { before, node, after: reason ? `${after}: ${reason}` : after }
+  return { ...withReason(`${before} on ${node}${after}`, reason), onNode }
+}
 
 /** Merges findings whose causes differ only in the node's name, because one change that was rolled out to several nodes is one fault. */
-export function mergeAcrossNodes({ hosts }: Hosts, findings: readonly Finding[]): readonly Finding[] {
-  const placed = findings.map((finding) => {
-    const node = hosts.find((host) => host.node === / on ([^ ,]+)/.exec(finding.cause)?.[1])?.node
-    return { finding, node, key: `${finding.isRisk} ${finding.cause.replace(` on ${node}`, '').replaceAll(`/${node}/`, '/')}` }
-  })
-  return grouped(placed, ({ key }) => key).map((group) => {
-    const [{ finding: first, node }] = group
+export function mergeAcrossNodes(findings: readonly Finding[]): readonly Finding[] {
+  return grouped(findings, mistakeKey).map((group) => {
+    const [{ onNode, ...first }] = group
+    const nodes = group.map((each) => each.onNode?.node).join(', ')
     return {
       ...first,
-      cause: first.cause.replace(` on ${node}`, ` on ${group.map((each) => each.node).join(', ')}`),
-      about: group.flatMap(({ finding }) => finding.about),
-      commands: group.flatMap(({ finding }) => finding.commands ?? []),
+      cause: onNode ? causeOnNode(onNode.before, nodes, onNode.after).cause : first.cause,
+      about: group.flatMap(({ about }) => about),
+      commands: group.flatMap(({ commands = [] }) => commands),
     }
   })
+}
+
+function mistakeKey({ isRisk, cause, onNode }: Finding): string {
+  // Ignore the directory of a `quorate up` node, which is part of each path.
+  return `${isRisk} ${onNode ? (onNode.before + onNode.after).replaceAll(`/${onNode.node}/`, '/') : cause}`
 }

@@ -11,11 +11,12 @@ import { componentUnit, serviceNames } from '../component-unit.js'
 import type { Hosts } from '../host.js'
 import { allFindings, perHost, type VisibleHost } from '../per-host.js'
 import { replaceText } from '../scripts.js'
-import { type HostProblem, serviceRisks, stateText, stopped, unstartable } from '../service-problem.js'
+import { type HostProblem, reloadScript, serviceRisks, stateText, stopped, unstartable } from '../service-problem.js'
 import { commandLineOf, failureJournalOf, type Unit } from '../systemd.js'
 import { decisiveLine } from '../worker/kubelet-journal.js'
 import { exists } from './instances.js'
 import { listIfAllowed } from './rules/rule.js'
+import { causeOnNode } from './same-mistake.js'
 
 export const componentServices: Check<Hosts> = {
   id: 'component-services',
@@ -40,7 +41,7 @@ async function inspect(host: VisibleHost, hosts: Hosts, name: string): Promise<r
   return problem ? [{ ...problem, about: [componentSubject(name, host.node)], isClusterWide: true }] : []
 }
 
-/** The unit is then left over from before the DaemonSet. */
+/** Returns whether kube-proxy also runs as a pod on the host. Its unit is then left over from before the DaemonSet. */
 async function hasProxyPod({ node }: VisibleHost, hosts: Hosts): Promise<boolean> {
   const pods = await listIfAllowed(hosts, resources.pods)
   return pods.some(({ metadata, spec }) => metadata.labels?.['k8s-app'] === 'kube-proxy' && spec?.nodeName === node)
@@ -51,7 +52,7 @@ async function proxyFailure({ node, view }: VisibleHost, unit: Unit): Promise<Ho
   const config = flagsIn(await commandLineOf(view, unit)).get('config')
   if (config === undefined || (await exists(view, config)))
     return {
-      cause: `the kube-proxy service on ${node} fails to start${error ? `: ${error}` : ''}`,
+      ...causeOnNode('the kube-proxy service', node, ' fails to start', error),
       because: [machineSubject(node)],
       evidence: [stateText(unit)],
       remedy: 'Read its journal, fix the error, and restart the service.',
@@ -62,16 +63,11 @@ async function proxyFailure({ node, view }: VisibleHost, unit: Unit): Promise<Ho
   const names = (await view.list(posix.dirname(config))).map((entry) => entry.name)
   const meant = nearestWord(posix.basename(config), names) ?? names.find((each) => /^(kube-proxy-)?config\./.test(each))
   const right = meant && posix.join(posix.dirname(config), meant)
+  const repair = file && right && `${replaceText(file, config, right)} && ${reloadScript(unit)}`
   return {
-    cause: `the kube-proxy service on ${node} sets --config=${config}, but that file does not exist`,
+    ...causeOnNode('the kube-proxy service', node, ` sets --config=${config}, but that file does not exist`),
     evidence: [stateText(unit), ...(error ? [journalQuote(error)] : [])],
     remedy: right ? `Set --config=${right}, reload systemd, and restart the service.` : 'Restore the file, or correct the path.',
-    commands: [
-      view.command(
-        file && right
-          ? `${replaceText(file, config, right)} && systemctl daemon-reload && systemctl restart kube-proxy`
-          : sh`systemctl cat ${unit.name}`,
-      ),
-    ],
+    commands: [view.command(repair || sh`systemctl cat ${unit.name}`)],
   }
 }

@@ -6,7 +6,7 @@ import { findCondition } from '../../../api/conditions.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import type { Check, Finding } from '../../check.js'
+import { type Check, type Finding, withReason } from '../../check.js'
 import { failingLog } from '../../checks/application/containers.js'
 import { nodesText } from '../../checks/node/nodes.js'
 import { onNode } from '../../checks/node/on-node.js'
@@ -18,7 +18,7 @@ import type { Hosts } from '../host.js'
 import { readEach, unlessPartial } from '../per-host.js'
 import { type Difference, differencesOf, isPrintable } from './compare.js'
 import { type Source, sourcesOf } from './sources.js'
-import { type Suspect, suspectsOf } from './suspects.js'
+import { type SuspectNode, suspectsOf } from './suspects.js'
 
 /** The number of peers whose kubelet or host is queried. */
 const peersMax = 3
@@ -50,7 +50,7 @@ export const nodeDifferences: Check<Hosts> = {
 
 async function inspect(
   api: Snapshot,
-  suspect: Suspect,
+  suspect: SuspectNode,
   sources: readonly Source[],
 ): Promise<{ finding?: Finding; errors: readonly Error[] }> {
   const comparisons = await Promise.all(sources.map((source) => compare(suspect, source)))
@@ -69,7 +69,7 @@ interface Comparison {
   readonly errors: readonly Error[]
 }
 
-async function compare(suspect: Suspect, source: Source): Promise<Comparison> {
+async function compare(suspect: SuspectNode, source: Source): Promise<Comparison> {
   const peers = suspect.peers.filter(source.covers).slice(0, source.isInNode ? undefined : peersMax)
   if (!source.covers(suspect.node) || peers.length === 0) return { source, errors: [] }
   const read = async (node: Node) => {
@@ -89,15 +89,16 @@ function differenceText({ label, isInNode }: Source, { key, value, usual, peers 
   )
 }
 
-async function findingOf(api: Snapshot, { node, pods }: Suspect, lines: readonly string[]): Promise<Finding> {
+async function findingOf(api: Snapshot, { node, pods }: SuspectNode, lines: readonly string[]): Promise<Finding> {
   const { name = '' } = node.metadata
   const [pod, ...others] = pods
   const more = lines.length > inCauseMax ? `, and ${lines.length - inCauseMax} more` : ''
   const remedy = 'Unless the difference is intended, give the node the same settings and versions as the others.'
+  const summary = `Node ${name} differs from the nodes ${pod ? 'on which the same pods work' : 'that are Ready'}`
   return {
-    cause: `Node ${name} differs from the nodes ${pod ? 'on which the same pods work' : 'that are Ready'}: ${lines.slice(0, inCauseMax).join('; ')}${more}`,
+    ...withReason(summary, lines.slice(0, inCauseMax).join('; ') + more),
     about: pod ? pods.map((each) => specSubject(subjectOf('Pod', each))) : [machineSubject(name)],
-    // The failure becomes an effect, whose own evidence the report omits.
+    // Repeat the failure here, because it becomes an effect, whose own evidence the report omits.
     evidence: [
       ...(pod
         ? [`the failure is confined to ${podsText([pod, ...others])} on ${name}`, ...(await symptomOf(api, pod))]

@@ -4,9 +4,9 @@ import { controllerOf } from '../../../api/owner.js'
 import { isPodActive } from '../../../api/pods/pod-state.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { controlPlaneLabel } from '../../../api/well-known.js'
-import { grouped } from '../../workloads.js'
+import { grouped, statusesOf } from '../../workloads.js'
 
-export interface Suspect {
+export interface SuspectNode {
   readonly node: Node
   /** The pods that fail only there. Empty if the node itself is NotReady. */
   readonly pods: readonly Pod[]
@@ -17,7 +17,7 @@ export interface Suspect {
 /** With more suspects than this, the failures are not confined. */
 const suspectsMax = 3
 
-export function suspectsOf(nodes: readonly Node[], pods: readonly Pod[]): readonly Suspect[] {
+export function suspectsOf(nodes: readonly Node[], pods: readonly Pod[]): readonly SuspectNode[] {
   const ready = new Map(nodes.filter(isReady).map((node) => [node.metadata.name, node]))
   const lost = nodes.filter((node) => findCondition(node, 'Ready') && !isReady(node) && !node.metadata.deletionTimestamp)
   const failures = grouped(pods.filter(isReplica), revisionOf).flatMap((siblings) => {
@@ -41,23 +41,23 @@ export function suspectsOf(nodes: readonly Node[], pods: readonly Pod[]): readon
 
 const isReplica = (pod: Pod) => Boolean(controllerOf(pod) && pod.spec?.nodeName) && isPodActive(pod)
 
-/** During a rollout, the old pods run a different spec, so they prove nothing about the new ones. */
+/** Returns a key for the pods with the same spec. During a rollout, the old pods prove nothing about the new ones. */
 function revisionOf(pod: Pod): string {
   const { namespace, labels } = pod.metadata
   const { kind, name } = controllerOf(pod) ?? {}
   return [namespace, kind, name, labels?.['controller-revision-hash']].join('/')
 }
 
-/** These failures would happen on any node. */
-function hasOwnFault({ status }: Pod): boolean {
-  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].some(({ state, lastState }) =>
+/** Returns whether the pod fails in a way that would happen on any node. */
+function hasOwnFault(pod: Pod): boolean {
+  return statusesOf(pod).some(({ state, lastState }) =>
     [state?.waiting, state?.terminated, lastState?.terminated].some((each) =>
       /^(?:CreateContainerConfigError|InvalidImageName|OOMKilled)$/.test(each?.reason ?? ''),
     ),
   )
 }
 
-/** Roles and node pools differ on purpose. The nodes of one pool share the most labels. */
+/** Sorts the peers of the same role by shared labels, because roles and node pools differ on purpose. */
 function bySimilarity({ metadata: { labels = {} } }: Node, peers: readonly Node[]): readonly Node[] {
   const sameRole = peers.filter(({ metadata }) => metadata.labels?.[controlPlaneLabel] === labels[controlPlaneLabel])
   const shared = ({ metadata }: Node) => Object.entries(labels).filter(([key, value]) => metadata.labels?.[key] === value).length

@@ -2,19 +2,17 @@
 import { cniPlugins, installHint, osReleasePath, systemFamily } from '../../../base/node/install-advice.js'
 import { sh } from '../../../base/shell-word.js'
 import { containerd } from '../../../kubelet/runtimes/cri/known-runtimes.js'
-import type { Finding } from '../../check.js'
 import { isMisspelled } from '../../checks/network/nearest-workload.js'
 import { replaceMatch, replaceText, sedLiteral } from '../scripts.js'
+import type { HostProblem } from '../service-problem.js'
 import { containerdConfig } from '../worker/containerd.js'
 import { binariesOf, type CniFile, type CniSetup } from './cni-setup.js'
 import type { NodeContext } from './node-context.js'
 
-export type CniProblem = Omit<Finding, 'about'>
-
 /** The places where the upstream archive, Debian and Fedora put the plugins. */
 const usualBinDirs = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni']
 
-export async function binaryProblem(context: NodeContext, setup: CniSetup, file: CniFile): Promise<CniProblem | undefined> {
+export async function binaryProblem(context: NodeContext, setup: CniSetup, file: CniFile): Promise<HostProblem | undefined> {
   const { name, view } = context
   const { binDirs, runtime } = setup
   const filesIn = async (directory: string) =>

@@ -3,12 +3,12 @@ import { contains, parseCidr, parseIp } from '../../../api/ip.js'
 import { isPodActive } from '../../../api/pods/pod-state.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import { visible } from '../../visible.js'
-import type { CniProblem } from './cni-binaries.js'
+import { visible } from '../../read-object.js'
+import type { HostProblem } from '../service-problem.js'
 import type { CniFile } from './cni-setup.js'
 import { type NodeContext, podCidrOf } from './node-context.js'
 
-export async function leaseProblem({ name, view, node, api }: NodeContext, file: CniFile): Promise<CniProblem | undefined> {
+export async function leaseProblem({ name, view, node, api }: NodeContext, file: CniFile): Promise<HostProblem | undefined> {
   const plugin = file.plugins.find(({ type, ipam }) => ipam?.type === 'host-local' || type === 'flannel')
   const ranges = plugin?.ipam?.ranges?.[0] ?? [plugin?.ipam ?? {}]
   const [range] = ranges

@@ -2,12 +2,13 @@ import { posix } from 'node:path'
 import { sh } from '../../../base/shell-word.js'
 import { cniConfDirectory } from '../../../manifests/host-paths.js'
 import { ageMs } from '../../age.js'
-import type { Check } from '../../check.js'
+import { type Check, withReason } from '../../check.js'
 import { podOn, productOf } from '../../checks/network/addons/addons.js'
 import { kubectlOn } from '../../kubectl.js'
 import { networkSubject, subjectOf } from '../../subject.js'
 import type { Hosts } from '../host.js'
-import { binaryProblem, type CniProblem, setDirectoryCommands } from './cni-binaries.js'
+import type { HostProblem } from '../service-problem.js'
+import { binaryProblem, setDirectoryCommands } from './cni-binaries.js'
 import { leaseProblem } from './cni-leases.js'
 import { type CniFile, type CniSetup, cniSetup, configurationsIn } from './cni-setup.js'
 import { type NodeContext, perNode } from './node-context.js'
@@ -31,20 +32,20 @@ export const cni: Check<Hosts> = {
   }),
 }
 
-async function problemOf(context: NodeContext, setup: CniSetup): Promise<CniProblem | undefined> {
+async function problemOf(context: NodeContext, setup: CniSetup): Promise<HostProblem | undefined> {
   const { active } = setup
   if (!active) return withoutConfiguration(context, setup)
   const broken = active.error ? invalid(context, active) : await binaryProblem(context, setup, active)
   return stray(context, setup, active, broken) ?? broken ?? leaseProblem(context, active)
 }
 
-/** An add-on writes its configuration when its pod starts. */
+/** Returns the commands that restart the add-on's pod, which writes its configuration when it starts. */
 function restartAddon({ networks, name }: NodeContext): readonly string[] {
   const pods = networks.filter(productOf).flatMap((addon) => podOn(addon, name) ?? [])
   return pods.map((pod) => kubectlOn('delete', subjectOf('Pod', pod)))
 }
 
-async function withoutConfiguration(context: NodeContext, setup: CniSetup): Promise<CniProblem | undefined> {
+async function withoutConfiguration(context: NodeContext, setup: CniSetup): Promise<HostProblem | undefined> {
   const { confDir, runtime } = setup
   const { name, view, node, nowMs, networks } = context
   const [elsewhere] = await configurationsIn(context, cniConfDirectory)
@@ -80,10 +81,10 @@ async function withoutConfiguration(context: NodeContext, setup: CniSetup): Prom
   }
 }
 
-function invalid(context: NodeContext, { path, error }: CniFile): CniProblem {
+function invalid(context: NodeContext, { path, error }: CniFile): HostProblem {
   const restart = restartAddon(context)
   return {
-    cause: `the CNI configuration ${path} on ${context.name} is invalid: ${error}`,
+    ...withReason(`the CNI configuration ${path} on ${context.name} is invalid`, error),
     evidence: ['the container runtime uses the file that sorts first'],
     remedy: restart.length > 0 ? "Move the file away, and restart the network add-on's pod, which writes a new one." : 'Correct the file.',
     commands: restart.length > 0 ? [disable(context, path), ...restart] : [],
@@ -93,7 +94,7 @@ function invalid(context: NodeContext, { path, error }: CniFile): CniProblem {
 const disable = ({ view }: NodeContext, path: string): string => view.command(sh`mv ${path} ${`${path}.disabled`}`)
 
 /** A file is stray if it belongs to none of the node's add-ons, or if it is unusable and hides another one. */
-function stray(context: NodeContext, { ignored }: CniSetup, file: CniFile, broken: CniProblem | undefined): CniProblem | undefined {
+function stray(context: NodeContext, { ignored }: CniSetup, file: CniFile, broken: HostProblem | undefined): HostProblem | undefined {
   const running = context.networks.filter((addon) => podOn(addon, context.name))
   const names = running.flatMap((addon) => [productOf(addon) ?? [], addon.subject.name.split('-')].flat())
   const content = `${posix.basename(file.path)} ${file.text}`

@@ -1,13 +1,15 @@
 /** The facts about one node that the network checks share. */
 import { type Cidr, contains, formatIp, parseCidr, parseIp } from '../../../api/ip.js'
+import { internalIps } from '../../../api/node-addresses.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { Finding } from '../../check.js'
 import { type Addon, addonsOf, needsAddons } from '../../checks/network/addons/addons.js'
 import { unlessFailed } from '../../out-of-reach.js'
+import { jsonIn } from '../../parsing.js'
+import { visible } from '../../read-object.js'
 import type { Snapshot } from '../../snapshot.js'
 import { clipped } from '../../text.js'
-import { visible } from '../../visible.js'
 import type { Hosts } from '../host.js'
 import { perHost, type VisibleHost } from '../per-host.js'
 import { failedRead, type HostView, unreadable } from '../view.js'
@@ -48,8 +50,7 @@ export async function nodeContextOf({ node: name, view }: VisibleHost, { api, no
   return { name, view, kubelet, nowMs, api, node, networks, peers: nodes.filter((each) => each !== node && needsAddons(each)) }
 }
 
-export const addressOf = ({ status }: Node): string | undefined =>
-  status?.addresses?.find(({ type, address }) => type === 'InternalIP' && !address.includes(':'))?.address
+export const addressOf = (node: Node): string | undefined => internalIps(node).find((address) => !address.includes(':'))
 
 export const podCidrOf = ({ spec }: Node): string | undefined => spec?.podCIDRs?.find((cidr) => !cidr.includes(':'))
 
@@ -73,11 +74,9 @@ export interface Route {
 /** Returns the output of a program that prints JSON. */
 export async function jsonOf<T>({ name, view }: NamedView, argv: readonly string[]): Promise<T> {
   const { code, stdout, stderr } = await view.run(argv)
-  try {
-    if (code === 0) return JSON.parse(stdout) as T
-  } catch {
-    // Old versions of ip ignore -json.
-  }
+  // Old versions of ip ignore -json.
+  const output = code === 0 ? jsonIn(stdout) : undefined
+  if (output !== undefined) return output as T
   const failure = code === 0 || code === 127 ? unreadable : failedRead
   throw failure(`${argv[0]} failed on ${name}: ${clipped(stderr) || 'it is not installed or prints no JSON'}`)
 }

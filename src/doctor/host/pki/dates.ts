@@ -93,7 +93,7 @@ function findingOf(group: readonly Dated[], noun: string, advice: () => Advice, 
         ...group.slice(0, evidenceMax).map(periodText),
         ...(group.length > evidenceMax ? [`and ${group.length - evidenceMax} more`] : []),
       ],
-      // A clock that is behind explains it.
+      // Let a clock that is behind explain a certificate that is not valid yet.
       because: first.state === 'early' ? group.map(({ node }) => certificatesSubject(node.host)) : [],
       ...advice(),
       ...(isRisk ? { isRisk: true } : { isClusterWide: true }),
@@ -129,21 +129,10 @@ function renewalAdvice(survey: Survey, group: readonly Dated[]): Advice {
   if (group.every(({ node }) => !node.host.view.canRun)) return { remedy: `${action}.`, commands: [sh`quorate up ${all.cluster}`] }
   const steps = [...new Set(group.map(({ node }) => node))].map((node) => {
     const own = group.filter((each) => each.node === node)
-    const renewal = renew(
-      survey,
-      node,
-      own.flatMap(({ credential }) => credential ?? []),
-    )
-    return (
-      renewal && [
-        ...renewal,
-        ...restartCommands(
-          all,
-          node,
-          own.flatMap(({ users }) => users),
-        ),
-      ]
-    )
+    const credentials = own.flatMap(({ credential }) => credential ?? [])
+    const users = own.flatMap((each) => each.users)
+    const renewal = renew(survey, node, credentials)
+    return renewal && [...renewal, ...restartCommands(all, node, users)]
   })
   if (steps.includes(undefined))
     return { remedy: `${action} where the key of the CA is stored. Copy the result to each host, and restart the components that use it.` }

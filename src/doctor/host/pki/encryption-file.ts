@@ -63,3 +63,9 @@ export function keysFor({ rules }: EncryptionFile, resource: string): readonly S
     )
   })
 }
+
+/** Returns the labels of those keys, such as "aescbc key key1, identity". */
+export function keysText(file: EncryptionFile, resource: string): string {
+  const labels = keysFor(file, resource).map(({ label }) => label)
+  return labels.join(', ')
+}

@@ -1,14 +1,15 @@
 /** The check for encryption at rest. A key that is lost takes its data with it, so no advised command removes or overwrites a key. */
 import { posix } from 'node:path'
-import type { Advice, Check, Finding } from '../../check.js'
+import { type Advice, type Check, type Finding, withReason } from '../../check.js'
 import { clipped } from '../../text.js'
+import { mostSupported } from '../control-plane/instances.js'
 import type { Hosts } from '../host.js'
 import { allFindings, ifReadable } from '../per-host.js'
-import { type EncryptionFile, encryptionFlag, keysFor, plainText, readEncryptionFile } from './encryption-file.js'
+import { type EncryptionFile, encryptionFlag, keysFor, keysText, plainText, readEncryptionFile } from './encryption-file.js'
 import { fileText, subjectsOf } from './problem.js'
 import { copyFiles } from './repairs.js'
 import { restartCommands } from './restart.js'
-import { acrossHosts, mostSupported, nodesText, type Survey } from './survey.js'
+import { acrossHosts, nodesText, type Survey } from './survey.js'
 import { undecryptable } from './undecryptable.js'
 
 export const encryption: Check<Hosts> = {
@@ -37,7 +38,7 @@ function invalid({ node, path = '', error }: EncryptionFile): Finding[] {
   if (!error) return []
   return [
     {
-      cause: `the encryption configuration ${fileText(node, { path })} on ${node.host.node} is invalid: ${clipped(error)}`,
+      ...withReason(`the encryption configuration ${fileText(node, { path })} on ${node.host.node} is invalid`, clipped(error)),
       about: subjectsOf(node, ['kube-apiserver']),
       evidence: [`kube-apiserver reads the file through --${encryptionFlag}, and does not start while it is invalid`],
       remedy:
@@ -67,12 +68,7 @@ function differences(survey: Survey, files: readonly EncryptionFile[]): Finding[
     {
       cause: `${difference}: ${gap ?? 'the keys or their order differ, as during a key rotation'}`,
       about: isFailing ? files.flatMap(({ node }) => subjectsOf(node, ['kube-apiserver'])) : [],
-      evidence: files.map(
-        (file) =>
-          `${file.node.host.node} uses for ${resource}: ${keysFor(file, resource)
-            .map(({ label }) => label)
-            .join(', ')}`,
-      ),
+      evidence: files.map((file) => `${file.node.host.node} uses for ${resource}: ${keysText(file, resource)}`),
       ...adviceFor(survey, usual, odd, resources),
       ...(isFailing ? { isClusterWide: true } : { isRisk: true }),
     },

@@ -13,8 +13,8 @@ import { isUpstream, type KubeletSetup, kubeadmPaths, kubeletSetup } from '../wo
 import { type Kubeconfig, readKubeconfig } from './kubeconfigs.js'
 import { type Pem, readPem } from './pem-files.js'
 import {
-  type CaName,
   caFlags,
+  type CaName,
   caNames,
   isKubeadmFile,
   type KubeconfigRole,
@@ -23,6 +23,7 @@ import {
   pairRoles,
   pkiDirectory,
   type Role,
+  rotatedPair,
 } from './roles.js'
 
 export interface HostPki {
@@ -66,8 +67,6 @@ export interface TokenKeys {
   readonly accepted: readonly KeyObject[]
 }
 
-export const rotatedPair = '/var/lib/kubelet/pki/kubelet-client-current.pem'
-
 export async function inventoryOf(host: VisibleHost, { cluster }: Hosts): Promise<HostPki> {
   const { view } = host
   const [found, kubelet] = await Promise.all([instancesOn(host), kubeletSetup(view)])
@@ -100,7 +99,7 @@ async function presentOf<T>(reads: readonly Promise<T | undefined>[]): Promise<T
   return (await Promise.all(reads)).filter((each) => each !== undefined) as T[]
 }
 
-/** The doctor cannot see the flags of every external etcd member. Its files then show that the host is a member. */
+/** Reads a certificate and its key. For an external etcd member whose flags are unknown, it uses the files in the usual place. */
 async function readPair(
   view: HostView,
   role: PairRole,

@@ -16,8 +16,10 @@ const endpointAnnotation = 'kubeadm.kubernetes.io/kube-apiserver.advertise-addre
 export async function kubeconfigProblems(survey: Survey, node: HostPki, kubeconfig: Kubeconfig): Promise<Problem[]> {
   const { role, defect, server = '' } = kubeconfig
   const users = usersOf(role)
-  if (defect)
-    return [{ file: kubeconfig, defect, users, remedy: 'Create the kubeconfig again.', fix: recreateKubeconfig(survey, node, kubeconfig) }]
+  if (defect) {
+    const fix = recreateKubeconfig(survey, node, kubeconfig)
+    return [{ file: kubeconfig, defect, summary: 'cannot be used', users, remedy: 'Create the kubeconfig again.', fix }]
+  }
   const expected = apiServerUrl(node)
   if (!role.component || isCheckedWithKubelet(node.host.view, role) || !expected) return []
   if (knownServers(survey, node, kubeconfig).has(originOf(server))) return []

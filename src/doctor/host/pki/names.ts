@@ -1,10 +1,11 @@
 /** Works out the names and addresses that each serving certificate must cover, from the way in which its clients connect. */
 import { formatIp, parseCidr } from '../../../api/ip.js'
 import { joinHostPort } from '../../../base/host-port.js'
+import { mostSupported } from '../control-plane/instances.js'
 import type { HostPki } from './inventory.js'
 import { hostsIn } from './pem-files.js'
 import type { Role } from './roles.js'
-import { mostSupported, type Survey } from './survey.js'
+import type { Survey } from './survey.js'
 
 /** The purpose of each name. */
 export type RequiredNames = ReadonlyMap<string, string>

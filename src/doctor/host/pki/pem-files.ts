@@ -3,6 +3,7 @@ import { createPublicKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { withoutBrackets } from '../../../base/host-port.js'
 import { pemBlocks, pemCertificates } from '../../../base/pem.js'
+import { unlessInvalid } from '../../parsing.js'
 import type { HostView } from '../view.js'
 
 /** PEM text with its location. */
@@ -28,16 +29,8 @@ export function parsePem(path: string, text: string | undefined, field?: string)
     path,
     field,
     text,
-    certificates: pemCertificates(text ?? '').flatMap((block) => orNone(() => new X509Certificate(block))),
-    keys: keys.flatMap((block) => orNone(() => createPublicKey(block.text))),
-  }
-}
-
-function orNone<T>(parse: () => T): T[] {
-  try {
-    return [parse()]
-  } catch {
-    return []
+    certificates: pemCertificates(text ?? '').flatMap((block) => unlessInvalid(() => new X509Certificate(block)) ?? []),
+    keys: keys.flatMap((block) => unlessInvalid(() => createPublicKey(block.text)) ?? []),
   }
 }
 

@@ -17,6 +17,8 @@ export interface Problem {
   readonly file: Pick<Pem, 'path' | 'field'>
   /** Completes the sentence that starts with the file and the node. */
   readonly defect: string
+  /** Stands for a defect whose text redaction can change, such as the error of a parser. */
+  readonly summary?: string
   readonly evidence?: readonly Evidence[]
   /** The users that fail as a result. Without any, the problem is only a risk. */
   readonly users: readonly User[]
@@ -53,7 +55,7 @@ export interface HostProblems {
   readonly problems: readonly Problem[]
 }
 
-/** One mistake often damages several files of a host, or the same file on several hosts. Both are one finding. */
+/** Returns one finding for several files of a host, or for the same file on several hosts, because one mistake often damages them. */
 export function problemFindings(survey: Survey, hosts: readonly HostProblems[]): Finding[] {
   const led = hosts.flatMap(({ node, problems }) => {
     const lead = problems.find(({ users }) => users.length > 0) ?? problems[0]
@@ -71,6 +73,7 @@ export function problemFindings(survey: Survey, hosts: readonly HostProblems[]):
     const isMechanical = [lead, ...others].every(({ fix }) => fix)
     return {
       cause: `${fileText(node, lead.file)} on ${node.host.node} ${lead.defect}${also.length > 0 ? ` (also affected: ${listText(also)})` : ''}`,
+      summary: `${fileText(node, lead.file)} on ${node.host.node} ${lead.summary ?? lead.defect}`,
       about,
       because: lead.dependsOnFlags ? lead.users.map((user) => flagsSubject(user, node.host.node)) : [],
       evidence: [

@@ -2,11 +2,11 @@
 import { sh } from '../../../base/shell-word.js'
 import { readCertificateNames } from '../../../pki/certificate-names.js'
 import { backUp, backUpIfPresent, moveAside, saveState } from '../scripts.js'
-import { type Credential, type HostPki, rotatedPair } from './inventory.js'
+import type { Credential, HostPki } from './inventory.js'
 import type { Kubeconfig } from './kubeconfigs.js'
 import { apiServerNames, apiServerUrl, sharedEndpoint } from './names.js'
 import { hostsIn } from './pem-files.js'
-import { type CaName, pkiDirectory } from './roles.js'
+import { type CaName, pkiDirectory, rotatedPair } from './roles.js'
 import type { Survey } from './survey.js'
 
 /** The node of a local cluster is a directory, which the tool takes as its root. */
@@ -22,12 +22,8 @@ export function reissue(survey: Survey, node: HostPki, credential: Credential): 
   if (!hasCaKey(node, role.ca)) return undefined
   const { view } = node.host
   const generate = sh`${node.tool} init phase certs ${role.name}` + nameFlags(survey, node, credential) + rootOf(node)
-  return [
-    setAside(
-      node,
-      [certificate, key].filter(({ text }) => text !== undefined).map(({ path }) => path),
-    ) + generate,
-  ].map(view.command)
+  const existing = [certificate, key].filter(({ text }) => text !== undefined).map(({ path }) => path)
+  return [view.command(setAside(node, existing) + generate)]
 }
 
 /** Returns the start of a script. The tools keep files that exist, so the old ones must go first. */

@@ -110,3 +110,5 @@ export function isKubeadmFile(path: string): boolean {
   const files = [...caNames, ...pairRoles.map(({ file }) => file), 'sa']
   return files.some((file) => path.replace(/\.(crt|key|pub)$/, '') === `${pkiDirectory}/${file}`)
 }
+
+export const rotatedPair = '/var/lib/kubelet/pki/kubelet-client-current.pem'

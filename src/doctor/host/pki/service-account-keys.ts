@@ -1,12 +1,13 @@
 /** Finds ServiceAccount keys with which an API server signs tokens that the others, or the same one, cannot verify. */
 import type { KeyObject } from 'node:crypto'
 import { sh } from '../../../base/shell-word.js'
+import { mostSupported } from '../control-plane/instances.js'
 import { backUpIfPresent } from '../scripts.js'
 import type { HostPki, TokenKeys } from './inventory.js'
 import { whyUnusable } from './pem-files.js'
 import { fileText, type Problem } from './problem.js'
 import { copyFiles } from './repairs.js'
-import { mostSupported, nodesText, type Survey } from './survey.js'
+import { nodesText, type Survey } from './survey.js'
 
 const accepts = ({ accepted }: TokenKeys, key: KeyObject | undefined): boolean => accepted.some((each) => key?.equals(each))
 

@@ -1,6 +1,7 @@
 /** Combines the inventories of all visible hosts, and works out which CAs are the cluster's own when the copies disagree. */
 import type { X509Certificate } from 'node:crypto'
 import type { Finding } from '../../check.js'
+import { mostSupported } from '../control-plane/instances.js'
 import type { Hosts } from '../host.js'
 import { allFindings, ifReadable, isVisible } from '../per-host.js'
 import { type HostPki, inventoryOf } from './inventory.js'
@@ -46,12 +47,6 @@ export function copiesOn({ cas, kubeconfigs }: HostPki, name: CaName): readonly 
 /** Compares keys, because a CA certificate that was extended with the same key is still the same CA. */
 export function containsCa({ certificates }: Pem, ca: X509Certificate): boolean {
   return certificates.some(({ publicKey }) => publicKey.equals(ca.publicKey))
-}
-
-/** Returns the candidate with the most support. The first one wins a tie. */
-export function mostSupported<T>(candidates: readonly T[], supportOf: (candidate: T) => number): T | undefined {
-  const supports = candidates.map(supportOf)
-  return candidates[supports.indexOf(Math.max(...supports))]
 }
 
 /** Joins names as in "cp-1, cp-2 and cp-3". */

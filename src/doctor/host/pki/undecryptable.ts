@@ -6,7 +6,7 @@ import type { Finding } from '../../check.js'
 import { apiServiceSubject } from '../../subject.js'
 import { clipped } from '../../text.js'
 import { lastLinesOn } from '../pod-logs.js'
-import { type EncryptionFile, encryptionFlag, keysFor } from './encryption-file.js'
+import { type EncryptionFile, encryptionFlag, keysText } from './encryption-file.js'
 import { fileText, subjectsOf } from './problem.js'
 import { nodesText, type Survey } from './survey.js'
 
@@ -16,7 +16,7 @@ const transformError = /to transform key \\*"(\/[^/"]+\/([^/"]+)\/[^"\\]+)\\*": 
 export async function undecryptable(survey: Survey, files: readonly EncryptionFile[]): Promise<Finding[]> {
   const line = (await errorLines(survey, files)).findLast((each) => transformError.test(each))
   const [error = '', key, resource = '', reason = ''] = transformError.exec(line ?? '') ?? []
-  // A KMS plugin that does not respond causes the same error, although no key is missing.
+  // Skip a KMS plugin that does not respond, which causes the same error although no key is missing.
   if (!line || /rpc error|kms/i.test(reason)) return []
   const nodes = nodesText(files.map(({ node }) => node))
   const [first] = files
@@ -31,16 +31,7 @@ export async function undecryptable(survey: Survey, files: readonly EncryptionFi
     {
       cause: `${problem} to read the stored ${resource}, such as ${clipped(key ?? '')}`,
       about: [apiServiceSubject, ...files.flatMap(({ node }) => subjectsOf(node, ['kube-apiserver']))],
-      evidence: [
-        clipped(`unable ${error}`),
-        ...(first?.path
-          ? [
-              `configured for ${resource}: ${keysFor(first, resource)
-                .map(({ label }) => label)
-                .join(', ')}`,
-            ]
-          : []),
-      ],
+      evidence: [clipped(`unable ${error}`), ...(first?.path ? [`configured for ${resource}: ${keysText(first, resource)}`] : [])],
       remedy:
         'Add the removed key or provider again on every control plane node, after the current one, and restart the API servers. Data that was never encrypted needs the identity provider. Rewrite all objects before you remove a key.',
       isClusterWide: true,

@@ -1,7 +1,7 @@
 /** Checks the container runtime that each kubelet uses, and the settings on which the two must agree. */
 import { sh } from '../../../base/shell-word.js'
 import { canonicalSocket, containerd, dockerEngine, knownRuntimes, runtimeAt } from '../../../kubelet/runtimes/cri/known-runtimes.js'
-import type { Check } from '../../check.js'
+import { type Check, withReason } from '../../check.js'
 import { errorLine } from '../../log-lines.js'
 import { machineSubject } from '../../subject.js'
 import { clipped } from '../../text.js'
@@ -59,8 +59,9 @@ async function serviceDown(kubelet: Kubelet, unit: Unit): Promise<HostProblem> {
     journal.findLast((line) => line.startsWith(`${unit.name}: `))?.slice(unit.name.length + 2) ??
     errorLine(journal.filter((line) => !/level=(info|warn)/.test(line)))
   const isConfig = unit.name === 'containerd' && /toml|config|plugin/i.test(error ?? '')
+  const state = !error && unit.state === 'activating/start' ? 'has not finished starting' : 'fails to start'
   return {
-    cause: `${unit.name} on ${node} ${!error && unit.state === 'activating/start' ? 'has not finished starting' : 'fails to start'}${isConfig ? ` with ${containerdConfig}` : ''}${error ? `: ${clipped(error)}` : ''}`,
+    ...withReason(`${unit.name} on ${node} ${state}${isConfig ? ` with ${containerdConfig}` : ''}`, error && clipped(error)),
     evidence: [stateText(unit)],
     remedy: `${isConfig ? 'Correct the file' : 'Fix the error in its journal'}, and restart ${unit.name}.`,
     commands: [view.command(isConfig ? sh`cat -n ${containerdConfig}` : sh`journalctl -u ${unit.name} -n 50 --no-pager`)],

@@ -1,4 +1,5 @@
 /** Checks the settings of a running containerd that a kubelet depends on. */
+import { withReason } from '../../check.js'
 import { clipped } from '../../text.js'
 import { replaceMatch } from '../scripts.js'
 import type { HostProblem } from '../service-problem.js'
@@ -32,8 +33,9 @@ export async function criPlugin(kubelet: Kubelet, unit: Unit): Promise<HostProbl
   if (code !== 0 || isLoaded) return undefined
   const line = (await journalOf(view, unit)).find((each) => /failed to load plugin.*cri/.test(each))
   const error = /error="(.*?[^\\])"/.exec(line ?? '')?.[1]?.replaceAll('\\"', '"')
+  const summary = `containerd on ${node} has not loaded its CRI plugin${error ? ` from ${containerdConfig}` : ''}`
   return {
-    cause: `containerd on ${node} has not loaded its CRI plugin${error ? ` from ${containerdConfig}: ${clipped(error)}` : ''}`,
+    ...withReason(summary, error && clipped(error)),
     evidence: ['ctr plugins ls does not list cri as ok'],
     remedy: `Correct the plugin's settings in ${containerdConfig} if you have not yet. Then restart containerd and the kubelet.`,
     commands: [view.command(restartBoth)],
@@ -51,6 +53,7 @@ export async function cgroupDriver(kubelet: Kubelet): Promise<HostProblem | unde
   const ours = setting?.value ?? 'cgroupfs'
   if (ours === theirs || setup.configFiles.some(({ document }) => !document) || (await asksRuntime(kubelet))) return undefined
   const canSwitchRuntime = theirs === 'cgroupfs' && (await configOf(kubelet))('SystemdCgroup').length > 0
+  const runtimeScripts = canSwitchRuntime ? [replaceMatch(containerdConfig, '(SystemdCgroup *= *)false', 'true'), restartBoth] : []
   // With cgroup v1, pods still run under a cgroupfs runtime.
   const isTolerated = theirs === 'cgroupfs' && (await view.file('/sys/fs/cgroup/cgroup.controllers')) === undefined
   return {
@@ -58,17 +61,12 @@ export async function cgroupDriver(kubelet: Kubelet): Promise<HostProblem | unde
     evidence: [setting ? `${settingText(kubelet, setting)} is ${ours}` : 'cgroupDriver defaults to cgroupfs'],
     remedy:
       'Use systemd for both: set cgroupDriver to systemd for the kubelet, and SystemdCgroup to true in the runc options of containerd.',
-    commands:
-      theirs === 'systemd'
-        ? setField(kubelet, 'cgroupDriver', 'systemd')
-        : canSwitchRuntime
-          ? [replaceMatch(containerdConfig, '(SystemdCgroup *= *)false', 'true'), restartBoth].map(view.command)
-          : [],
+    commands: theirs === 'systemd' ? setField(kubelet, 'cgroupDriver', 'systemd') : runtimeScripts.map(view.command),
     ...(isTolerated ? { isRisk: true } : {}),
   }
 }
 
-/** From Kubernetes 1.31 and containerd 2.0, the kubelet takes the driver from the runtime (KEP-4033). */
+/** Returns whether the kubelet takes the driver from the runtime, as it does from Kubernetes 1.31 and containerd 2.0 (KEP-4033). */
 async function asksRuntime({ view }: Kubelet): Promise<boolean> {
   const [kubelet, containerd] = await Promise.all([view.run(['kubelet', '--version']), view.run(['containerd', '--version'])])
   return !(Number(/v1\.(\d+)/.exec(kubelet.stdout)?.[1]) < 31 || / v?1\.\d+\.\d/.test(containerd.stdout))

@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import { posix } from 'node:path'
 import { messageOf } from '../../../base/errors.js'
 import { type Config, currentCluster, currentUser, parseKubeconfig } from '../../../client/kubeconfig/config.js'
+import { unlessInvalid } from '../../parsing.js'
 import type { HostView } from '../view.js'
 import type { KubeletSetup } from './kubelet-setup.js'
 
@@ -31,12 +32,9 @@ export async function certifiedName(view: HostView, { kubeconfigPath }: KubeletS
   const user = config && currentUser(config)?.value
   const file = user?.['client-certificate']
   const pem = user?.['client-certificate-data'] || (file && (await view.file(posix.resolve(posix.dirname(kubeconfigPath), file))))
-  try {
-    return /^CN=system:node:(.+)$/m.exec(new X509Certificate(pem ?? '').subject)?.[1]
-  } catch {
-    // The certificate checks report a certificate that is missing or damaged.
-    return undefined
-  }
+  // Leave a certificate that is missing or damaged to the certificate checks.
+  const certificate = unlessInvalid(() => new X509Certificate(pem ?? ''))
+  return /^CN=system:node:(.+)$/m.exec(certificate?.subject ?? '')?.[1]
 }
 
 /** Returns the name under which the kubelet registers its Node. */

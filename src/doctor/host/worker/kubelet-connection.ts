@@ -1,9 +1,9 @@
 /** Tests the path from each kubelet to the API server, from the kubelet's own host. */
 import { findCondition } from '../../../api/conditions.js'
 import { resources } from '../../../client/resources.js'
-import type { Check, Finding } from '../../check.js'
+import { type Check, type Finding, withReason } from '../../check.js'
+import { visible } from '../../read-object.js'
 import { componentSubject, machineSubject, networkSubject, processSubject, type Subject } from '../../subject.js'
-import { visible } from '../../visible.js'
 import { certificatesSubject } from '../components.js'
 import type { Hosts } from '../host.js'
 import { replaceText } from '../scripts.js'
@@ -109,7 +109,7 @@ async function rejected(kubelet: Kubelet, all: Hosts): Promise<readonly Finding[
   const { about, because } = linksOf(kubelet, all)
   return [
     {
-      cause: `the kubelet on ${node} cannot report to the API server: ${error}`,
+      ...withReason(`the kubelet on ${node} cannot report to the API server`, error),
       about,
       because: [...because, machineSubject(node), certificatesSubject(kubelet)],
       evidence: [`failed reports in the last ${recentSeconds} s: ${lines.length}`],

@@ -1,7 +1,9 @@
 /** Finds the files that a kubelet needs in order to start, and that are missing or cannot be parsed. */
 import { sh } from '../../../base/shell-word.js'
+import { type Advice, withReason } from '../../check.js'
 import { certificatesSubject } from '../components.js'
 import type { Hosts } from '../host.js'
+import { rotatedPair } from '../pki/roles.js'
 import { backUpIfPresent } from '../scripts.js'
 import type { HostProblem } from '../service-problem.js'
 import { publishedServers } from './published-servers.js'
@@ -9,7 +11,6 @@ import { parsedKubeconfig, serverIn } from './kubeconfig.js'
 import { change, type Kubelet, settingText, thenRestart } from './kubelet.js'
 import { isUpstream, kubeadmPaths, type Setting } from './kubelet-setup.js'
 
-const rotatedCertificate = '/var/lib/kubelet/pki/kubelet-client-current.pem'
 /** The fields that name a file, with the path that is usual on a kubeadm node. */
 const fileFields: Readonly<Record<string, string>> = {
   'authentication.x509.clientCAFile': kubeadmPaths.ca,
@@ -22,7 +23,7 @@ export async function fileProblem(kubelet: Kubelet, all: Hosts): Promise<HostPro
 }
 
 /** Returns the advice for a configuration file that is damaged. kubeadm writes only its own path, and needs a valid file there. */
-export function configAdvice(kubelet: Kubelet, path: string): Pick<HostProblem, 'remedy' | 'commands'> {
+export function configAdvice(kubelet: Kubelet, path: string): Advice {
   if (path !== kubeadmPaths.config)
     return { remedy: 'Correct the file, and restart the kubelet.', commands: [kubelet.view.command(sh`cat -n ${path}`)] }
   const program = isUpstream(kubelet.setup) ? 'kubeadm' : 'quorate'
@@ -37,10 +38,10 @@ async function configProblem(kubelet: Kubelet): Promise<HostProblem | undefined>
   const broken = setup.configFiles.find(({ document }) => !document)
   if (!broken) return undefined
   const misdirected = broken.text === undefined ? await wrongPath(kubelet, setup.flags.get('config'), kubeadmPaths.config) : undefined
-  const problem = broken.syntaxError ? `is not valid YAML: ${broken.syntaxError}` : 'does not exist'
+  const problem = broken.syntaxError ? 'is not valid YAML' : 'does not exist'
   return (
     misdirected ?? {
-      cause: `the kubelet configuration ${broken.path} on ${node} ${problem}`,
+      ...withReason(`the kubelet configuration ${broken.path} on ${node} ${problem}`, broken.syntaxError),
       evidence: [],
       ...configAdvice(kubelet, broken.path),
     }
@@ -67,19 +68,19 @@ async function kubeconfigProblem(kubelet: Kubelet, all: Hosts): Promise<HostProb
   }
 }
 
-async function kubeconfigAdvice(kubelet: Kubelet, path: string, all: Hosts): Promise<Pick<HostProblem, 'remedy' | 'commands'>> {
-  const [[server], certificate] = await Promise.all([publishedServers(kubelet.view, all), kubelet.view.file(rotatedCertificate)])
+async function kubeconfigAdvice(kubelet: Kubelet, path: string, all: Hosts): Promise<Advice> {
+  const [[server], certificate] = await Promise.all([publishedServers(kubelet.view, all), kubelet.view.file(rotatedPair)])
   if (!server || !certificate) return { remedy: 'Restore the file from a backup, or reset the node and join it again.' }
   const lines = [
     'apiVersion: v1',
     'kind: Config',
     `clusters: [{name: default, cluster: {server: ${JSON.stringify(server)}, certificate-authority: ${kubeadmPaths.ca}}}]`,
-    `users: [{name: default, user: {client-certificate: ${rotatedCertificate}, client-key: ${rotatedCertificate}}}]`,
+    `users: [{name: default, user: {client-certificate: ${rotatedPair}, client-key: ${rotatedPair}}}]`,
     'contexts: [{name: default, context: {cluster: default, user: default}}]',
     'current-context: default',
   ]
   return {
-    remedy: `Write the file again. The kubelet's certificate is still in ${rotatedCertificate}.`,
+    remedy: `Write the file again. The kubelet's certificate is still in ${rotatedPair}.`,
     commands: thenRestart(kubelet, backUpIfPresent(path) + sh` && umask 077 && printf '%s\\n' ${lines} > ${path}`),
   }
 }

@@ -1,5 +1,6 @@
 /** Traces the error with which a kubelet exits to the flag, field or condition that causes it. */
 import { sh } from '../../../base/shell-word.js'
+import { withReason } from '../../check.js'
 import { errorLine } from '../../log-lines.js'
 import { clipped } from '../../text.js'
 import { replaceMatch, sedInPlace, sedLiteral } from '../scripts.js'
@@ -7,6 +8,9 @@ import type { HostProblem } from '../service-problem.js'
 import { type Kubelet, settingText, thenRestart } from './kubelet.js'
 import { configAdvice } from './kubelet-files.js'
 import { isUpstream } from './kubelet-setup.js'
+
+/** `quote` is the part of the kubelet's error that ends the cause. */
+export type KubeletProblem = HostProblem & { readonly quote?: string | undefined }
 
 /** Returns the error that ended a run, without the logger's prefixes, or else the last complaint. */
 export function decisiveLine(journal: readonly string[]): string | undefined {
@@ -16,7 +20,7 @@ export function decisiveLine(journal: readonly string[]): string | undefined {
   return clipped(quoted ?? fatal.replace(/^(?:quorate: |Error: |F\d{4} [^\]]*\] )/, ''))
 }
 
-export async function journalProblem(kubelet: Kubelet, journal: readonly string[]): Promise<HostProblem | undefined> {
+export async function journalProblem(kubelet: Kubelet, journal: readonly string[]): Promise<KubeletProblem | undefined> {
   const error = decisiveLine(journal) ?? ''
   if (/running with swap on/i.test(error)) return swapProblem(kubelet)
   return flagProblem(kubelet, error) ?? configProblem(kubelet, error)
@@ -32,28 +36,27 @@ function flagProblem(kubelet: Kubelet, error: string): HostProblem | undefined {
   const pattern = `${sedLiteral(flag.name)}${isBare ? '' : `[= ]+${sedLiteral(flag.value)}`}([^[:alnum:]=-]|$)`
   return {
     cause: `the kubelet rejects the ${unknown ? 'unknown flag' : 'value of'} ${settingText(kubelet, flag)}`,
+    mentions: [{ role: 'flag', text: unknown }],
     evidence: [],
     remedy: 'Correct or remove the flag, and restart the kubelet. These commands remove it.',
-    commands: thenRestart(kubelet, replaceMatch(flag.file, pattern, '')),
+    commands: thenRestart(kubelet, replaceMatch(flag.file, pattern, ''), flag.file),
   }
 }
 
-function configProblem(kubelet: Kubelet, error: string): HostProblem | undefined {
+const configError =
+  /failed to (?:load|validate|merge) kubelet (?:config|drop-?in)|invalid configuration: (?!no configuration|\[?unable to read)/i
+
+function configProblem(kubelet: Kubelet, error: string): KubeletProblem | undefined {
   const { configFiles, flags } = kubelet.setup
   // The Kubernetes kubelet does not validate this field, and fails when it builds its authorizer.
   const isWrongMode = /unknown authorization mode/.test(error) && !flags.has('authorization-mode')
-  if (
-    !isWrongMode &&
-    !/failed to (?:load|validate|merge) kubelet (?:config|drop-?in)|invalid configuration: (?!no configuration|\[?unable to read)/i.test(
-      error,
-    )
-  )
-    return undefined
+  if (!isWrongMode && !configError.test(error)) return undefined
   const detail = error.replace(/^.*(?:invalid configuration: |error:? |failed to run Kubelet: )/, '')
   const flag = [...flags.values()].find(({ name }) => detail.includes(`(${name})`))
   if (flag)
     return {
-      cause: `${settingText(kubelet, flag)} is invalid: ${detail}`,
+      ...withReason(`${settingText(kubelet, flag)} is invalid`, detail),
+      quote: detail,
       evidence: [],
       remedy: 'Correct the flag, and restart the kubelet.',
     }
@@ -63,14 +66,15 @@ function configProblem(kubelet: Kubelet, error: string): HostProblem | undefined
   const file = mentioned ?? configFiles[0]
   return (
     file && {
-      cause: `the kubelet configuration ${file.path} on ${kubelet.node} is invalid: ${detail}`,
+      ...withReason(`the kubelet configuration ${file.path} on ${kubelet.node} is invalid`, detail),
+      quote: detail,
       evidence: [],
       ...configAdvice(kubelet, file.path),
     }
   )
 }
 
-/** failSwapOn defaults to true only in the Kubernetes kubelet. */
+/** Reports swap unless failSwapOn is false. It defaults to true only in the Kubernetes kubelet. */
 export async function swapProblem({ node, view, setup }: Kubelet): Promise<HostProblem | undefined> {
   if ((setup.setting('failSwapOn')?.value ?? String(isUpstream(setup))) === 'false') return undefined
   const [, ...areas] = ((await view.file('/proc/swaps')) ?? '').trim().split('\n')

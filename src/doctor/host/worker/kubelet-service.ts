@@ -1,6 +1,6 @@
 /** Explains a kubelet that is not running. The first rule that applies counts, because a kubelet stops at its first error. */
 import { sh } from '../../../base/shell-word.js'
-import type { Check, Finding } from '../../check.js'
+import { type Check, type Finding, withReason } from '../../check.js'
 import { journalQuote } from '../../evidence.js'
 import { PartlyChecked } from '../../partly-checked.js'
 import { machineSubject } from '../../subject.js'
@@ -12,7 +12,7 @@ import { failureJournalOf, unitOn } from '../systemd.js'
 import { unreadable } from '../view.js'
 import { type Kubelet, kubeletOn, thenRestart } from './kubelet.js'
 import { fileProblem } from './kubelet-files.js'
-import { decisiveLine, journalProblem, swapProblem } from './kubelet-journal.js'
+import { decisiveLine, journalProblem, type KubeletProblem, swapProblem } from './kubelet-journal.js'
 import { isUpstream, kubeadmPaths } from './kubelet-setup.js'
 
 export const kubeletService: Check<Hosts> = {
@@ -53,7 +53,7 @@ async function risksOf(kubelet: Kubelet, all: Hosts): Promise<readonly Finding[]
   ].map((problem) => ({ ...problem, about: [], isRisk: true }))
 }
 
-/** Without kubeadm's drop-in, the kubelet starts without flags and never contacts the API server. */
+/** Finds a kubelet that has lost kubeadm's drop-in, so that it starts without flags and never contacts the API server. */
 async function lostKubeconfig({ node, view, setup }: Kubelet): Promise<HostProblem | undefined> {
   // A host without a kubeconfig runs a standalone kubelet on purpose.
   if (setup.kubeconfigPath || (await view.file(kubeadmPaths.kubeconfig)) === undefined) return undefined
@@ -73,16 +73,16 @@ async function failureOf(kubelet: Kubelet, all: Hosts): Promise<Finding> {
   if (inUnit) return { ...inUnit, about }
   const journal = unit && !unit.isStopped ? await failureJournalOf(view, unit) : []
   const error = decisiveLine(journal)
-  const problem =
+  const { quote, ...problem }: KubeletProblem =
     (await fileProblem(kubelet, all)) ??
     (await journalProblem(kubelet, journal)) ??
     (await portTaken(kubelet)) ??
     (await lostKubeconfig(kubelet)) ??
     (unit?.isStopped ? stopped(kubelet, unit) : undefined) ??
     (unit?.needsReload && !error ? notReloaded(kubelet, unit) : undefined) ??
-    unexplained(kubelet, error ? `fails to start: ${error}` : `is not listening on port ${kubelet.port}`)
-  const seen = [...(unit ? [stateText(unit)] : []), ...(error && !problem.cause.includes(error) ? [journalQuote(error)] : [])]
-  return { ...problem, about, evidence: [...problem.evidence, ...seen] }
+    unexplained(kubelet, error ? 'fails to start' : `is not listening on port ${kubelet.port}`, error)
+  const observed = [...(unit ? [stateText(unit)] : []), ...(error && error !== quote ? [journalQuote(error)] : [])]
+  return { ...problem, about, evidence: [...problem.evidence, ...observed] }
 }
 
 async function portTaken(kubelet: Kubelet): Promise<HostProblem | undefined> {
@@ -98,10 +98,11 @@ async function portTaken(kubelet: Kubelet): Promise<HostProblem | undefined> {
   }
 }
 
-/** Any other finding about the host or its certificates is a better explanation. */
-function unexplained(host: VisibleHost, problem: string): HostProblem {
+/** Returns the bare symptom, which any other finding about the host or its certificates explains. */
+function unexplained(host: VisibleHost, problem: string, quote?: string): KubeletProblem {
   return {
-    cause: `the kubelet on ${host.node} ${problem}`,
+    ...withReason(`the kubelet on ${host.node} ${problem}`, quote),
+    ...(quote ? { quote } : {}),
     because: [machineSubject(host.node), certificatesSubject(host)],
     evidence: [],
     remedy: "Read the kubelet's journal, fix the error, and restart the kubelet.",

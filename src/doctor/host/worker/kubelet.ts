@@ -41,16 +41,16 @@ export function perKubelet(inspect: (kubelet: Kubelet, all: Hosts) => Promise<re
 /** Returns, for example, "staticPodPath in /var/lib/kubelet/config.yaml on cp-1". */
 export const settingText = ({ node }: Kubelet, { name, file }: Setting): string => `${name} in ${file} on ${node}`
 
-/** Returns the commands that run a script on the host and then restart the kubelet. */
-export function thenRestart({ view, setup }: Pick<Kubelet, 'view' | 'setup'>, script: string): readonly string[] {
-  const isUnitChanged = setup.unit?.needsReload || setup.unit?.files.some((file) => script.includes(file))
+/** Returns the commands that run a script on the host and then restart the kubelet. `file` is the file of the setting that it edits. */
+export function thenRestart({ view, setup }: Pick<Kubelet, 'view' | 'setup'>, script: string, file = ''): readonly string[] {
+  const isUnitChanged = setup.unit?.needsReload || setup.unit?.files.includes(file)
   return [view.command(script), view.command(`${isUnitChanged ? 'systemctl daemon-reload && ' : ''}systemctl restart kubelet`)]
 }
 
 /** Returns the commands that change a flag or a field. */
 export function change(kubelet: Pick<Kubelet, 'view' | 'setup'>, { name, value, file }: Setting, to: string): readonly string[] {
   const before = `${sedLiteral(name.split('.').at(-1) ?? '')}\\W+`
-  return thenRestart(kubelet, replaceMatch(file, `(${before})${sedLiteral(value)}`, to))
+  return thenRestart(kubelet, replaceMatch(file, `(${before})${sedLiteral(value)}`, to), file)
 }
 
 /** Returns the commands that set a top-level field, whether or not the configuration has it. */

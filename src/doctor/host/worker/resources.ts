@@ -112,7 +112,7 @@ function suppliesOf({ node, view }: VisibleHost, { directory, bytes, freeBytes, 
 
 const defaults: Readonly<Record<string, string>> = kubeletFields.evictionHard.default
 
-/** A configuration that sets any threshold turns off the defaults of the others. */
+/** Returns the threshold of a signal. A configuration that sets any threshold turns off the defaults of the others. */
 function thresholdOf({ setup }: Kubelet, signal: string): string | undefined {
   const given = setup.setting('evictionHard')?.value
   if (given === undefined) return defaults[signal]
@@ -138,16 +138,14 @@ function findingOf({ node }: VisibleHost, kubelet: Kubelet | undefined, supply: 
   const setting = kubelet?.setup.setting('evictionHard')
   if (isExhausted || !kubelet || !setting || least < total / 2) return [{ ...shortage, about, evidence }]
   const usual = defaults[signal] ?? '5%'
+  const script = replaceMatch(setting.file, `(${sedLiteral(signal)}["']?[:<] *["']?)${sedLiteral(threshold ?? '')}`, usual)
   return [
     {
       cause: `${settingText(kubelet, setting)} sets ${signal} to ${threshold}, which is more than the node has free, so the kubelet evicts pods`,
       about,
       evidence,
       remedy: `Lower the threshold, and restart the kubelet. The default is ${usual}.`,
-      commands: thenRestart(
-        kubelet,
-        replaceMatch(setting.file, `(${sedLiteral(signal)}["']?[:<] *["']?)${sedLiteral(threshold ?? '')}`, usual),
-      ),
+      commands: thenRestart(kubelet, script, setting.file),
     },
   ]
 }

@@ -5,11 +5,11 @@ import type { Node } from '../../../../api/types/core-v1.js'
 import { daemonTolerations, placementOf } from '../../../../controllers/daemonset/nodes.js'
 import type { Check, Finding } from '../../../check.js'
 import { editCommand } from '../../../kubectl.js'
+import { gathered } from '../../../partly-checked.js'
 import type { Snapshot } from '../../../snapshot.js'
 import { subjectText } from '../../../subject.js'
 import type { Conclusion } from '../../conclusion.js'
 import { nodesText } from '../../node/nodes.js'
-import { gathered } from '../../partial-results.js'
 import { labelsText } from '../services.js'
 import { type Addon, addonsOf, bringsNetwork, needsAddons, productOf, servedBy } from './addons.js'
 import { clusterSettings, readConfigMap } from './cluster-settings.js'
@@ -17,7 +17,7 @@ import { patchPodsCommand, reinstallAdvice } from './repairs.js'
 import { isReady } from '../../../../api/conditions.js'
 import { networkName } from '../../../../network/manifests.js'
 
-/** A DaemonSet that was deleted or that skips a node leaves no failing pod behind, and its old rules and routes keep working for a while. */
+/** Finds add-ons that were deleted or that skip a node. They leave no failing pod, and their old rules and routes work for a while. */
 export const addonCoverage: Check = {
   id: 'addon-coverage',
   area: 'network',
@@ -59,7 +59,7 @@ async function proxyCoverage(cluster: Snapshot, all: readonly Node[]): Promise<F
   }
 }
 
-/** Compact nodes run the add-ons as static pods. The pods of a node that is down may have been deleted. */
+/** Reports compact nodes without the static pod of an add-on. It skips nodes that are down, whose pods may have been deleted. */
 function missingStaticPod(role: 'proxy' | 'network', lacking: readonly Node[]): Finding | undefined {
   const name = role === 'proxy' ? 'kube-proxy' : networkName
   const nodes = lacking.filter((node) => isReady(node))
@@ -88,7 +88,7 @@ const knownNetworks = [
 
 async function networkCoverage(cluster: Snapshot, nodes: readonly Node[]): Promise<Finding | undefined> {
   const addons = await addonsOf(cluster, 'network')
-  // Cloud providers keep a Calico DaemonSet that selects no nodes until NetworkPolicy is turned on.
+  // Skip a Calico DaemonSet that selects no nodes, which cloud providers keep until NetworkPolicy is turned on.
   const expected = addons.filter((addon) => productOf(addon) && (addon.pods.length > 0 || productOf(addon) !== 'calico'))
   if (addons.length > 0) return expected.length > 0 ? skippedNodes([...expected, ...addons], nodes) : undefined
   const agents = cluster.pods.filter((pod) => isPodActive(pod) && pod.spec && bringsNetwork(pod.spec))

@@ -3,11 +3,11 @@ import { describeRules, uncovered } from '../../../../apiserver/authz/rbac/cover
 import { sh } from '../../../../base/shell-word.js'
 import { resources } from '../../../../client/resources.js'
 import type { Check, Finding } from '../../../check.js'
+import { unlessUnknown } from '../../../partly-checked.js'
 import { subjectText } from '../../../subject.js'
 import { gapOf, type Policy, readPolicy } from '../../application/access-gap.js'
 import { predates, watch } from '../../control-plane/component-permissions.js'
 import { named } from '../../lookups.js'
-import { unlessUnknown } from '../../partial-results.js'
 import { type Addon, addonsAmong, affectedBy, needsAddons, productOf } from './addons.js'
 import { restartCommand } from './repairs.js'
 
@@ -18,7 +18,7 @@ interface Needs {
 }
 
 function needsOf(addon: Addon): Needs | undefined {
-  // Without a ServiceAccount of its own, the add-on authenticates with a file on the host.
+  // Skip an add-on without a ServiceAccount of its own, which authenticates with a file on the host.
   if (!addon.spec.serviceAccountName) return undefined
   // Earlier releases watch Endpoints, and their roles do not allow more.
   const isOld = predates(addon.container.image, addon.role === 'dns' ? '1.8.1' : '1.19')

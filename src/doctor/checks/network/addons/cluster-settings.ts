@@ -1,7 +1,6 @@
 /** Reads the network settings that kubeadm and Quorate record in ConfigMaps. Other installers record none. */
-import { parseYamlFile } from '../../../../api/codec/yaml/yaml-file.js'
 import type { ConfigMap } from '../../../../api/types/core-v1.js'
-import { QuorateError } from '../../../../base/errors.js'
+import { yamlIn } from '../../../parsing.js'
 import { readObject } from '../../../read-object.js'
 import type { Snapshot } from '../../../snapshot.js'
 import type { Subject } from '../../../subject.js'
@@ -32,7 +31,7 @@ export function readConfigMap(cluster: Snapshot, { namespace, name }: Omit<Subje
 
 export async function clusterSettings(cluster: Snapshot): Promise<ClusterSettings> {
   const read = async (namespace: string, name: string, key: string) =>
-    parseRecorded((await readConfigMap(cluster, { namespace, name }))?.data?.[key] ?? '{}')
+    yamlIn((await readConfigMap(cluster, { namespace, name }))?.data?.[key] ?? '{}') as Recorded | undefined
   const [configuration, kubelet, info] = await Promise.all([
     read('kube-system', 'kubeadm-config', 'ClusterConfiguration'),
     read('kube-system', 'kubelet-config', 'kubelet'),
@@ -45,14 +44,5 @@ export async function clusterSettings(cluster: Snapshot): Promise<ClusterSetting
     hasCompactNodes: configuration?.featureGates?.[compactNodesGate] === true,
     clusterDns: kubelet?.clusterDNS?.[0],
     server: info?.clusters?.[0]?.cluster?.server,
-  }
-}
-
-function parseRecorded(text: string): Recorded | undefined {
-  try {
-    return parseYamlFile(text, 'ConfigMap') as Recorded | undefined
-  } catch (error) {
-    if (error instanceof QuorateError) return undefined
-    throw error
   }
 }

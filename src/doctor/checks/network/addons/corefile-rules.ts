@@ -34,10 +34,11 @@ function unknownPlugin({ addon, corefile }: DnsSetup): Mistake | undefined {
   const meant = name === 'proxy' ? 'forward' : known.find((each) => isMisspelled(each, name))
   return {
     cause: `line ${line} of the ${fileText(corefile)} names the unknown plugin "${name}"`,
+    mentions: [{ role: 'value', text: name }],
     evidence: [oldPodsNote],
     remedy: meant ? `Replace it with "${meant}".` : 'Remove the plugin, or use an image that includes it.',
     commands: lineEdit(addon, corefile, meant || !block ? line : undefined, (old) => (meant ? old.replace(name, meant) : `# ${old}`)),
-    // A custom build of CoreDNS can have additional plugins.
+    // Wait for a symptom, because a custom build of CoreDNS can have additional plugins.
     ...(meant || isQuorateImage(addon) ? {} : { isLatent: true }),
   }
 }
@@ -46,7 +47,7 @@ function forwardsToItself({ addon, corefile, serviceIps }: DnsSetup): Mistake | 
   for (const { keys, directives } of corefile.blocks) {
     const root = keys.find(({ zone }) => zone === '.')
     const forward = directives.find(({ name, args }) => name === 'forward' && args[0] === '.')
-    // With `bind`, another server can listen on the loopback address.
+    // Skip a block with `bind`, which lets another server listen on the loopback address.
     if (!root || !forward || directives.some(({ name }) => name === 'bind')) continue
     const isSelf = (target: string) => {
       const [, host = '', port = '53'] = /^(?:dns:\/\/)?\[?(::1|[\d.]+)\]?(?::(\d+))?$/.exec(target) ?? []
@@ -94,6 +95,7 @@ function withoutClusterDomain({ addon, corefile, domain: known, serviceIps }: Dn
   if (!zone || isMapped || plugins.some(({ zones }) => zones.includes(domain)) || (!known && !isMisspelled(zone, domain))) return undefined
   return {
     cause: `the kubernetes plugin in the ${fileText(corefile)} serves ${zone}, but the cluster domain is ${domain}`,
+    mentions: [{ role: 'value', text: zone }],
     evidence: [`pods look up Services under svc.${domain}`],
     remedy: `Change the zone to ${domain}.`,
     commands: lineEdit(addon, corefile, plugin.args.length > 0 ? plugin.line : undefined, (old) => old.replace(zone, domain)),

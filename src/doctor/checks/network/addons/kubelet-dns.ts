@@ -12,7 +12,7 @@ import { isDnsService } from '../dns-services.js'
 import { clusterSettings } from './cluster-settings.js'
 import { sampleKubelets } from './kubelet-reachability.js'
 
-/** The kubelet writes `clusterDNS` and `clusterDomain` into each pod's resolv.conf. Nothing else ties them to the DNS Service. */
+/** Compares the DNS Service with `clusterDNS` and `clusterDomain`, which the kubelet writes unchecked into each pod's resolv.conf. */
 export const kubeletDns: Check = {
   id: 'kubelet-dns',
   area: 'network',
@@ -38,14 +38,14 @@ export const kubeletDns: Check = {
       [ip, ...dnsIps].includes(address) ||
       address.startsWith('169.254.') ||
       node.status?.addresses?.some((each) => each.address === address)
-    const astray = hasCache ? [] : kubelets.filter(({ node, servers }) => !servers.some((address) => isServer(node, address)))
-    const expected = astray[0]?.servers[0]
+    const misdirected = hasCache ? [] : kubelets.filter(({ node, servers }) => !servers.some((address) => isServer(node, address)))
+    const expected = misdirected[0]?.servers[0]
     const isServiceWrong =
-      astray.length === kubelets.length && astray.every(({ servers }) => servers[0] === (settings.clusterDns ?? expected))
+      misdirected.length === kubelets.length && misdirected.every(({ servers }) => servers[0] === (settings.clusterDns ?? expected))
     if (expected && isServiceWrong) return [wrongClusterIp(service, expected)]
     const domain = kubelets.find((each) => each.domain === settings.dnsDomain)?.domain
     const mismatches = [
-      ...astray.map(({ node, servers }) => ({ node, field: 'clusterDNS', actual: servers.join(), wanted: ip })),
+      ...misdirected.map(({ node, servers }) => ({ node, field: 'clusterDNS', actual: servers.join(), wanted: ip })),
       ...kubelets.flatMap(({ node, domain: actual }) =>
         domain && actual !== domain ? { node, field: 'clusterDomain', actual, wanted: domain } : [],
       ),

@@ -1,13 +1,14 @@
 import { isReady } from '../../../../api/conditions.js'
+import { internalIps } from '../../../../api/node-addresses.js'
 import { StatusError } from '../../../../api/status.js'
 import type { Node } from '../../../../api/types/core-v1.js'
 import type { Status } from '../../../../api/types/meta-v1.js'
 import { sh } from '../../../../base/shell-word.js'
 import { resources } from '../../../../client/resources.js'
 import type { Check, Finding } from '../../../check.js'
-import { jsonIn } from '../../../json-text.js'
 import { type FactKind, factOf } from '../../../logs/facts.js'
 import { notRecordedStatus, unlessFailed } from '../../../out-of-reach.js'
+import { jsonIn } from '../../../parsing.js'
 import { PartlyChecked } from '../../../partly-checked.js'
 import type { Snapshot } from '../../../snapshot.js'
 import { componentSubject, machineSubject, networkSubject, type Subject, subjectOf } from '../../../subject.js'
@@ -22,6 +23,19 @@ interface Obstacle {
   readonly sign: readonly FactKind[] | RegExp
   readonly why: string
   readonly remedy: string
+}
+
+const rejectedClient: Obstacle = {
+  sign: /HTTP 401|Unauthorized|provide credentials|unknown ca|bad certificate/i,
+  why: "the kubelet rejects the API server's client certificate",
+  remedy: "Check that the kubelet's authentication.x509.clientCAFile is the CA that signed kube-apiserver's --kubelet-client-certificate.",
+}
+
+const lostPackets: Obstacle = {
+  sign: ['connection-timeout', 'no-route'],
+  why: 'packets do not arrive',
+  remedy:
+    "Allow the port from the control plane in every firewall and security group. If the address is wrong, set the kubelet's --node-ip.",
 }
 
 /** The first match counts. Each pattern covers the wording of Go and of Node.js. */
@@ -46,12 +60,7 @@ const obstacles: readonly Obstacle[] = [
     why: 'the kubelet has no serving certificate',
     remedy: "Approve the kubelet's pending CertificateSigningRequest.",
   },
-  {
-    sign: /HTTP 401|Unauthorized|provide credentials|unknown ca|bad certificate/i,
-    why: "the kubelet rejects the API server's client certificate",
-    remedy:
-      "Check that the kubelet's authentication.x509.clientCAFile is the CA that signed kube-apiserver's --kubelet-client-certificate.",
-  },
+  rejectedClient,
   {
     sign: /Forbidden/,
     why: "the kubelet does not authorize the API server's user",
@@ -62,12 +71,7 @@ const obstacles: readonly Obstacle[] = [
     why: "the API server rejects the kubelet's serving certificate",
     remedy: "Issue a serving certificate for the node's address from the CA in --kubelet-certificate-authority of kube-apiserver.",
   },
-  {
-    sign: ['connection-timeout', 'no-route'],
-    why: 'packets do not arrive',
-    remedy:
-      "Allow the port from the control plane in every firewall and security group. If the address is wrong, set the kubelet's --node-ip.",
-  },
+  lostPackets,
 ]
 
 function obstacleOf(error: string): Omit<Obstacle, 'sign'> {
@@ -76,7 +80,7 @@ function obstacleOf(error: string): Omit<Obstacle, 'sign'> {
   return known ?? { why: 'the request fails', remedy: "Read the kubelet's log on the node." }
 }
 
-/** A node stays Ready while the API server cannot reach it, because the kubelet opens the connection for its heartbeats. */
+/** Queries kubelets through the API server. A node stays Ready without that path, because its kubelet connects for the heartbeats. */
 export const kubeletReachability: Check = {
   id: 'kubelet-reachability',
   area: 'network',
@@ -88,7 +92,9 @@ export const kubeletReachability: Check = {
   },
   async run(cluster) {
     const { answers, total } = await sampleKubelets(cluster)
-    const failed = answers.flatMap(({ node, error }) => (error ? [{ node, error, obstacle: obstacleOf(error) }] : []))
+    const failed = answers.flatMap(({ node, error, obstacle, isSilent }) =>
+      error && obstacle ? [{ node, error, obstacle, isSilent }] : [],
+    )
     const requests = (failed[0] && (await unlessFailed(cluster.list(resources.certificateSigningRequests)))) ?? []
     const apiServers = controlPlaneNodes(staticPods(cluster)).map((node) => componentSubject('kube-apiserver', node))
     const reasonsFor = ({ metadata: { name = '' } }: Node): readonly Subject[] => [
@@ -96,17 +102,17 @@ export const kubeletReachability: Check = {
       ...requests.filter(({ spec }) => spec.username === `system:node:${name}`).map((each) => subjectOf('CertificateSigningRequest', each)),
     ]
     const findings = grouped(failed, ({ obstacle }) => obstacle.why).map((group): Finding => {
-      const [{ node, error, obstacle }] = group
+      const [{ node, error, obstacle, isSilent }] = group
       const nodes = group.map((each) => each.node)
       return {
         cause: `the API server cannot reach the kubelet on ${nodesText(nodes)} at ${addressOf(node)}, so logs and exec fail: ${obstacle.why}`,
         about: nodes.map(({ metadata }) => networkSubject('KubeletPort', metadata.name ?? '')),
-        // A fault of an API server affects every kubelet.
+        // Suspect the API servers only if every kubelet fails.
         because: [...nodes.flatMap(reasonsFor), ...(failed.length === answers.length ? apiServers : [])],
         evidence: [`Node ${node.metadata.name}: ${clipped(error)}`],
         remedy: obstacle.remedy,
         commands: [sh`kubectl get --raw /api/v1/nodes/${node.metadata.name}/proxy/healthz --request-timeout=10s`],
-        confidence: error === timedOut ? 'likely' : 'certain',
+        confidence: isSilent ? 'likely' : 'certain',
         isClusterWide: true,
       }
     })
@@ -120,19 +126,20 @@ export function kubeletSubjects(node = ''): readonly Subject[] {
   return [networkSubject('KubeletPort', node), machineSubject(node), componentSubject('kubelet', node)]
 }
 
-function addressOf({ status }: Node): string {
-  const address = status?.addresses?.find(({ type }) => type === 'InternalIP')?.address
-  return `${address ? `${address}, ` : ''}port ${status?.daemonEndpoints?.kubeletEndpoint?.Port}`
+function addressOf(node: Node): string {
+  const [address] = internalIps(node)
+  return `${address ? `${address}, ` : ''}port ${node.status?.daemonEndpoints?.kubeletEndpoint?.Port}`
 }
 
 const sampleSize = 30
-const timedOut = 'the request timed out twice'
 
 interface KubeletAnswer {
   readonly node: Node
   /** The running configuration. Absent if the request failed or the kubelet does not serve it. */
   readonly config?: { readonly clusterDNS?: readonly string[]; readonly clusterDomain?: string }
   readonly error?: string
+  readonly obstacle?: Omit<Obstacle, 'sign'>
+  readonly isSilent?: true
 }
 
 /** Queries some or all of the `total` kubelets over the path of `kubectl logs`. Throws StatusError if the user may not do so. */
@@ -142,8 +149,8 @@ export async function sampleKubelets(cluster: Snapshot): Promise<{ readonly answ
   const step = Math.ceil(nodes.length / sampleSize)
   const query = (some: readonly Node[]) => Promise.all(some.map((node) => answerOf(cluster, node)))
   const sample = await query(nodes.filter((_, at) => at % step === 0))
-  // Timeouts are slow, and the sample then already shows the failure.
-  const answers = sample.some(({ error }) => error === timedOut) && !cluster.isComplete ? sample : await query(nodes)
+  // Query no more kubelets after a timeout, which is slow and already shows the failure.
+  const answers = sample.some(({ isSilent }) => isSilent) && !cluster.isComplete ? sample : await query(nodes)
   return { answers, total: nodes.length }
 }
 
@@ -151,7 +158,7 @@ async function answerOf(cluster: Snapshot, node: Node): Promise<KubeletAnswer> {
   const proxy = `/api/v1/nodes/${encodeURIComponent(node.metadata.name ?? '')}/proxy`
   // A busy node can miss one deadline, so a second request decides.
   const response = (await cluster.forwarded(`${proxy}/configz`)) ?? (await cluster.forwarded(`${proxy}/healthz`))
-  if (!response) return { node, error: timedOut }
+  if (!response) return { node, error: 'the request timed out twice', obstacle: lostPackets, isSilent: true }
   const { status, body } = response
   const json = jsonIn(body) as (Status & { readonly kubeletconfig?: KubeletAnswer['config'] }) | undefined
   if (status === 200) return { node, config: json?.kubeletconfig }
@@ -159,5 +166,6 @@ async function answerOf(cluster: Snapshot, node: Node): Promise<KubeletAnswer> {
   if ([404, 405, 429].includes(status)) return { node }
   // A kubelet rejects a request in plain text. A Status is the API server's response to the user.
   if (json?.kind === 'Status' && (status === 403 || json.message === notRecordedStatus.message)) throw new StatusError(json)
-  return { node, error: json?.message ?? `HTTP ${status}: ${body.trim()}` }
+  if (json?.message !== undefined) return { node, error: json.message, obstacle: obstacleOf(json.message) }
+  return { node, error: `HTTP ${status}: ${body.trim()}`, obstacle: status === 401 ? rejectedClient : obstacleOf(body) }
 }

@@ -2,11 +2,12 @@
 import { posix } from 'node:path'
 import type { ConfigMap, Volume } from '../../../../api/types/core-v1.js'
 import { sh } from '../../../../base/shell-word.js'
+import { mountAround } from '../../../../dependencies/settings.js'
 import { corefile } from '../../../../dns/manifests.js'
 import { placeholderIndex } from '../../../bundle/redaction/placeholders.js'
 import { editCommand, guard, jsonPatch, type PatchOperation, withBackup } from '../../../kubectl.js'
 import type { Snapshot } from '../../../snapshot.js'
-import { type Subject, subjectText } from '../../../subject.js'
+import { type Subject, subjectOf, subjectText } from '../../../subject.js'
 import { clipped } from '../../../text.js'
 import type { Mistake } from '../../conclusion.js'
 import { isMisspelled } from '../nearest-workload.js'
@@ -50,8 +51,7 @@ export async function mountedFile(cluster: Snapshot, addon: Addon, reference: Re
   const { path } = reference
   const sources = new Map(addon.spec.volumes?.map(({ name, configMap }) => [name, configMap]))
   const mounts = addon.container.volumeMounts ?? []
-  const around = mounts.filter(({ mountPath }) => `${path}/`.startsWith(posix.join(mountPath, '/')))
-  const [own] = around.sort((a, b) => b.mountPath.length - a.mountPath.length)
+  const own = mountAround(path, mounts)
   const mount = own ?? mounts.find(({ name }) => sources.get(name))
   const source = mount && sources.get(mount.name)
   if (!mount || !source?.name) return {}
@@ -70,10 +70,11 @@ export async function mountedFile(cluster: Snapshot, addon: Addon, reference: Re
   const meant = files.find(({ key, text }) => reference.isSuitable(key, text))
   const mistake: Mistake = {
     cause: `${reference.name} of ${subjectText(addon.subject)} is ${path}, but ${subjectText(configMap)} provides ${meant?.path ?? `no key ${posix.basename(path)}`}`,
+    mentions: [{ role: 'value', text: path }],
     evidence: [`the container mounts the ConfigMap at ${mount.mountPath}, with the keys ${Object.keys(data).join(', ') || '(none)'}`],
     remedy: meant ? `Set ${reference.name} to ${meant.path}.` : `Restore the key ${posix.basename(path)} in the ConfigMap.`,
     commands: meant ? reference.pointAt(meant.path) : [editCommand(configMap)],
-    // A path outside every volume can be a file of the image.
+    // Wait for a symptom, because a path outside every volume can be a file of the image.
     ...(own ? {} : { isLatent: true }),
   }
   return { mistake }
@@ -81,7 +82,7 @@ export async function mountedFile(cluster: Snapshot, addon: Addon, reference: Re
 
 /** Returns the commands that edit a file. The restart is needed because the add-ons read most files only once. */
 export function rewriteCommands(addon: Addon, file: ConfigMapFile, text: string): readonly string[] {
-  // A patch needs the exact text, which a bundle may lack.
+  // Open an editor if a bundle lacks the exact text, which a patch needs.
   const edit = placeholderIndex(file.text) < 0 ? filePatch(file, text) : editCommand(file.configMap)
   return [withBackup(file.configMap, edit), restartCommand(addon)]
 }
@@ -111,7 +112,7 @@ function withoutKey(addon: Addon, { name, configMap }: Volume, { metadata, data 
   const keys = Object.keys(data)
   const meant = keys.length === 1 ? keys[0] : keys.find((each) => isMisspelled(each, key))
   const items = configMap?.items?.map((item) => (item.key === key ? { ...item, key: meant } : item))
-  const subject = { kind: 'ConfigMap', namespace: metadata.namespace ?? '', name: metadata.name ?? '' }
+  const subject = subjectOf('ConfigMap', { metadata })
   return {
     cause: `${subjectText(addon.subject)} mounts key ${key} of ${subjectText(subject)}, which has no such key`,
     evidence: [`the ConfigMap has the keys ${keys.join(', ') || '(none)'}`],

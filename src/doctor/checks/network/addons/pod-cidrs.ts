@@ -1,4 +1,5 @@
 import { type Cidr, contains, overlap, parseCidr, parseIp } from '../../../../api/ip.js'
+import { internalIps } from '../../../../api/node-addresses.js'
 import type { Node } from '../../../../api/types/core-v1.js'
 import { sh } from '../../../../base/shell-word.js'
 import { targetNode } from '../../../../controllers/daemonset/daemon-pods.js'
@@ -102,7 +103,7 @@ function overlapping(cluster: Snapshot, ranges: readonly Range[]): readonly Mist
 function coveringOthers(cluster: Snapshot, nodes: readonly Node[], ranges: readonly Range[]): readonly Mistake[] {
   const services = cluster.services.filter(({ metadata }) => ['kubernetes', 'kube-dns'].includes(metadata.name ?? ''))
   const owners = [
-    ...nodes.map((node) => [`Node ${node.metadata.name}`, node.status?.addresses?.find(({ type }) => type === 'InternalIP')?.address]),
+    ...nodes.map((node) => [`Node ${node.metadata.name}`, internalIps(node)[0]]),
     ...services.map(({ metadata, spec }) => [`Service ${metadata.namespace}/${metadata.name}`, spec?.clusterIP]),
   ]
   return owners.flatMap(([owner, address = '']) => {

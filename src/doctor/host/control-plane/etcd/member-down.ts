@@ -1,32 +1,36 @@
 /** Explains an etcd member that does not respond. */
 import { sh } from '../../../../base/shell-word.js'
 import { resources } from '../../../../client/resources.js'
-import type { Finding } from '../../../check.js'
+import { type Finding, withReason } from '../../../check.js'
 import { shownLines, errorLine } from '../../../log-lines.js'
-import { componentSubject, etcdMemberSubject, machineSubject, processSubject } from '../../../subject.js'
+import { componentSubject, etcdMemberSubject, machineSubject, nodeSubject, processSubject } from '../../../subject.js'
 import type { Hosts } from '../../host.js'
 import { ifReadable } from '../../per-host.js'
 import { unitOn } from '../../systemd.js'
 import { logOf } from '../instances.js'
 import { listIfAllowed } from '../rules/rule.js'
 import { etcdCommands } from './advice.js'
-import { hexId, type Seat } from './roster.js'
+import { hexId, type MemberState } from './roster.js'
 
 type Explanation = Pick<Finding, 'cause' | 'remedy'> & Partial<Finding>
 
-export async function memberDown(hosts: Hosts, seat: Seat, seats: readonly Seat[], hasQuorum: boolean): Promise<Finding> {
-  const { name, answer, host } = seat
-  const { evidence = [], ...explanation } = (hasQuorum ? await leftOver(hosts, seat, seats) : undefined) ?? (await notServing(seat))
+export async function memberDown(hosts: Hosts, state: MemberState, states: readonly MemberState[], hasQuorum: boolean): Promise<Finding> {
+  const { name, answer, host } = state
+  const { evidence = [], ...explanation } = (hasQuorum ? await leftOver(hosts, state, states) : undefined) ?? (await notServing(state))
   return {
-    about: [etcdMemberSubject(name), ...(seats.length === 1 ? [processSubject('store')] : [])],
-    because: [componentSubject('etcd', name), machineSubject(name), ...(host ? [] : [{ kind: 'Node', namespace: '', name }])],
+    about: [etcdMemberSubject(name), ...(states.length === 1 ? [processSubject('store')] : [])],
+    because: [componentSubject('etcd', name), machineSubject(name), ...(host ? [] : [nodeSubject(name)])],
     evidence: [...(answer?.problem ? [`${answer.url}: ${answer.problem}`] : []), ...evidence],
     ...explanation,
   }
 }
 
 /** Detects a member that a failed join or a removed node has left behind. */
-async function leftOver(hosts: Hosts, { name, member, host, instance }: Seat, seats: readonly Seat[]): Promise<Explanation | undefined> {
+async function leftOver(
+  hosts: Hosts,
+  { name, member, host, instance }: MemberState,
+  states: readonly MemberState[],
+): Promise<Explanation | undefined> {
   if (!member) return undefined
   const remove = sh`member remove ${hexId(member.id)}`
   const [listing, removal] = await etcdCommands(
@@ -46,7 +50,7 @@ async function leftOver(hosts: Hosts, { name, member, host, instance }: Seat, se
   if (instance || (host && !host.view)) return undefined
   const nodes = (await listIfAllowed(hosts, resources.nodes)).map(({ metadata }) => metadata.name)
   // The members of external etcd never have Nodes.
-  if (nodes.includes(name) || !seats.some((other) => nodes.includes(other.name))) return undefined
+  if (nodes.includes(name) || !states.some((other) => nodes.includes(other.name))) return undefined
   return {
     cause: `etcd still lists the member ${name}, which does not respond and whose Node no longer exists`,
     about: [etcdMemberSubject(name), componentSubject('etcd', name)],
@@ -56,7 +60,7 @@ async function leftOver(hosts: Hosts, { name, member, host, instance }: Seat, se
   }
 }
 
-async function notServing({ name, answer, instance }: Seat): Promise<Explanation> {
+async function notServing({ name, answer, instance }: MemberState): Promise<Explanation> {
   if (answer?.startCommand) return { cause: `etcd member ${name} is stopped`, remedy: 'Start the member.', commands: [answer.startCommand] }
   if (!instance)
     return {
@@ -73,7 +77,7 @@ async function notServing({ name, answer, instance }: Seat): Promise<Explanation
   const log = await logOf(instance)
   const shared = { evidence: shownLines(log), commands: unit ? [view.command('journalctl -u etcd -n 50 --no-pager')] : [] }
   const error = unit?.isRunning === false ? errorLine(log) : undefined
-  if (error) return { ...shared, cause: `etcd.service on ${name} fails: ${error}`, remedy: 'Read its journal, and fix the error.' }
+  if (error) return { ...shared, ...withReason(`etcd.service on ${name} fails`, error), remedy: 'Read its journal, and fix the error.' }
   // A member that starts without a quorum serves no clients, so only its log names the other members.
   const peers = [...new Set(log.flatMap((line) => /dial tcp (\S+:\d+): (?:connect|i\/o timeout)/.exec(line)?.[1] ?? []))]
   if (peers.length > 0)

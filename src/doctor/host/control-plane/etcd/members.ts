@@ -10,7 +10,7 @@ import { listFlag } from '../instances.js'
 import { etcdCommands } from './advice.js'
 import { memberDown } from './member-down.js'
 import { rejoinAdvice } from './rejoin.js'
-import { hexId, requireAnswer, rosterOf, type Seat } from './roster.js'
+import { hexId, requireAnswer, memberStates, type MemberState } from './roster.js'
 import { etcdAnswers } from './survey.js'
 
 export const etcdMembers: Check<Hosts> = {
@@ -23,39 +23,41 @@ export const etcdMembers: Check<Hosts> = {
     commands: ['etcdctl endpoint status --cluster -w table'],
   },
   async run(hosts) {
-    const seats = await rosterOf(hosts)
+    const states = await memberStates(hosts)
     // The shared-parts check covers the embedded store.
-    if (seats.some(({ name }) => name === 'store')) return []
-    if (!seats.some(isKnownToFail)) requireAnswer(await etcdAnswers(hosts))
-    const voters = seats.filter(({ member, isAstray }) => (member ? !member.isLearner : !isAstray))
+    if (states.some(({ name }) => name === 'store')) return []
+    if (!states.some(isKnownToFail)) requireAnswer(await etcdAnswers(hosts))
+    const voters = states.filter(({ member, isInOtherCluster }) => (member ? !member.isLearner : !isInOtherCluster))
     const hasQuorum =
       voters.some(hasLeader) ||
       (hosts.api !== undefined && !voters.some(({ answer }) => answer?.status)) ||
-      voters.some((seat) => seat.answer?.isUnknown && !isKnownToFail(seat))
-    const down = seats.filter((seat) => !seat.answer?.status && (!seat.answer?.isUnknown || isKnownToFail(seat)))
+      voters.some((state) => state.answer?.isUnknown && !isKnownToFail(state))
+    const down = states.filter((state) => !state.answer?.status && (!state.answer?.isUnknown || isKnownToFail(state)))
     // Without a quorum, a member that has restarted does not respond although nothing is wrong with it.
-    const stopped = down.filter((seat) => !componentOf(seat)?.isRunning)
+    const stopped = down.filter((state) => !componentOf(state)?.isRunning)
     const isExplained = !hasQuorum && voters.length - stopped.length < quorumOf(voters.length)
     const failed = isExplained ? stopped : down
     const findings = await Promise.all(
-      seats.map((seat) => (failed.includes(seat) ? memberDown(hosts, seat, seats, hasQuorum) : memberProblem(hosts, seat, hasQuorum))),
+      states.map((state) =>
+        failed.includes(state) ? memberDown(hosts, state, states, hasQuorum) : memberProblem(hosts, state, hasQuorum),
+      ),
     )
     const lost = hasQuorum || voters.length < 2 ? [] : [quorumLost(voters, failed)]
-    const unknown = seats.filter((seat) => seat.answer?.isUnknown && !isKnownToFail(seat))
+    const unknown = states.filter((state) => state.answer?.isUnknown && !isKnownToFail(state))
     return unlessPartial(
-      [...findings.flat(), ...lost, ...seats.filter(({ answer }) => answer?.isSlow).map(slowMember)],
+      [...findings.flat(), ...lost, ...states.filter(({ answer }) => answer?.isSlow).map(slowMember)],
       unknown.map(({ name, answer }) => failedRead(`cannot query etcd member ${name}: ${answer?.problem}`)),
     )
   },
 }
 
-const componentOf = ({ host }: Seat) => host?.components.find(({ name }) => name === 'etcd')
-const isKnownToFail = (seat: Seat): boolean => componentOf(seat)?.isServing === false
-const hasLeader = ({ answer, isAstray }: Seat): boolean => !isAstray && (answer?.status?.leaderId ?? '0') !== '0'
+const componentOf = ({ host }: MemberState) => host?.components.find(({ name }) => name === 'etcd')
+const isKnownToFail = (state: MemberState): boolean => componentOf(state)?.isServing === false
+const hasLeader = ({ answer, isInOtherCluster }: MemberState): boolean => !isInOtherCluster && (answer?.status?.leaderId ?? '0') !== '0'
 
-const isolationOf = ({ name, host }: Seat): readonly Subject[] => (host?.isolation ? [machineSubject(name)] : [])
+const isolationOf = ({ name, host }: MemberState): readonly Subject[] => (host?.isolation ? [machineSubject(name)] : [])
 
-function slowMember({ name }: Seat): Finding {
+function slowMember({ name }: MemberState): Finding {
   return {
     cause: `etcd member ${name} responds slowly`,
     about: [etcdMemberSubject(name)],
@@ -65,9 +67,9 @@ function slowMember({ name }: Seat): Finding {
   }
 }
 
-function quorumLost(voters: readonly Seat[], failed: readonly Seat[]): Finding {
-  const down = voters.filter((seat) => failed.includes(seat) || seat.isAstray)
-  const up = voters.filter((seat) => !down.includes(seat))
+function quorumLost(voters: readonly MemberState[], failed: readonly MemberState[]): Finding {
+  const down = voters.filter((state) => failed.includes(state) || state.isInOtherCluster)
+  const up = voters.filter((state) => !down.includes(state))
   const needed = quorumOf(voters.length)
   const shared = {
     about: [processSubject('store')],
@@ -78,7 +80,7 @@ function quorumLost(voters: readonly Seat[], failed: readonly Seat[]): Finding {
     return {
       ...shared,
       cause: `etcd has no quorum, because its members ${up.map(({ name }) => name).join(', ')} are running but cannot reach each other`,
-      because: voters.flatMap((seat) => [etcdMemberSubject(seat.name), componentSubject('etcd', seat.name), ...isolationOf(seat)]),
+      because: voters.flatMap((state) => [etcdMemberSubject(state.name), componentSubject('etcd', state.name), ...isolationOf(state)]),
       remedy: 'Check that the network and any firewall allow connections between their peer URLs.',
     }
   return {
@@ -90,11 +92,11 @@ function quorumLost(voters: readonly Seat[], failed: readonly Seat[]): Finding {
   }
 }
 
-async function memberProblem(hosts: Hosts, seat: Seat, hasQuorum: boolean): Promise<Finding[]> {
-  const { name, member, answer, instance } = seat
+async function memberProblem(hosts: Hosts, state: MemberState, hasQuorum: boolean): Promise<Finding[]> {
+  const { name, member, answer, instance } = state
   if (!answer?.status) return []
-  const shared = { about: [etcdMemberSubject(name)], because: [componentSubject('etcd', name), ...isolationOf(seat)], evidence: [] }
-  if (seat.isAstray) {
+  const shared = { about: [etcdMemberSubject(name)], because: [componentSubject('etcd', name), ...isolationOf(state)], evidence: [] }
+  if (state.isInOtherCluster) {
     const { remedy, scripts = [] } = await rejoinAdvice(hosts, instance)
     const cause = `etcd on ${name} runs a separate cluster with the cluster ID ${hexId(answer.status.clusterId)}, because its data directory was emptied or replaced`
     return [{ ...shared, cause, remedy, commands: scripts.flatMap((script) => instance?.view.command(script) ?? []) }]
@@ -113,7 +115,7 @@ async function memberProblem(hosts: Hosts, seat: Seat, hasQuorum: boolean): Prom
         ...(answer.status.members.length === 1 ? { isRisk: true as const } : {}),
       },
     ]
-  if (!hasLeader(seat))
+  if (!hasLeader(state))
     return [
       {
         ...shared,

@@ -6,7 +6,7 @@ import { allInstances, type Instance } from '../instances.js'
 import type { EtcdAnswer, EtcdStatus } from './answer.js'
 import { etcdAnswers } from './survey.js'
 
-export interface Seat {
+export interface MemberState {
   /** The name of the member's host if that is known. */
   readonly name: string
   /** Absent if no member responds, so that the list of members is unknown. */
@@ -15,7 +15,7 @@ export interface Seat {
   readonly host?: Host
   readonly instance?: Instance
   /** Set if the member responds as part of another cluster. */
-  readonly isAstray: boolean
+  readonly isInOtherCluster: boolean
 }
 
 /** Returns an ID as etcdctl prints it. */
@@ -37,30 +37,30 @@ const agree = (a: EtcdStatus, b: EtcdStatus): boolean =>
   ].every(([one, other]) => one?.members.length === 0 || one?.members.some(({ id }) => id === other?.memberId))
 
 /** Returns the members of the cluster to which most answers belong, and each host that runs etcd without being one of them. */
-export async function rosterOf(hosts: Hosts): Promise<readonly Seat[]> {
+export async function memberStates(hosts: Hosts): Promise<readonly MemberState[]> {
   const [answers, instances] = await Promise.all([etcdAnswers(hosts), allInstances(hosts)])
   const statuses = answers.flatMap(({ status }) => status ?? [])
   const support = (status: EtcdStatus) => statuses.filter((other) => agree(status, other)).length
   const [main] = statuses.toSorted((a, b) => support(b) - support(a) || b.members.length - a.members.length)
   const etcds = instances.filter(({ component }) => component === 'etcd')
-  const seat = (given: string, member?: EtcdMember, found?: EtcdAnswer): Seat => {
+  const stateOf = (given: string, member?: EtcdMember, found?: EtcdAnswer): MemberState => {
     const name = found?.node ?? etcds.find(({ flags }) => flags.get('name') === given)?.host.node ?? given
     const answer = found ?? answers.find(({ node }) => node === name)
-    const isAstray = main !== undefined && answer?.status !== undefined && !agree(main, answer.status)
+    const isInOtherCluster = main !== undefined && answer?.status !== undefined && !agree(main, answer.status)
     const instance = etcds.find(({ host }) => host.node === name)
-    return { name, member, answer, host: hosts.hosts.find(({ node }) => node === name), instance, isAstray }
+    return { name, member, answer, host: hosts.hosts.find(({ node }) => node === name), instance, isInOtherCluster }
   }
   const listed = (main?.members ?? []).map((member) => {
     const answer = answers.find(({ url, status }) => status?.memberId === member.id || member.clientUrls.includes(url))
-    return seat(member.name || hexId(member.id), member, answer)
+    return stateOf(member.name || hexId(member.id), member, answer)
   })
   const unlisted = answers
     .filter((answer) => !listed.some((each) => each.answer === answer))
-    .map((answer) => seat(answer.url, undefined, answer))
-  if (listed.length > 0) return [...listed, ...unlisted.filter(({ isAstray }) => isAstray)]
+    .map((answer) => stateOf(answer.url, undefined, answer))
+  if (listed.length > 0) return [...listed, ...unlisted.filter(({ isInOtherCluster }) => isInOtherCluster)]
   const silent = hosts.hosts.filter(
     ({ node, role, components }) =>
       (role === 'etcd' || components.some(({ name }) => name === 'etcd')) && !unlisted.some(({ name }) => name === node),
   )
-  return [...unlisted, ...silent.map(({ node }) => seat(node))]
+  return [...unlisted, ...silent.map(({ node }) => stateOf(node))]
 }

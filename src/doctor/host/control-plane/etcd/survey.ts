@@ -2,24 +2,19 @@
 import { posix } from 'node:path'
 import { alarmsOf } from '../../../../storage/etcd/member-client.js'
 import type { EtcdMember } from '../../../../storage/etcd/members.js'
+import { jsonIn } from '../../../parsing.js'
+import { perRun } from '../../../reads/per-run.js'
 import { clipped } from '../../../text.js'
 import type { Hosts } from '../../host.js'
 import { ifReadable } from '../../per-host.js'
-import { runPatiently } from '../../sockets.js'
-import { isUnreachable } from '../curl.js'
-import { defaultPkiDirectory } from '../expected.js'
+import { pkiDirectory } from '../../pki/roles.js'
+import { isUnreachable, runPatiently, type TimedResult } from '../../sockets.js'
 import { allInstances, type Instance, listFlag, pathOnHost } from '../instances.js'
 import { addressesOf, isLoopback, isWildcard, urlOf } from '../urls.js'
 import type { EtcdAnswer, EtcdStatus } from './answer.js'
 
-const surveys = new WeakMap<Hosts, Promise<readonly EtcdAnswer[]>>()
-
 /** Returns the answers of all known members. The members are queried once for all checks. */
-export function etcdAnswers(hosts: Hosts): Promise<readonly EtcdAnswer[]> {
-  const answers = surveys.get(hosts) ?? hosts.storeAnswers?.() ?? survey(hosts)
-  surveys.set(hosts, answers)
-  return answers
-}
+export const etcdAnswers = perRun((hosts: Hosts): Promise<readonly EtcdAnswer[]> => hosts.storeAnswers?.() ?? survey(hosts))
 
 async function survey(hosts: Hosts): Promise<readonly EtcdAnswer[]> {
   const instances = (await allInstances(hosts)).filter(({ view }) => view.canRun)
@@ -58,7 +53,7 @@ export interface ClientFiles {
 
 /** Returns the host's client certificates for etcd, the most suitable first. */
 export async function clientFilesOf(instance: Instance): Promise<readonly ClientFiles[]> {
-  const [ca = `${defaultPkiDirectory}/etcd/ca.crt`, cert, key] = (
+  const [ca = `${pkiDirectory}/etcd/ca.crt`, cert, key] = (
     instance.component === 'etcd'
       ? ['trusted-ca-file', 'peer-cert-file', 'peer-key-file']
       : ['etcd-cafile', 'etcd-certfile', 'etcd-keyfile']
@@ -69,43 +64,28 @@ export async function clientFilesOf(instance: Instance): Promise<readonly Client
   return candidates.filter((_, at) => texts[at])
 }
 
-/** Returns a curl command for each client certificate. It sends no secret, so it does not verify the member's certificate. Other checks do. */
-async function curlCommands(client: Instance, url: string, body: object): Promise<readonly ((seconds: string) => readonly string[])[]> {
-  const curl = (seconds: string) => [
-    'curl',
-    '-sSkg',
-    '--fail-early',
-    '--noproxy',
-    '*',
-    '--max-time',
-    seconds,
-    '--write-out',
-    '\\n',
-    '--data',
-    JSON.stringify(body),
-  ]
+/** Posts the body with each client certificate in turn. It sends no secret, so it leaves the member's certificate to other checks. */
+async function* post(client: Instance, url: string, paths: readonly string[], body: object): AsyncGenerator<TimedResult | undefined> {
+  const curl = ['curl', '-sSkg', '--fail-early', '--noproxy', '*']
+  const data = ['--write-out', '\\n', '--data', JSON.stringify(body)]
+  const urls = paths.map((path) => url + path)
   const files = url.startsWith('https:') ? await clientFilesOf(client) : []
-  return files.length > 0
-    ? files.map(({ cert, key }) => (seconds) => [...curl(seconds), '--cert', cert, '--key', key])
-    : [curl]
+  const logins = files.length > 0 ? files.map(({ cert, key }) => ['--cert', cert, '--key', key]) : [[]]
+  for (const login of logins)
+    yield ifReadable(runPatiently(client.view, (seconds) => [...curl, '--max-time', seconds, ...data, ...login, ...urls]))
 }
 
 /** Returns whether the member reports that it has the key. It does not read the value. */
 export async function hasKey(etcd: Instance, key: string): Promise<boolean> {
-  const url = ownUrl(etcd)
-  for (const curl of await curlCommands(etcd, url, { key: btoa(key), count_only: true })) {
-    const result = await ifReadable(runPatiently(etcd.view, (seconds) => [...curl(seconds), `${url}/v3/kv/range`]))
-    if (parsed(result?.stdout ?? '').some(({ count }) => count === '1')) return true
+  for await (const result of post(etcd, ownUrl(etcd), ['/v3/kv/range'], { key: btoa(key), count_only: true })) {
+    if (responseIn(result?.stdout ?? '')?.count === '1') return true
   }
   return false
 }
 
 async function query(client: Instance, url: string): Promise<EtcdAnswer> {
   let problem = ''
-  for (const curl of await curlCommands(client, url, {})) {
-    const result = await ifReadable(
-      runPatiently(client.view, (seconds) => [...curl(seconds), `${url}/v3/maintenance/status`, `${url}/v3/cluster/member/list`]),
-    )
+  for await (const result of post(client, url, ['/v3/maintenance/status', '/v3/cluster/member/list'], {})) {
     const status = statusIn(result?.stdout ?? '')
     if (status) return { url, status, isSlow: result?.isSlow }
     problem = result?.code === 127 ? 'curl is not installed' : clipped(result?.stderr || result?.stdout || 'no response')
@@ -125,9 +105,8 @@ interface GatewayResponse {
 }
 
 function statusIn(output: string): EtcdStatus | undefined {
-  const [{ header, leader = '0', dbSize = '0', dbSizeInUse = '0', errors = [] } = {}, { members = [] } = {}] = output
-    .split('\n')
-    .flatMap(parsed)
+  const responses = output.split('\n').flatMap((line) => responseIn(line) ?? [])
+  const [{ header, leader = '0', dbSize = '0', dbSizeInUse = '0', errors = [] } = {}, { members = [] } = {}] = responses
   if (header?.member_id === undefined) return undefined
   return {
     clusterId: header.cluster_id ?? '0',
@@ -147,10 +126,4 @@ function statusIn(output: string): EtcdStatus | undefined {
   }
 }
 
-function parsed(line: string): GatewayResponse[] {
-  try {
-    return line.startsWith('{') ? [JSON.parse(line)] : []
-  } catch {
-    return []
-  }
-}
+const responseIn = (line: string): GatewayResponse | undefined => (line.startsWith('{') ? (jsonIn(line) as GatewayResponse) : undefined)

@@ -2,8 +2,8 @@
 import type { Probe } from '../../../../api/types/core-v1.js'
 import { sh } from '../../../../base/shell-word.js'
 import { parseIp } from '../../../../api/ip.js'
+import { cannotReach } from '../../sockets.js'
 import { serverIn } from '../../worker/kubeconfig.js'
-import { cannotReach } from '../curl.js'
 import { lineOf, replaceField } from '../edits.js'
 import { listFlag, mostFrequent } from '../instances.js'
 import type { Manifest } from '../manifests.js'
@@ -67,6 +67,7 @@ export const wrongProbe: Rule = (site) => {
   const probes = probesOf(manifest)
   const problem = (name: ProbeName, field: string, from: string, to: string, why: string): Problem => ({
     what: `sets the ${field} of its ${name} to ${from}, but ${why}`,
+    mentions: [{ role: 'value', text: from }],
     remedy: `Set the ${field} of the probe to ${to}.`,
     edits: [replaceField(text, field, from, to, lineOf(text, `${name}:`))],
   })
@@ -82,20 +83,14 @@ export const wrongProbe: Rule = (site) => {
       return problem(name, 'path', path, usual?.path ?? '/healthz', `${component} does not serve that path`)
     if (component !== 'etcd' && scheme !== 'HTTPS') return problem(name, 'scheme', scheme, 'HTTPS', `${component} serves only HTTPS`)
     const usualHost = recordedEndpoint(site)?.host ?? '127.0.0.1'
-    if (
-      site.isFailing &&
-      host !== '' &&
-      host !== usualHost &&
-      !isLoopback(host) &&
-      host !== site.flags.get('advertise-address') &&
-      host !== site.flags.get('bind-address')
-    )
+    const ownHosts = ['', usualHost, site.flags.get('advertise-address'), site.flags.get('bind-address')]
+    if (site.isFailing && !isLoopback(host) && !ownHosts.includes(host))
       return problem(name, 'host', host, usualHost, `${component} listens on ${usualHost}`)
   }
   return undefined
 }
 
-/** The kubelet sends no credentials with a probe, unless the probe has a header for them. */
+/** Finds probes that --anonymous-auth=false rejects. The kubelet sends no credentials, unless the probe has a header for them. */
 export const unauthenticatedProbe: Rule = (site) => {
   if (site.component !== 'kube-apiserver' || site.flags.get('anonymous-auth') !== 'false') return undefined
   const hasCredentials = ({ httpHeaders = [] }: HttpGet) => httpHeaders.some(({ name }) => /^authorization$/i.test(name))
@@ -135,10 +130,10 @@ export const wrongAdvertiseAddress: Rule = async (site) => {
   const wrong = wrongFlag(site, 'advertise-address', `which is not an address of ${site.host.node}`, recorded.host)
   if (!site.view.canRun || parseIp(advertised) === undefined) return advertised === recorded.host ? undefined : wrong
   const addresses = await hostAddresses(site)
-  // A public address that is forwarded to the host works too.
+  // Accept a public address that is forwarded to the host.
   if (!isForeign(advertised, addresses) || !(await cannotReach(site.view, advertised, recorded.port))) return undefined
   if (advertised !== recorded.host) return wrong
-  // Many NAT gateways do not forward a host's connections to its own public address.
+  // Accept a working API server, because many NAT gateways do not forward a host's connections to its own public address.
   if (!site.isFailing && site.hosts.api) return undefined
   return {
     ...wrong,

@@ -5,6 +5,7 @@ import { resources } from '../../../../client/resources.js'
 import { selectControllers } from '../../../../controllers/names.js'
 import { ageMs } from '../../../age.js'
 import { isApproved } from '../../../checks/control-plane/signing-requests.js'
+import { named } from '../../../checks/lookups.js'
 import { controllerManagerSubjects, signerSubject } from '../../../subject.js'
 import { setFlag } from '../edits.js'
 import { expectedFlag } from '../expected.js'
@@ -32,8 +33,7 @@ export const disabledControllers: Rule = async (site) => {
   )
   const names = off.length > 4 ? `${off.slice(0, 3).join(', ')} and ${off.length - 3} more controllers` : off.join(', ')
   const leases = await listIfAllowed(site.hosts, resources.leases)
-  const leader = leases.find(({ metadata }) => metadata.namespace === 'kube-system' && metadata.name === site.component)?.spec
-    ?.holderIdentity
+  const leader = named(leases, site.component, 'kube-system')?.spec?.holderIdentity
   const isStandby = site.peers.some((peer) => leader?.startsWith(`${peer.host.node}_`) && controllersOff(peer).length === 0)
   return {
     ...wrongFlag(
@@ -105,7 +105,7 @@ export const wrongServiceRange: Rule = async (site) => {
   const ranges = listFlag(site, name)
   if (site.component !== 'kube-apiserver' || ranges.length === 0) return undefined
   const services = await listIfAllowed(site.hosts, resources.services)
-  const ip = services.find(({ metadata }) => metadata.namespace === 'default' && metadata.name === 'kubernetes')?.spec?.clusterIP
+  const ip = named(services, 'kubernetes', 'default')?.spec?.clusterIP
   if (ip === undefined || isInRanges(ip, ranges)) return undefined
   const others = [...site.peers, neighbor(site, 'kube-controller-manager')].map((other) => other?.flags.get(name))
   return rangeProblem(
@@ -116,7 +116,7 @@ export const wrongServiceRange: Rule = async (site) => {
   )
 }
 
-/** The controller manager exits when it becomes the leader and finds a node with a pod CIDR outside the range. */
+/** Finds a node with a pod CIDR outside the range, which makes the controller manager exit when it becomes the leader. */
 export const wrongClusterCidr: Rule = async (site) => {
   const ranges = listFlag(site, 'cluster-cidr')
   if (ranges.length === 0 || site.flags.get('allocate-node-cidrs') !== 'true') return undefined

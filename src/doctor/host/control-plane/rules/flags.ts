@@ -40,9 +40,10 @@ export const unknownFlag: Rule = (site) => {
     candidates.filter((each) => !flags.has(each)),
   )
   const what = `sets the unknown flag --${name}`
-  if (meant === undefined) return { ...wrongFlag(site, name, '', undefined), what, remedy: `Remove --${name}.` }
+  const mentions = [{ role: 'flag', text: name }] as const
+  if (meant === undefined) return { ...wrongFlag(site, name, '', undefined), what, mentions, remedy: `Remove --${name}.` }
   const value = text.includes(`--${name}=`) ? `=${flags.get(name)}` : ''
-  return { what, remedy: `Rename the flag to --${meant}.`, edits: [replaceText(text, `--${name}${value}`, `--${meant}${value}`)] }
+  return { what, mentions, remedy: `Rename the flag to --${meant}.`, edits: [replaceText(text, `--${name}${value}`, `--${meant}${value}`)] }
 }
 
 export const invalidValue: Rule = (site) => {
@@ -107,7 +108,7 @@ export const rejectedFlag: Rule = (site) => {
     )
     if (quoted === undefined && !(name.includes('-') ? words.has(name) : error.includes(`--${name}`))) return []
     const repaired = quoted && items.flatMap((item) => (item === quoted ? (nearestWord(item, usual) ?? []) : item)).join(',')
-    const problem = { ...wrongFlag(site, name, `which ${site.component} rejects: ${error}`, repaired || expected), mayBeInFile: true }
+    const problem = { ...wrongFlag(site, name, `which ${site.component} rejects`, repaired || expected), reason: error, mayBeInFile: true }
     const file = expected === undefined && configurationFlag.test(name) ? pathOnHost(site, site.flags.get(name) ?? '') : undefined
     return [
       file ? { ...problem, remedy: `Correct ${site.view.shown(file)}. ${site.component} reads it at its next start.`, edits: [] } : problem,

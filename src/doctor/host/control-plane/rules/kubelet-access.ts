@@ -7,14 +7,14 @@ import { expectedFlag } from '../expected.js'
 import { type Problem, type Rule, type Site, wrongFlag } from './rule.js'
 
 /** A flag that can break `kubectl logs` and `kubectl exec`, with the error that it then causes. */
-interface Suspect {
+interface SuspectFlag {
   readonly error: RegExp
   readonly problem: Problem
 }
 
 const effect = 'so logs and exec fail'
 
-function withoutClientCertificate(site: Site): Suspect | undefined {
+function withoutClientCertificate(site: Site): SuspectFlag | undefined {
   const names = ['kubelet-client-certificate', 'kubelet-client-key']
   const missing = names.filter((name) => !site.flags.has(name))
   if (missing.length === 0) return undefined
@@ -29,7 +29,7 @@ function withoutClientCertificate(site: Site): Suspect | undefined {
   }
 }
 
-function verifiesKubelets(site: Site): Suspect | undefined {
+function verifiesKubelets(site: Site): SuspectFlag | undefined {
   const name = 'kubelet-certificate-authority'
   if (!site.flags.has(name)) return undefined
   return {
@@ -37,13 +37,13 @@ function verifiesKubelets(site: Site): Suspect | undefined {
     problem: {
       ...wrongFlag(site, name, `${effect}: the kubelet's serving certificate does not pass that verification`, undefined),
       remedy: `Set serverTLSBootstrap: true in each kubelet's configuration, restart the kubelets and approve their certificate requests. To connect without verification instead, remove --${name}.`,
-      // Turning verification off is the administrator's decision.
+      // Offer no command, because turning verification off is the administrator's decision.
       edits: [],
     },
   }
 }
 
-function prefersNames(site: Site): Suspect | undefined {
+function prefersNames(site: Site): SuspectFlag | undefined {
   const name = 'kubelet-preferred-address-types'
   if (listFlag(site, name)[0] === 'InternalIP') return undefined
   return {

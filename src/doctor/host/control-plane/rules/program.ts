@@ -9,7 +9,7 @@ import { componentNames } from '../manifests.js'
 import { lineRepair } from '../syntax.js'
 import { listIfAllowed, type Rule, type Site } from './rule.js'
 
-/** The kubelet ignores a misspelled field, and with it everything that the field holds. */
+/** Finds a misspelled field. The kubelet ignores it, and with it everything that the field holds. */
 export const unknownField: Rule = ({ manifest, isFailing, defaults }) => {
   const field = manifest?.warnings.map((warning) => /unknown field (".*")/.exec(warning)?.[1]).find(Boolean)
   if (!manifest || !field || !isFailing) return undefined
@@ -23,6 +23,7 @@ export const wrongCommand: Rule = ({ manifest, component, text, isFailing }) => 
   if (!isFailing && nearestWord(posix.basename(program), componentNames) === undefined) return undefined
   return {
     what: `runs the command ${program} instead of ${component}`,
+    mentions: [{ role: 'value', text: program }],
     remedy: `Change the first item of the command to ${component}.`,
     edits: [program.startsWith('-') ? undefined : replaceText(text, program, component, lineOf(text, 'command:') - 1)],
   }

@@ -2,6 +2,7 @@
 import { ConnectionError } from '../../../../client/client.js'
 import type { KubeObject, TypedResource } from '../../../../api/object.js'
 import { StatusError } from '../../../../api/status.js'
+import type { Mention } from '../../../check.js'
 import type { Evidence } from '../../../evidence.js'
 import type { Subject } from '../../../subject.js'
 import type { Hosts } from '../../host.js'
@@ -27,6 +28,9 @@ export interface Site extends Instance {
 export interface Problem {
   /** Completes the sentence "FILE on NODE ...". */
   readonly what: string
+  /** The component's error, which follows after a colon. */
+  readonly reason?: string
+  readonly mentions?: readonly Mention[]
   readonly remedy: string
   /** The changes to the component's file that fix the problem. */
   readonly edits?: readonly Edit[]
@@ -48,6 +52,7 @@ export function wrongFlag({ flags, text, defaults }: Site, name: string, why: st
   const value = flags.get(name)
   return {
     what: `${value === undefined ? `does not set --${name}` : `sets --${name}=${value}`}, ${why}`,
+    mentions: [{ role: 'value', text: value }],
     remedy: expected === undefined ? `Correct or remove --${name}.` : `Set --${name}=${expected}.`,
     edits: expected === undefined && defaults.flags.has(name) ? [] : [setFlag(text, name, expected)],
   }

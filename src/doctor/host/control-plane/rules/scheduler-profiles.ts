@@ -1,8 +1,8 @@
 /** The rule for the profiles in the scheduler's configuration file. */
-import { parseYamlFile } from '../../../../api/codec/yaml/yaml-file.js'
-import { QuorateError } from '../../../../base/errors.js'
 import { resources } from '../../../../client/resources.js'
+import { fieldsOf } from '../../../checks/resources/fields.js'
 import { defaultScheduler } from '../../../checks/workload/unschedulable.js'
+import { yamlIn } from '../../../parsing.js'
 import { schedulerSubjects } from '../../../subject.js'
 import { podsText } from '../../../workloads.js'
 import { pathOnHost } from '../instances.js'
@@ -10,13 +10,8 @@ import { listIfAllowed, type Rule } from './rule.js'
 
 /** Returns no names for an invalid file, which the scheduler itself reports. */
 function profileNames(text: string): readonly string[] {
-  try {
-    const { profiles } = (parseYamlFile(text, 'configuration') ?? {}) as { readonly profiles?: unknown }
-    return Array.isArray(profiles) ? profiles.map((profile) => String(profile?.schedulerName ?? defaultScheduler)) : []
-  } catch (error) {
-    if (error instanceof QuorateError) return []
-    throw error
-  }
+  const { profiles } = fieldsOf(yamlIn(text))
+  return Array.isArray(profiles) ? profiles.map((profile) => String(profile?.schedulerName ?? defaultScheduler)) : []
 }
 
 /** A list of profiles replaces the default profile. Another scheduler can have that name, so the rule needs a pod that waits. */

@@ -1,7 +1,7 @@
 /** Follows each path that the cluster needs through the firewall of each host, and reports the rules that drop it. */
-import type { Check, Finding } from '../../../check.js'
+import { type Check, type Finding, withReason } from '../../../check.js'
 import { subjectText } from '../../../subject.js'
-import { grouped } from '../../../workloads.js'
+import { distinctBy, grouped } from '../../../workloads.js'
 import type { Hosts } from '../../host.js'
 import { allFindings, isVisible, unlessPartial } from '../../per-host.js'
 import { addressOf } from '../node-context.js'
@@ -82,12 +82,11 @@ async function findingOf(layout: Layout, blocks: readonly [Block, ...Block[]]): 
     ([block]) =>
       `chain ${block.drop.entry.name} does not accept ${trafficText(block)}, such as from ${endText(block.path.from)} to ${endText(block.path.to)}`,
   )
+  const affected = blocks.flatMap(({ path }) => path.about)
+  const culprit = `${culpritOf(drop)}${source ? ` (${source})` : ''}${manager ? `, which ${manager} manages` : ''}`
   return {
-    cause: `the firewall on ${node} drops ${trafficText(first)}: ${culpritOf(drop)}${source ? ` (${source})` : ''}${manager ? `, which ${manager} manages` : ''}`,
-    about: grouped(
-      blocks.flatMap(({ path }) => path.about),
-      subjectText,
-    ).map(([subject]) => subject),
+    ...withReason(`the firewall on ${node} drops ${trafficText(first)}`, culprit),
+    about: distinctBy(affected, subjectText),
     evidence: [
       ...lines.slice(0, evidenceMax),
       ...(lines.length > evidenceMax ? [`and ${lines.length - evidenceMax} more`] : []),

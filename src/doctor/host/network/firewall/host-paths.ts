@@ -1,6 +1,6 @@
 /** The paths between hosts. Except for the path to the kubelets, they come from files, so they are known while the API is down. */
-import type { Container } from '../../../../api/types/core-v1.js'
 import { joinHostPort } from '../../../../base/host-port.js'
+import { probeTargets } from '../../../checks/network/container-ports.js'
 import { componentSubject, etcdMemberSubject, machineSubject, networkSubject, processSubject } from '../../../subject.js'
 import { etcdAnswers } from '../../control-plane/etcd/survey.js'
 import { type Instance, listFlag } from '../../control-plane/instances.js'
@@ -48,16 +48,6 @@ export function apiServers(layout: Layout): readonly { readonly station: Station
     station,
     need: instanceOn(station, 'kube-apiserver')?.flags.has('egress-selector-config-file') === false ? 'always' : 'doubtful',
   }))
-}
-
-/** Returns the ports that the kubelet probes, with the host if a probe sets one. */
-export function probedPorts({ startupProbe, livenessProbe, readinessProbe, ports }: Container): readonly { host?: string; port: number }[] {
-  return [startupProbe, livenessProbe, readinessProbe].flatMap((probe) => {
-    const target = probe?.httpGet ?? probe?.tcpSocket
-    const port =
-      typeof target?.port === 'string' ? ports?.find(({ name }) => name === target.port)?.containerPort : (target ?? probe?.grpc)?.port
-    return port ? { host: target?.host, port: Number(port) } : []
-  })
 }
 
 export const apiServerToEtcd: PathSource = (layout) =>
@@ -123,7 +113,7 @@ export const clientsToApiServer: PathSource = (layout) => {
 
 export const staticPodProbes: PathSource = (layout) =>
   fromEach(layout.here.instances, ({ manifest, component, host: { node } }) => {
-    const urls = (manifest ? probedPorts(manifest.container) : []).map(({ host, port }) => host && `http://${joinHostPort(host, port)}`)
+    const urls = (manifest ? probeTargets(manifest.container) : []).map(({ host, port }) => host && `http://${joinHostPort(host, port)}`)
     return toUrls(layout, layout.here, urls, { name: `the kubelet's probes of ${component}`, about: [componentSubject(component, node)] })
   })
 

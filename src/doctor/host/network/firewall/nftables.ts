@@ -1,4 +1,5 @@
 /** Reads the filter chains from the output of `nft --json --terse list ruleset` (libnftables-json(5)). */
+import { groupBy } from '../../../../api/lists.js'
 import { isRecord } from '../../../../base/record.js'
 import { sh } from '../../../../base/shell-word.js'
 import { grouped } from '../../../workloads.js'
@@ -77,12 +78,8 @@ export async function parseNftables(
   const listings = await Promise.all(named.map(({ family, table, name }) => listSet([family, table, name])))
   const sets = listings.flatMap((listing) => (listing ? entriesIn(listing) : [])).flatMap(({ set }) => set ?? [])
   const chains = entries.flatMap(({ chain }) => (chain && isFirewall(chain) && !policyChain.test(chain.name) ? chain : []))
-  const rules = new Map(
-    grouped(
-      entries.flatMap(({ rule }) => rule ?? []),
-      (rule) => keyOf(rule, rule.chain),
-    ).map((group) => [keyOf(group[0], group[0].chain), group]),
-  )
+  const allRules = entries.flatMap(({ rule }) => rule ?? [])
+  const rules = groupBy(allRules, (rule) => keyOf(rule, rule.chain))
   return grouped(chains, (chain) => keyOf(chain)).map((group): Table => {
     const [{ family, table }] = group
     const ownSets = sets.filter((set) => keyOf(set) === keyOf(group[0]))

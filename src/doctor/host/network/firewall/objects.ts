@@ -6,14 +6,15 @@ import type { Node, Pod, Service, ServicePort } from '../../../../api/types/core
 import type { EndpointSlice } from '../../../../api/types/discovery-v1.js'
 import { messageOf } from '../../../../base/errors.js'
 import { resources } from '../../../../client/resources.js'
-import type { Webhook } from '../../../checks/control-plane/webhook-rules.js'
+import { configurationsIn, type Webhook } from '../../../checks/control-plane/webhook-rules.js'
+import { named } from '../../../checks/lookups.js'
 import { type Addon, addonsOf, needsAddons } from '../../../checks/network/addons/addons.js'
 import { clusterSettings } from '../../../checks/network/addons/cluster-settings.js'
 import { corefileOf, directivesNamed } from '../../../checks/network/addons/corefile.js'
 import { apiServerEndpoints } from '../../../checks/network/services.js'
 import { isOutOfReach } from '../../../out-of-reach.js'
 import type { Snapshot } from '../../../snapshot.js'
-import { type Subject, subjectOf } from '../../../subject.js'
+import type { Subject } from '../../../subject.js'
 import { failedRead, unreadable } from '../../view.js'
 import type { End } from './path.js'
 
@@ -65,14 +66,13 @@ export async function readObjects(api: Snapshot | undefined): Promise<Objects> {
     read(clusterSettings),
   ])
   const pods = allPods.filter((pod) => isPodActive(pod) && !pod.spec?.hostNetwork && pod.status?.podIP?.includes('.'))
-  const webhooksOf = (kind: string, objects: readonly (KubeObject & { readonly webhooks?: readonly Webhook[] })[]) =>
-    objects.flatMap((object) => (object.webhooks ?? []).map((webhook) => ({ ...webhook, configuration: subjectOf(kind, object) })))
+  const configurations = configurationsIn({ validatingWebhookConfigurations: validating, mutatingWebhookConfigurations: mutating })
   return {
     nodes: nodes.filter(needsAddons),
     pods,
     backends: backendsOf(services, slices, nodes),
     apiEndpoints,
-    webhooks: [...webhooksOf('ValidatingWebhookConfiguration', validating), ...webhooksOf('MutatingWebhookConfiguration', mutating)],
+    webhooks: configurations.flatMap(({ subject, object }) => (object.webhooks ?? []).map((each) => ({ ...each, configuration: subject }))),
     addons,
     forwarders,
     podSubnet: settings?.podSubnet?.split(',').find((cidr) => !cidr.includes(':')),
@@ -87,12 +87,11 @@ async function forwardersOf(api: Snapshot): Promise<readonly string[]> {
 }
 
 function backendsOf(services: readonly Service[], slices: readonly EndpointSlice[], nodes: readonly Node[]): readonly Backend[] {
-  const byName = new Map(services.map((service) => [`${service.metadata.namespace}/${service.metadata.name}`, service]))
   const nodeAt = new Map(
     nodes.flatMap(({ metadata, status }) => (status?.addresses ?? []).map(({ address }) => [address, metadata.name] as const)),
   )
   return slices.flatMap(({ metadata, addressType, endpoints, ports }) => {
-    const service = byName.get(`${metadata.namespace}/${metadata.labels?.['kubernetes.io/service-name']}`)
+    const service = named(services, metadata.labels?.['kubernetes.io/service-name'], metadata.namespace)
     if (!service || addressType !== 'IPv4') return []
     const ends = (endpoints ?? [])
       .filter(({ conditions }) => conditions?.ready !== false)

@@ -2,12 +2,13 @@
 import { isReady } from '../../../../api/conditions.js'
 import type { Pod } from '../../../../api/types/core-v1.js'
 import { dnsServiceSubject, usesPodCidr } from '../../../checks/network/addons/addons.js'
+import { probeTargets } from '../../../checks/network/container-ports.js'
 import { apiServiceSubject, networkSubject, specSubject, type Subject, subjectOf, subjectText } from '../../../subject.js'
 import { isLoopback } from '../../control-plane/urls.js'
 import { ifReadable } from '../../per-host.js'
 import { podAddressOf, podCidrOf } from '../node-context.js'
 import { nameserversIn } from '../resolver.js'
-import { apiServers, fromEach, probedPorts, toUrls } from './host-paths.js'
+import { apiServers, fromEach, toUrls } from './host-paths.js'
 import type { Layout, PathSource } from './layout.js'
 import type { Backend } from './objects.js'
 import type { End, Path } from './path.js'
@@ -145,14 +146,14 @@ export const upstreamDns: PathSource = async (layout) => {
   return [{ name, from: endOf(pod), to, protocol: 'udp', port: 53, need: 'optional', about: traffic(layout) }]
 }
 
-/** A pod that is ready and has never restarted shows that its probes arrive. */
+/** Returns the paths of probes. It skips a pod that is ready and has never restarted, whose probes evidently arrive. */
 export const podProbes: PathSource = ({ here, pods }) =>
   pods
     .filter((pod) => pod.spec?.nodeName === here.node)
     .filter((pod) => !isReady(pod) || pod.status?.containerStatuses?.some(({ restartCount }) => restartCount > 0))
     .flatMap((pod) =>
       (pod.spec?.containers ?? [])
-        .flatMap(probedPorts)
+        .flatMap(probeTargets)
         .filter(({ host }) => !host)
         .map(({ port }) => ({
           name: `the kubelet's probes of pods on port ${port}`,

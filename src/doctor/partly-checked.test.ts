@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { StatusError } from '../../api/status.js'
-import { examine } from '../diagnose.js'
-import { amended, gathered } from './partial-results.js'
+import { StatusError } from '../api/status.js'
+import { examine } from './diagnose.js'
+import { amended, gathered } from './partly-checked.js'
 
 const finding = { cause: 'it fails', about: [], evidence: [], remedy: 'Fix it.' }
 
