@@ -4,12 +4,14 @@ import { realClock } from '../../base/real-clock.js'
 import { openCluster } from '../../local/clusters.js'
 import { restoreDirectory, verifySnapshot } from '../../storage/embedded/restore.js'
 import { assertSnapshotOf, readSnapshot } from '../../storage/etcd/snapshot/snapshot-file.js'
+import { announceCluster } from '../local/announce-cluster.js'
 import { localContext } from '../local/context.js'
 import { terminalProgress } from '../local/progress.js'
 
 /** Verifies the snapshot, then stops, restores and starts the cluster. */
 export async function restoreLocalCluster(name: string, options: RestoreOptions): Promise<void> {
   const context = localContext()
+  announceCluster(context, { cluster: name })
   const { store } = openCluster(context, name)
   const progress = terminalProgress(context.clock, process.stdout)
   await store.restore(options, progress).finally(progress.end)

@@ -15,7 +15,7 @@ import { table } from '../../base/table.js'
 import { resources } from '../../client/resources.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { outputOption } from '../local/output.js'
-import { type AccessFlags, controlPlaneFiles, surveyOf, withAccess, withExplicitAccess } from './etcd-options.js'
+import { type AccessFlags, controlPlaneFiles, surveyOf, withAccess, withExplicitAccess, withWriteAccess } from './etcd-options.js'
 
 export function addMembers(etcd: Command): void {
   const members = withAccess(etcd.command('members').description('List the etcd members, including those that are down'))
@@ -49,7 +49,7 @@ function addMemberChanges(member: Command): void {
   withExamples(remove, [
     ['quorate etcd member remove cp-2 --delete-node', 'Remove the member and the Node of a control plane host that has failed permanently'],
   ])
-  const promote = withAccess(member.command('promote').description('Promote a learner to a voting member'))
+  const promote = withWriteAccess(member.command('promote').description('Promote a learner to a voting member'))
     .argument('<member>', 'Name or ID of the member')
     .action((target: string, flags: AccessFlags) =>
       changeMembers(surveyOf(flags), async (members, known) => {

@@ -8,6 +8,7 @@ import { realClock } from '../../base/real-clock.js'
 import { openCluster } from '../../local/clusters.js'
 import { impliedClusterName } from '../../local/context.js'
 import { listClusterNames } from '../../local/home/cluster-state.js'
+import { announceCluster } from '../local/announce-cluster.js'
 import { localContext } from '../local/context.js'
 import { listOption } from './options.js'
 
@@ -16,24 +17,42 @@ export interface AccessFlags extends EtcdAccessFlags {
 }
 
 const clusterHelp = 'Name of a local cluster created by "quorate up". Replaces --endpoints and the certificate flags'
+const impliedHelp = `${clusterHelp} (default on a host without etcd or a control plane: the only cluster, otherwise "default")`
 
-/** Adds the connection flags of a destructive command, which acts on a local cluster only if the user names it. */
-export function withExplicitAccess(command: Command, help = clusterHelp): Command {
-  return withEndpoints(command).option('-c, --cluster <name>', help)
-}
-
-/** Adds the connection flags. `-c` has the same default as in other commands, unless a flag, a variable or this host selects a store. */
+/** Adds the connection flags of a command that only reads. */
 export function withAccess(command: Command): Command {
-  const implied = '(default on a host without etcd or a control plane: the only cluster, otherwise "default")'
-  return withExplicitAccess(command, `${clusterHelp} ${implied}`).hook('preAction', () => {
-    const hasTarget = ['cluster', 'endpoints', 'cacert', 'cert', 'key'].some((key) => command.getOptionValue(key) !== undefined)
-    if (hasTarget || usesEtcd(nodeFiles())) return
-    const context = localContext()
-    if (listClusterNames(context.home).length === 0) return
-    const name = impliedClusterName(context)
+  return withConnection(command, impliedHelp).hook('preAction', () => {
+    if (!impliesCluster(command)) return
+    const name = impliedClusterName(localContext())
     console.error(`Using the local cluster "${name}". To select another one, pass -c NAME.`)
     command.setOptionValue('cluster', name)
   })
+}
+
+/** Adds the connection flags of a command that changes etcd. */
+export function withWriteAccess(command: Command): Command {
+  return withConnection(command, impliedHelp).hook('preAction', () => {
+    const { cluster } = command.opts<AccessFlags>()
+    if (cluster !== undefined || impliesCluster(command)) command.setOptionValue('cluster', announceCluster(localContext(), { cluster }))
+  })
+}
+
+/** Adds the connection flags of a destructive command, which acts on a local cluster only if the user names it. */
+export function withExplicitAccess(command: Command): Command {
+  return withConnection(command, clusterHelp).hook('preAction', () => {
+    const { cluster } = command.opts<AccessFlags>()
+    if (cluster !== undefined) announceCluster(localContext(), { cluster })
+  })
+}
+
+function withConnection(command: Command, help: string): Command {
+  return withEndpoints(command).option('-c, --cluster <name>', help)
+}
+
+/** Returns whether `-c` has the same default as in other commands. It has none if a flag, a variable or this host selects a store. */
+function impliesCluster(command: Command): boolean {
+  const hasTarget = ['cluster', 'endpoints', 'cacert', 'cert', 'key'].some((key) => command.getOptionValue(key) !== undefined)
+  return !hasTarget && !usesEtcd(nodeFiles()) && listClusterNames(localContext().home).length > 0
 }
 
 export function withEndpoints(command: Command): Command {

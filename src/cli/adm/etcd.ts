@@ -11,7 +11,7 @@ import { runNamedComponent } from '../component-command.js'
 import { outputOption } from '../local/output.js'
 import { addExternal } from './etcd-external.js'
 import { addMembers } from './etcd-members.js'
-import { type AccessFlags, bytesText, usesEmbeddedStore, surveyOf, withAccess } from './etcd-options.js'
+import { type AccessFlags, bytesText, usesEmbeddedStore, surveyOf, withAccess, withWriteAccess } from './etcd-options.js'
 import { addRejoin } from './etcd-recovery.js'
 import { addSnapshot } from './etcd-snapshot.js'
 
@@ -44,19 +44,19 @@ export function addEtcd(program: Command): void {
     .action(showHealth)
   withExamples(health, [['quorate etcd health', 'Check all members. The exit code is 1 if any member is unhealthy']])
   addMembers(etcd)
-  const defrag = withAccess(
+  const defrag = withWriteAccess(
     etcd.command('defrag').description('Defragment the members to free disk space, one at a time and the leader last'),
   ).action(runDefragment)
   withExamples(defrag, [['quorate etcd defrag', 'Defragment all members']])
   const alarm = etcd.command('alarm').description('Manage the etcd alarms that "quorate etcd status" reports')
-  const disarming = withAccess(alarm.command('disarm').description('Disarm all etcd alarms (fix their cause first)')).action(
+  const disarming = withWriteAccess(alarm.command('disarm').description('Disarm all etcd alarms (fix their cause first)')).action(
     async (flags: AccessFlags) => {
       const alarms = await disarm(surveyOf(flags))
       console.log(alarms.length === 0 ? 'no alarms are active' : alarms.map((each) => `alarm ${each.alarm} disarmed`).join('\n'))
     },
   )
   withExamples(disarming, [['quorate etcd alarm disarm', 'Accept writes again after "quorate etcd defrag" has freed space']])
-  const move = withAccess(
+  const move = withWriteAccess(
     etcd.command('move-leader').description("Transfer leadership to another member, for example before maintenance on the leader's host"),
   )
     .argument('[member]', 'Name or ID of the new leader (default: the most up-to-date follower)')

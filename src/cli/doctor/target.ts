@@ -13,7 +13,7 @@ import { restClient } from '../../client/rest-client.js'
 import type { DoctorTarget } from '../../doctor/doctor.js'
 import { localHosts } from '../../doctor/host/local-hosts.js'
 import type { KubectlTarget } from '../../doctor/kubectl.js'
-import { kubeconfigFiles } from '../../local/api/kubeconfig-merge.js'
+import { userKubeconfigs } from '../../local/api/user-kubeconfig.js'
 import { openCluster } from '../../local/clusters.js'
 import { kindApiUrl, kindContextName } from '../../local/config/kind/context-entries.js'
 import type { LocalContext } from '../../local/context.js'
@@ -38,19 +38,10 @@ export function withTargetOptions(command: Command): Command {
     .addOption(cluster.conflicts(['kubeconfig', 'context']))
 }
 
-function userKubeconfigFiles({ platform, kubeconfigVariable }: LocalContext, given: string | undefined): string[] {
-  return kubeconfigFiles({
-    given,
-    variable: kubeconfigVariable,
-    listSeparator: platform.listSeparator,
-    home: platform.kubectlHome(),
-  })
-}
-
 export async function accessOf(context: LocalContext, { cluster, kubeconfig, context: chosen }: TargetFlags): Promise<ContextAccess> {
   const asIs = (path: string) => path
   if (cluster !== undefined) return readKubeconfig((await openCluster(context, cluster).files()).paths.kubeconfig, asIs)
-  const files = userKubeconfigFiles(context, kubeconfig)
+  const files = userKubeconfigs(context, kubeconfig)
   const access = readUserKubeconfig(files, { context: chosen, env: process.env })
   if (!access)
     throw new QuorateError('KubeconfigMissing', `no kubeconfig found at ${files.join(' or ')}`, {
@@ -68,7 +59,7 @@ export async function kubectlTargetOf(
   // The user's kubeconfig may have no context for a local cluster.
   if (cluster !== undefined) return { kubeconfig: (await openCluster(context, cluster).files()).paths.kubeconfig, context: name }
   // Another shell can have another $KUBECONFIG, with a context of the same name. The flag cannot take a list of files.
-  const [file, ...others] = kubeconfig || context.kubeconfigVariable ? userKubeconfigFiles(context, kubeconfig) : []
+  const [file, ...others] = kubeconfig || context.kubeconfigVariable ? userKubeconfigs(context, kubeconfig) : []
   return { kubeconfig: file && others.length === 0 ? resolve(file) : undefined, context: name }
 }
 

@@ -13,11 +13,12 @@ import { openCluster } from '../../local/clusters.js'
 import { withKindEntries } from '../../local/config/kind/context-entries.js'
 import { exportLogs } from '../../local/logs/export-logs.js'
 import { existingClusterNames, isVanished } from '../../local/vanished.js'
+import { announceCluster } from '../local/announce-cluster.js'
 import { localContext } from '../local/context.js'
 import { loadWithProgress } from '../local/load.js'
 import { addCreate, addDelete } from './create.js'
 import { exportContext } from './export-context.js'
-import { inform, kindCommand, type KindFlags, nameOf, nameOption } from './options.js'
+import { inform, isQuiet, kindCommand, type KindFlags, nameOf, nameOption } from './options.js'
 
 interface KubeconfigFlags extends KindFlags {
   readonly internal?: true
@@ -88,6 +89,7 @@ function addLoad(kind: Command): void {
       .addOption(nameOption())
       .option('--nodes <names>', 'Accepted as in kind. Images are always loaded into every node that runs containers')
       .action(async (sources: string[], flags: KindFlags, command: Command) => {
+        if (!isQuiet(command)) announceCluster(localContext(), { cluster: nameOf(flags) })
         const images = await loadWithProgress(nameOf(flags), sources, () => isArchive)
         inform(command, `Loaded ${escapeLine(images.join(', '))}.`)
       })

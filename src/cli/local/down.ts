@@ -3,6 +3,7 @@ import { withExamples } from '../../component-base/help-examples.js'
 import { openEvenIfIncomplete, removeCluster } from '../../local/clusters.js'
 import { listClusterNames } from '../../local/home/cluster-state.js'
 import { existingText } from '../foreign-commands.js'
+import { warnIfKubectlDiffers } from './announce-cluster.js'
 import { clusterArgument, clusterOf } from './cluster-option.js'
 import { localContext } from './context.js'
 
@@ -14,6 +15,7 @@ export function addDown(program: Command): void {
     .action(async (given: string | undefined) => {
       const context = localContext()
       const name = clusterOf(context, given)
+      if (given === undefined) warnIfKubectlDiffers(context, name)
       const stopped = await openEvenIfIncomplete(context, name).down()
       console.log(
         stopped.length > 0
@@ -36,6 +38,7 @@ export function addDelete(program: Command): void {
     .action(async (given: string | undefined) => {
       const context = localContext()
       const name = clusterOf(context, given)
+      if (given === undefined) warnIfKubectlDiffers(context, name)
       const existed = await removeCluster(context, name)
       console.log(existed ? `Deleted cluster "${name}".` : `Cluster "${name}" does not exist.`)
       const others = existed ? [] : listClusterNames(context.home)

@@ -1,9 +1,10 @@
-/** The commands that only a cluster with `--runtime hosts` has. */
+/** The commands that only a lab has. */
 import type { Command } from 'commander'
 import { withExamples } from '../../component-base/help-examples.js'
 import { hostsRequired } from '../../local/capabilities.js'
 import { openCluster } from '../../local/clusters.js'
 import { commandOn } from '../../local/context.js'
+import { announceCluster, warnIfKubectlDiffers } from './announce-cluster.js'
 import { clusterOf, clusterOption } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
@@ -27,14 +28,17 @@ is the command's.`
 export function addSsh(program: Command): void {
   const command = program
     .command('ssh')
-    .description('Open a root shell on a node of a cluster created with `--runtime hosts`')
+    .description('Open a root shell on a node of a lab')
     .argument('<node>', 'Name of the node')
     .argument('[command...]', 'Command to run instead of a shell, after --')
     .addOption(clusterOption())
     .addHelpText('after', sshDetails)
     .action(async (node: string, words: string[], { cluster }: Flags) => {
       const context = localContext()
-      const local = openCluster(context, clusterOf(context, cluster))
+      const name = clusterOf(context, cluster)
+      // Both output streams belong to the node's command, so only a likely mistake adds a line.
+      if (cluster === undefined) warnIfKubectlDiffers(context, name)
+      const local = openCluster(context, name)
       if (!local.capabilities.hosts) throw hostsRequired(local.name, 'ssh')
       process.exitCode = await runShell(local.node(node), words)
     })
@@ -48,13 +52,13 @@ export function addSsh(program: Command): void {
 function addPartition(program: Command): void {
   const command = program
     .command('partition')
-    .description('Isolate nodes from the network of a cluster created with `--runtime hosts`')
+    .description('Isolate nodes from the network of a lab')
     .argument('<node...>', 'Nodes to isolate. They still reach each other, and `quorate ssh` still works')
     .addOption(clusterOption())
     .addOption(outputOption())
     .action(async (given: string[], { cluster, output }: Flags) => {
       const context = localContext()
-      const name = clusterOf(context, cluster)
+      const name = announceCluster(context, { cluster, output })
       const nodes = [...new Set(given)]
       await openCluster(context, name).partition(nodes)
       const text = `Isolated ${nodes.join(', ')}. Run \`${commandOn(name, 'heal')}\` to repair the network.`
@@ -69,12 +73,12 @@ function addPartition(program: Command): void {
 function addHeal(program: Command): void {
   const command = program
     .command('heal')
-    .description('Undo all network partitions of a cluster created with `--runtime hosts`')
+    .description('Undo all network partitions of a lab')
     .addOption(clusterOption())
     .addOption(outputOption())
     .action(async ({ cluster, output }: Flags) => {
       const context = localContext()
-      const name = clusterOf(context, cluster)
+      const name = announceCluster(context, { cluster, output })
       const healed = await openCluster(context, name).heal()
       const text = healed.length > 0 ? `Reconnected ${healed.join(', ')}.` : 'No node is partitioned.'
       console.log(output === 'json' ? JSON.stringify({ cluster: name, healed }) : text)

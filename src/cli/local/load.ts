@@ -7,7 +7,8 @@ import { openCluster } from '../../local/clusters.js'
 import { isArchive, type LoadOptions, loadSources } from '../../local/images/load-sources.js'
 import type { ReleaseRequest } from '../../local/upstream/obtain.js'
 import { aptSourceFile } from '../../manifests/host-paths.js'
-import { clusterOf, clusterOption } from './cluster-option.js'
+import { announceCluster } from './announce-cluster.js'
+import { clusterOption } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
 import { terminalProgress } from './progress.js'
@@ -22,7 +23,7 @@ interface LoadFlags {
 export function addLoad(program: Command): void {
   const load = program
     .command('load')
-    .description('Load container images into a local cluster created with `--runtime cri` or `--runtime hosts`')
+    .description('Load container images into a lab, or a cluster created with `--runtime cri`')
     .argument('[source...]', 'Name of an image in Docker or Podman, an archive from `docker save`, or - for standard input')
     .option(
       '--kubernetes-version <version>',
@@ -35,7 +36,7 @@ export function addLoad(program: Command): void {
       const isRelease = version !== undefined || directory !== undefined
       if (isRelease && sources.length > 0) load.error('error: --kubernetes-version and --kubernetes-dir cannot be combined with an image')
       if (!isRelease && sources.length === 0) load.error("error: missing required argument 'source'")
-      const of = clusterOf(localContext(), cluster)
+      const of = announceCluster(localContext(), { cluster, output })
       if (isRelease) return loadRelease(of, { version, directory }, output)
       const images = await loadWithProgress(of, sources, isArchive)
       console.log(output === 'json' ? JSON.stringify({ cluster: of, images }) : `Loaded ${escapeLine(images.join(', '))}.`)
@@ -56,7 +57,7 @@ async function loadRelease(name: string, request: ReleaseRequest, output: LoadFl
       'NotSupported',
       `cannot load a Kubernetes release into cluster "${name}": it is not a lab of the upstream distribution`,
       {
-        remedy: 'Run `quorate up NAME --runtime hosts --distribution upstream` to create one.',
+        remedy: 'Run `quorate up NAME --driver docker --distribution upstream` to create one.',
       },
     )
   const progress = terminalProgress(context.clock, process.stderr)

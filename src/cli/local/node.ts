@@ -4,7 +4,8 @@ import { zoneLabel } from '../../api/well-known.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { openCluster } from '../../local/clusters.js'
 import { controlPlaneTaint, type NodeSettings } from '../../local/config/layout/settings.js'
-import { clusterOf, clusterOption } from './cluster-option.js'
+import { announceCluster } from './announce-cluster.js'
+import { clusterOption } from './cluster-option.js'
 import { localContext } from './context.js'
 import { capacities, labels, taints, zoneName } from './layout-values.js'
 import { outputOption } from './output.js'
@@ -43,7 +44,7 @@ export function addNode(program: Command): void {
     .addOption(outputOption())
     .action(async (flags: AddFlags) => {
       const context = localContext()
-      const name = clusterOf(context, flags.cluster)
+      const name = announceCluster(context, flags)
       const progress = terminalProgress(context.clock, process.stderr)
       const role = flags.controlPlane ? 'control-plane' : 'worker'
       const added = await openCluster({ ...context, waitMs: flags.wait }, name)
@@ -66,7 +67,7 @@ export function addNode(program: Command): void {
     .addOption(outputOption())
     .action(async (removed: string, { cluster, output }: { cluster?: string; output?: 'json' }) => {
       const context = localContext()
-      const name = clusterOf(context, cluster)
+      const name = announceCluster(context, { cluster, output })
       await openCluster(context, name).removeNode(removed)
       console.log(output === 'json' ? JSON.stringify({ cluster: name, removed }) : `Removed ${removed}.`)
     })

@@ -4,7 +4,8 @@ import { withExamples } from '../../component-base/help-examples.js'
 import type { PowerVerb } from '../../local/cluster.js'
 import { openCluster } from '../../local/clusters.js'
 import { commandOn } from '../../local/context.js'
-import { clusterOf, clusterOption } from './cluster-option.js'
+import { announceCluster } from './announce-cluster.js'
+import { clusterOption } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
 import { powerZone } from './zone-power.js'
@@ -24,8 +25,8 @@ interface TargetFlags {
 const nodeOrProcess = 'Node (cp-1, worker-2) or process (store, lb, fleet)'
 const processesNote = `
 The process "store" is the embedded store, "lb" is the API load balancer, and
-"fleet" runs all simulated workers. With --runtime hosts, the only process is
-"gateway", which connects the hosts with this machine. \`quorate status\` lists
+"fleet" runs all simulated workers. In a lab, the only process is "gateway",
+which connects the hosts with this machine. \`quorate status\` lists
 the processes.`
 
 function addTargetCommand(program: Command, name: PowerVerb, { description, targets }: TargetCommand): Command {
@@ -43,7 +44,7 @@ function addTargetCommand(program: Command, name: PowerVerb, { description, targ
 async function runTargetCommand(verb: PowerVerb, target: string | undefined, { cluster, zone, output }: TargetFlags): Promise<void> {
   if ((target === undefined) === (zone === undefined)) throw needsOneTarget(verb)
   const context = localContext()
-  const of = clusterOf(context, cluster)
+  const of = announceCluster(context, { cluster, output })
   const print = (result: object, message: string): void =>
     console.log(output === 'json' ? JSON.stringify({ cluster: of, ...result, message }) : message)
   if (target !== undefined) return print({ target }, await openCluster(context, of)[verb](target))

@@ -16,7 +16,8 @@ export interface ClusterFiles {
   readonly paths: ClusterPaths
 }
 
-function userKubeconfigs({ platform, kubeconfigVariable }: LocalContext, given: string | undefined): string[] {
+/** Returns the files that kubectl reads. `given` is the value of --kubeconfig. */
+export function userKubeconfigs({ platform, kubeconfigVariable }: LocalContext, given: string | undefined): string[] {
   return kubeconfigFiles({ given, variable: kubeconfigVariable, listSeparator: platform.listSeparator, home: platform.kubectlHome() })
 }
 
