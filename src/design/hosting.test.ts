@@ -26,12 +26,17 @@ test.each(cases)('%s with %j gets %s', (purpose, given, id, reason) => {
   expect(recommendation.reasons.includes(productionWarning)).toBe(purpose === 'production')
 })
 
+test.each(cases)('%s with %j mentions the upstream distribution, except for production', (purpose, given) => {
+  const { recommendation } = adviseHosting(purpose, designCluster({ ...defaultRequirements, ...given }))
+  expect(recommendation.otherwise.some((text) => text.includes('--distribution upstream'))).toBe(purpose !== 'production')
+})
+
 test.each<[Purpose, boolean]>([
   ['learning', true],
   ['development', true],
   ['production', false],
-])('the advice for %s mentions --runtime hosts and its need for root: %s', (purpose, isMentioned) => {
+])('the advice for %s mentions a lab and the driver that needs root: %s', (purpose, isMentioned) => {
   const { recommendation, options } = adviseHosting(purpose, designCluster(defaultRequirements))
-  expect(recommendation.otherwise.some((text) => text.includes('--runtime hosts') && text.includes('root'))).toBe(isMentioned)
+  expect(recommendation.otherwise.some((text) => text.includes('--driver docker') && text.includes('root'))).toBe(isMentioned)
   expect(options.map(({ id }) => id)).toContain('quorate-up-hosts')
 })

@@ -28,11 +28,14 @@ export const productionWarning =
   'Quorate is not recommended for production. It is young, is not certified by the CNCF, and lacks some features (docs/reference/limitations.md).'
 
 const realContainers = 'To run real containers on Linux without Docker, use "quorate up --runtime cri".'
+const otherDrivers = 'Without Docker, use --driver podman, or --driver namespaces as root on Linux.'
 const realHosts =
-  'With Docker, Podman, or root on Linux, "quorate up --runtime hosts" runs several nodes with real systemd, containerd and networking on your machine. ' +
+  `For several nodes with real systemd, containerd and networking, create a lab with "quorate up --driver docker". ${otherDrivers} ` +
   'Add --no-init to run "quorate init" and "quorate join" yourself (docs/guides/labs.md).'
+const upstreamLab = '"quorate up --driver docker --distribution upstream"'
 const hostPractice =
-  'To practice installing and upgrading upstream Kubernetes, use kubeadm on VMs. "quorate provider vagrant" and "quorate provider ssh" set up a similar lab with Quorate.'
+  `To practice installing and upgrading upstream Kubernetes with kubeadm, use ${upstreamLab} (docs/guides/upstream-labs.md), or VMs. ` +
+  '"quorate provider vagrant" and "quorate provider ssh" set up VMs with Quorate\'s own components.'
 
 /** Returns the comparison of all options, and the one that fits the purpose and the design best. */
 export function adviseHosting(purpose: Purpose, design: Design): Hosting {
@@ -70,18 +73,22 @@ function forDevelopment(design: Design): Recommendation {
         `${counted(workers, 'real worker')} are a heavy load for one machine. Simulated workers are enough to test a controller at that scale.`,
         ...simulation(design),
       ],
-      otherwise: ['If your containers must run, use kind with fewer workers, or GKE, EKS or AKS at full size.'],
+      otherwise: [
+        'If your containers must run, use kind with fewer workers, or GKE, EKS or AKS at full size.',
+        'To test against the control plane of upstream Kubernetes on Linux, add --distribution upstream (docs/guides/upstream.md).',
+      ],
     }
   return {
     id: 'kind',
     reasons: [
-      'kind runs your containers on upstream Kubernetes. Quorate is an independent implementation, and it differs in places (docs/reference/limitations.md).',
+      'kind is a certified installer that runs your containers on upstream Kubernetes. By default, Quorate runs its own implementation, which differs in places (docs/reference/limitations.md).',
       `It supports several nodes${design.topology.controlPlanes > 1 ? ' and a highly available control plane' : ''} on Linux, macOS and Windows.`,
     ],
     otherwise: [
       'For fast tests of controllers and manifests, use "quorate up". To debug an operator as a local process, use "quorate up --runtime process".',
       realContainers,
-      'To test real containers under node failures and network partitions, use "quorate up --runtime hosts". It needs Docker, Podman, or root on Linux.',
+      `To test real containers under node failures and network partitions, create a lab with "quorate up --driver docker". ${otherDrivers}`,
+      `To run those tests on upstream Kubernetes, use ${upstreamLab}. --kubernetes-version selects the release (docs/guides/upstream-labs.md).`,
     ],
   }
 }

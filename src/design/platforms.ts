@@ -37,10 +37,17 @@ export const platforms = [
   },
   {
     id: 'quorate-up-hosts',
-    name: 'quorate up --runtime hosts',
+    name: 'quorate up --driver docker',
     category: 'local',
     strength: 'real systemd, containerd, init and join; no VMs',
     drawback: 'needs Docker, Podman or root; one shared kernel',
+  },
+  {
+    id: 'quorate-up-upstream',
+    name: 'quorate up --distribution upstream',
+    category: 'local',
+    strength: 'official Kubernetes binaries, also in a lab',
+    drawback: 'downloads a release; needs Linux or a lab',
   },
   // kind documentation: home page and README.
   {
