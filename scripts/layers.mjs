@@ -96,8 +96,8 @@ for (const file of files(src)) {
       problems.push(`${from}: imports the yaml package; use parseYamlFile or writeYaml from api/codec/yaml`)
     if (!target.startsWith('.')) continue
     const to = inSource(join(dirname(file), target)).replace(/\.js$/, '.ts')
-    // Type-only imports count toward cycles too, because neither file of a cycle can be understood alone.
-    if (!isDynamic) edges.push(to)
+    // Type-only and dynamic imports count toward cycles too, because neither file of a cycle can be understood alone.
+    if (!(from === componentTable && isDynamic)) edges.push(to)
     const toFolder = to.split('/')[0]
     if (providerOf(to) && providerOf(to) !== providerOf(from) && !isTest && !providerUsers.has(from))
       problems.push(`${from}: imports ${to}, which is private to its provider; use LocalCluster from local/cluster.ts`)

@@ -4,6 +4,7 @@
  */
 import type { Command } from 'commander'
 import { componentPurposes } from '../component-base/components/mains.js'
+import { componentsHeading, mainHeading } from './help-headings.js'
 
 export interface Commands {
   /** The names of the commands that the loaded function adds. */
@@ -82,9 +83,6 @@ const others: readonly Commands[] = [
   { names: ['completion', 'complete'], load: async () => (await import('./completion/completion.js')).addCompletion },
   { names: ['help'], load: async () => (await import('./help.js')).addHelp },
 ]
-
-export const mainHeading = 'Main commands:'
-export const componentsHeading = 'Cluster components:'
 
 /** The commands by the heading of their group. */
 export const commandGroups: Readonly<Record<string, readonly Commands[]>> = {

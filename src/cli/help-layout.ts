@@ -2,7 +2,7 @@
 import { type Command, Help, type HelpConfiguration } from 'commander'
 import { wrapText } from '../base/wrap-text.js'
 import { helpWidth } from '../component-base/help-examples.js'
-import { componentsHeading, mainHeading } from './commands.js'
+import { componentsHeading, mainHeading } from './help-headings.js'
 
 const termWidthMax = 28
 
@@ -23,6 +23,8 @@ export function overview(program: Command): string {
     `Usage: quorate ${program.usage()}`,
     '',
     ...wrapText(program.description(), helpWidth),
+    clusterKinds(),
+    'Modify them with flags such as --workers, --etcd and --kubernetes-version.',
     '',
     groupText(program, mainHeading),
     '',
@@ -38,6 +40,15 @@ export function overview(program: Command): string {
     ]),
     '',
   ].join('\n')
+}
+
+/** Returns the table of the three kinds of cluster, which is the first choice that a user makes. */
+export function clusterKinds(): string {
+  return twoColumns([
+    ['quorate up', 'Simulated: for speed or scale; pods run no code'],
+    ['quorate up --driver docker', 'In containers: a lab with real pods and hosts'],
+    ['quorate up --from CONTEXT', "A copy of yours: your cluster's objects, simulated"],
+  ])
 }
 
 /** Returns the text of `quorate help TOPIC`, or undefined if there is no such topic. */

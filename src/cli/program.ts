@@ -19,9 +19,7 @@ export function programFor([name = '']: readonly string[]): Promise<Command> {
 /** Returns the root command. Parsing throws a CommanderError instead of exiting, so the caller chooses the exit code. */
 export async function createProgram(groups: Readonly<Record<string, readonly Commands[]>> = commandGroups): Promise<Command> {
   const program = new Command('quorate')
-    .description(
-      'Create and manage highly available, Kubernetes-compatible clusters. Start with "quorate up", then use kubectl. Pods are simulated by default: to run real containers, use "quorate up --driver docker", or "quorate up --runtime cri" on Linux.',
-    )
+    .description('Create highly available, Kubernetes-compatible clusters, simulated by default:')
     .version(packageVersion, '--version', 'Print the Quorate version')
     .helpOption('-h, --help', 'Show help for this command')
     // Without this, a command would consume a subcommand's flag that has the same name as one of its own.

@@ -1,14 +1,8 @@
 import { type Command, Option } from 'commander'
 import { withExamples } from '../../component-base/help-examples.js'
-import type { TargetFlags } from '../doctor/target.js'
 import { outputOption } from '../local/output.js'
 import { portNumber } from '../local/values.js'
-
-export interface DashboardFlags extends TargetFlags {
-  readonly port?: number
-  readonly open: boolean
-  readonly output?: 'json'
-}
+import type { DashboardFlags } from './run.js'
 
 const details = `
 On a cluster of \`quorate up\`, the page can also fail nodes and run drills, and

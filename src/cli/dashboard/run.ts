@@ -5,9 +5,15 @@ import { escapeLine } from '../../base/terminal-text.js'
 import { LiveCluster } from '../../dashboard/live-cluster.js'
 import { readAssets } from '../../dashboard/server/assets.js'
 import { serveDashboard } from '../../dashboard/server/server.js'
+import type { TargetFlags } from '../doctor/target.js'
 import { localContext } from '../local/context.js'
-import type { DashboardFlags } from './dashboard.js'
 import { openSource } from './source.js'
+
+export interface DashboardFlags extends TargetFlags {
+  readonly port?: number
+  readonly open: boolean
+  readonly output?: 'json'
+}
 
 /** Serves the dashboard until the user interrupts it. */
 export async function runDashboard(flags: DashboardFlags): Promise<void> {

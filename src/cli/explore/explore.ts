@@ -2,14 +2,7 @@ import { type Command, Option } from 'commander'
 import { withExamples } from '../../component-base/help-examples.js'
 import { outputOption } from '../local/output.js'
 import { duration } from '../local/values.js'
-
-export interface ExploreFlags {
-  readonly quiet: number
-  readonly patience: number
-  readonly all?: true
-  readonly plan: string
-  readonly output?: 'json'
-}
+import type { ExploreFlags } from './run.js'
 
 const details = `
 Each run gets a new cluster in this process. The operator must use the

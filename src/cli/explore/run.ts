@@ -10,7 +10,14 @@ import { escapeLine } from '../../base/terminal-text.js'
 import { type Exploration, explore, faultText, planOf } from '../../explore/explore.js'
 import { readScenario } from '../../explore/scenario.js'
 import { terminalProgress } from '../local/progress.js'
-import type { ExploreFlags } from './explore.js'
+
+export interface ExploreFlags {
+  readonly quiet: number
+  readonly patience: number
+  readonly all?: true
+  readonly plan: string
+  readonly output?: 'json'
+}
 
 const linesMax = 10
 
