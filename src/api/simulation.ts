@@ -9,11 +9,12 @@ export const permissiveSimulation = 'permissive-simulation'
 export const simulatedLoadBalancerCidr = '172.19.0.0/16'
 
 /** The next step for a user who expected a simulated container to run code. */
-export const realContainersAdvice = 'To run real containers, create the cluster with "quorate up --runtime cri".'
+export const realContainersAdvice =
+  'To run real containers, create the cluster with "quorate up --driver docker" (or --runtime cri on Linux).'
 
 /** The next steps for a user whose installation is blocked by a simulated pod. */
 export const blockedBySimulationAdvice =
-  'Alternatively, create the cluster with "quorate up --runtime cri" to run real containers, or with "quorate up --permissive" to skip this check.'
+  'Alternatively, create the cluster with "quorate up --driver docker" (or --runtime cri on Linux) to run real containers, or with "quorate up --permissive" to skip this check.'
 
 /** Returns whether a message from the API server attributes a failed call to the simulation. */
 export function blamesSimulation(message: string): boolean {

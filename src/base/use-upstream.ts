@@ -3,6 +3,6 @@
  * period. Upstream's node components run only in labs.
  */
 export function useUpstream(component = 'control plane'): string {
-  const where = component === 'kubelet' || component === 'kube-proxy' ? 'a lab (--runtime hosts)' : 'a local cluster or envtest'
+  const where = component === 'kubelet' || component === 'kube-proxy' ? 'a lab (--driver docker)' : 'a local cluster or envtest'
   return `To run Kubernetes' own ${component} in ${where}, use --distribution upstream`
 }

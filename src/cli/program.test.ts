@@ -77,6 +77,29 @@ test('the overview is short, and names every command that the components topic d
   expect(overview).not.toContain('kubelet')
 })
 
+test('the overview and the help of up begin with the three kinds of cluster, and then the modifiers', async () => {
+  const program = await createProgram()
+  const up = printedHelp(program.commands[0] as Command)
+  const kinds = /quorate up {2}.*\n +quorate up --driver docker .*\n +quorate up --from CONTEXT .*\n+Modif/
+  expect(printedHelp(program)).toMatch(kinds)
+  expect(up).toMatch(kinds)
+
+  const basicFlags = up.slice(0, up.indexOf('Advanced flags')).match(/(?<=^ {2}--)\S+/gm)
+  expect(basicFlags).toEqual(['driver', 'from', 'control-planes', 'workers', 'zones', 'etcd', 'config', 'kubernetes-version'])
+})
+
+test.each([
+  ['docker', /Did you mean --driver docker\?$/],
+  ['Podman', /Did you mean --driver podman\?$/],
+  ['namespaces', /Did you mean --driver namespaces\?$/],
+  ['lab', /Did you mean --driver docker\?$/],
+  ['containerd', /Did you mean --driver docker or --runtime cri/],
+  ['wasm', /hosts\.$/],
+])('up rejects --runtime %s, and suggests a flag if one fits', async (value, message) => {
+  const [up] = (await programFor(['up'])).commands
+  expect(() => up?.configureOutput({ writeErr() {} }).parseOptions(['--runtime', value])).toThrow(message)
+})
+
 test.each([
   ['1', /pods, services, compact\. Did you mean --control-planes 1\?$/],
   ['units', /pods, services, compact\.$/],

@@ -9,7 +9,7 @@ export const runsOnOf = ({ runsOn }: Drill): RunsOn => runsOn ?? 'simulated'
 /** Returns the reason why the drill cannot run on this cluster, or undefined if it can. */
 export function whyUnfit(drill: Drill, cluster: LocalCluster): string | undefined {
   const runsOn = runsOnOf(drill)
-  if (runsOn === 'hosts' && !cluster.capabilities.hosts) return 'it needs a cluster with --runtime hosts'
+  if (runsOn === 'hosts' && !cluster.capabilities.hosts) return 'it needs a lab'
   if (runsOn === 'simulated' && !cluster.capabilities.simulatedWorkers) return 'it needs simulated workers'
   if (runsOn === 'hosts' && cluster.state.settings?.compact)
     return 'it needs nodes with separate components, and the lab was created with --control-plane compact'
@@ -33,7 +33,7 @@ function mountInTheWay({ nodes }: LocalCluster): string | undefined {
 /** Returns the command that creates a cluster on which the drill can run. */
 export function upCommandFor(drill: Drill): string {
   const flags = [
-    runsOnOf(drill) === 'hosts' && '--runtime hosts',
+    runsOnOf(drill) === 'hosts' && '--driver docker',
     drill.needsEmptyHosts && '--no-init',
     drill.controlPlane === 'services' && '--control-plane services',
     drill.upFlags,

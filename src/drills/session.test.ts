@@ -54,7 +54,7 @@ test('an existing namespace is left alone', async () => {
 test('a drill that needs hosts is rejected with the command that creates a lab', async () => {
   await expect(startDrill(session, storefinder)).rejects.toMatchObject({
     code: 'DrillUnfit',
-    remedy: expect.stringContaining('`quorate up NAME --runtime hosts`'),
+    remedy: expect.stringContaining('`quorate up NAME --driver docker`'),
   })
 })
 

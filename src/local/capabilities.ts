@@ -57,14 +57,14 @@ export const capabilitiesOf: Readonly<Record<Runtime, Capabilities>> = {
 
 /** Returns the error for a command that a cluster without hosts cannot run. */
 export function hostsRequired(name: string, command: string): QuorateError {
-  return new QuorateError('NotSupported', `\`quorate ${command}\` needs nodes that are hosts, and cluster "${name}" has none`, {
-    remedy: 'To create such a cluster, run `quorate up NAME --driver docker`, or `quorate up NAME --runtime hosts` as root on Linux.',
+  return new QuorateError('NotSupported', `\`quorate ${command}\` needs a lab, and cluster "${name}" is not one`, {
+    remedy: 'To create a lab, run `quorate up NAME --driver docker`, or `quorate up NAME --driver namespaces` as root on Linux.',
   })
 }
 
 /** Returns the error for a command that the user has to run on a host of the cluster. */
 export function onlyOnHosts(name: string, node = 'cp-1'): QuorateError {
-  return new QuorateError('NotSupported', `this command cannot act on cluster "${name}", whose nodes are hosts`, {
+  return new QuorateError('NotSupported', `this command cannot act on the lab "${name}" from outside`, {
     remedy: `Open a shell with \`quorate ssh ${node} -c ${name}\`, and run the command there without naming the cluster.`,
   })
 }

@@ -30,7 +30,7 @@ export async function chooseDriver(
   const { runtime, hostRoot } = flags
   const isOtherRuntime = runtime !== undefined && runtime !== 'hosts'
   if (flags.driver && isOtherRuntime)
-    throw new QuorateError('BadUsage', `--driver conflicts with --runtime ${runtime}, because it implies --runtime hosts`, {
+    throw new QuorateError('BadUsage', `--driver conflicts with --runtime ${runtime}, because it creates a lab`, {
       remedy: 'Omit one of the flags.',
     })
   let { driver } = flags

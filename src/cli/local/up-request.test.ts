@@ -87,7 +87,7 @@ it.each(['dual', 'ipv6'])('gives --runtime process IPv4 for a file with ipFamily
 })
 
 it.each([
-  [{ runtime: 'cri' }, 'works only with --runtime hosts'],
+  [{ runtime: 'cri' }, 'works only in a lab'],
   [{ driver: 'docker', init: false }, 'has no effect if you run init and join yourself'],
   [{ driver: 'docker', kubernetesVersion: '1.34' }, "needs Quorate's own API server"],
 ])('rejects --control-plane compact with %j', async (flags, problem) => {

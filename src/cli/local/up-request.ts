@@ -230,10 +230,10 @@ function checkCombination(flags: UpFlags, { kubeadm, simulatedWorkers, faultRule
   const ofInit = { '--no-pod-network': flags.podNetwork === false ? true : undefined, '--control-plane': flags.controlPlane }
   const ofHosts = { ...ofInit, '--offline': flags.offline, '--no-init': flags.init ? undefined : true, '--host-root': flags.hostRoot }
   const counts = { '--control-planes': flags.controlPlanes, '--workers': flags.workers }
-  if (!kubeadm) reject(firstOf(ofHosts), 'works only with --runtime hosts', 'Add --runtime hosts')
+  if (!kubeadm) reject(firstOf(ofHosts), 'works only in a lab', 'Create one with --driver docker')
   if (!simulatedWorkers)
-    reject(flags.permissive && '--permissive', 'has no effect with --runtime hosts, which simulates no pods', 'Omit --runtime')
-  if (!faultRules) reject(flags.faults && '--faults', 'is not available in a cluster that `quorate init` builds', 'Omit --runtime')
+    reject(flags.permissive && '--permissive', 'has no effect in a lab, which simulates no pods', 'Create a simulated cluster')
+  if (!faultRules) reject(flags.faults && '--faults', 'is not available in a lab', 'Create a simulated cluster')
   const ipFamily = flags.ipFamily && flags.ipFamily !== 'ipv4' ? `--ip-family ${flags.ipFamily}` : undefined
   if (!ipv6) reject(ipFamily, "is not available with --runtime process, whose pods use this machine's network", 'Use --runtime cri')
   if (!containers) reject(firstOf(registries), 'needs nodes that pull images', 'Add --runtime cri')

@@ -1,4 +1,4 @@
-import { type Command, InvalidArgumentError, Option } from 'commander'
+import { type Command, Option } from 'commander'
 import { clusterIpFamilies } from '../../api/ip-families.js'
 import { pathArgument, sh } from '../../base/shell-word.js'
 import { escapeLine } from '../../base/terminal-text.js'
@@ -6,12 +6,14 @@ import { withExamples } from '../../component-base/help-examples.js'
 import { runtimes } from '../../local/capabilities.js'
 import { upCluster } from '../../local/clusters.js'
 import { createMountSource } from '../../local/config/kind/mounts.js'
+import type { IgnoredField } from '../../local/config/kind/review.js'
 import { driverKinds } from '../../local/config/options.js'
 import { defaultClusterName } from '../../local/context.js'
 import { storeKinds, apiUrl, contextName } from '../../local/home/cluster-state.js'
 import type { UpOutcome } from '../../local/providers/provider.js'
 import { distributionOf } from '../../local/status/distribution.js'
 import { obtainRelease } from '../../local/upstream/obtain.js'
+import { clusterKinds } from '../help-layout.js'
 import { repeated } from '../repeated-flag.js'
 import { localContext } from './context.js'
 import { withDistributionOptions } from './distribution-options.js'
@@ -20,23 +22,46 @@ import { registryAddress, registryMirrors, zoneList } from './layout-values.js'
 import { outputOption } from './output.js'
 import { silentProgress, terminalProgress } from './progress.js'
 import { type KindFile, readKindFile, type UpFlags, type UpRequest, upRequest } from './up-request.js'
-import { portNumber, waitOption, wholeNumber } from './values.js'
+import { portNumber, waitOption, wholeNumber, withChoices } from './values.js'
+
+const description = `Create or start a local cluster. There are three kinds:
+
+${clusterKinds()}
+
+Modifiers change its size, store and version. A copy always uses Quorate's own
+store and version. Most clusters need none of the advanced flags.`
+
+const modifiersHeading = 'Modifiers:'
 
 const details = `
 If the cluster already exists, this command starts any stopped processes and
-renews certificates that have expired or expire within 30 days. With --runtime
-hosts, renew certificates on the nodes, as in a cluster on real hosts.`
+renews certificates that have expired or expire within 30 days. In a lab, renew
+certificates on the nodes, as in a cluster on real hosts.`
 
 export function addUp(program: Command): void {
   const command = program
     .command('up')
-    .description('Create or start a local cluster')
+    .summary('Create or start a local cluster')
+    .description(description)
     .argument('[cluster]', 'Name of the cluster', defaultClusterName)
-    .optionsGroup('Cluster layout:')
+    .optionsGroup('Kind of cluster:')
+    .addOption(
+      new Option(
+        '--driver <driver>',
+        'Create a lab, whose nodes are hosts with systemd and containerd. They are containers of Docker or Podman, ' +
+          'or namespaces of this machine, which need Linux and root (default: $QUORATE_DRIVER)',
+      ).choices(driverKinds),
+    )
+    .option(
+      '--from <source>',
+      'Create a simulated copy of a file, directory, archive or - for standard input (can be repeated), or else of a kubeconfig context',
+      repeated,
+    )
+    .optionsGroup(modifiersHeading)
     .option('--control-planes <count>', 'Number of control plane nodes: 1, 3, 5, 7 or 9 (default: 3)', wholeNumber)
     .option(
       '--workers <count>',
-      'Number of workers, which are simulated unless --runtime is hosts (default: 2, or 0 if --runtime is cri or process)',
+      'Number of workers, which are simulated except in a lab (default: 2, or 0 if --runtime is cri or process)',
       wholeNumber,
     )
     .option('--zones <zones>', 'Number or comma-separated names of the zones to spread the nodes over', zoneList)
@@ -44,56 +69,37 @@ export function addUp(program: Command): void {
       new Option(
         '--etcd <kind>',
         'Store for cluster data. "embedded" is Quorate\'s single-process store, "stacked" runs an etcd member on each control plane node, ' +
-          'and "external" runs three separate etcd members. The last two need etcd on your PATH, unless --distribution is upstream (default: embedded, or stacked for hosts and upstream)',
+          'and "external" runs three separate etcd members. The last two need etcd on your PATH, unless --distribution is upstream (default: embedded, or stacked for labs and upstream)',
       ).choices([...storeKinds]),
     )
-    .addOption(
-      new Option(
-        '--ip-family <family>',
-        'IP family of nodes, pods and Services. "dual" gives them both IPv4 and IPv6 addresses (default: ipv4)',
-      ).choices(clusterIpFamilies),
-    )
     .option('--config <file>', 'kind configuration file that describes the cluster, or - for standard input')
-    .option(
-      '--from <source>',
-      'Source of a simulated copy: a file, directory, archive or - for standard input (can be repeated), or else a kubeconfig context',
-      repeated,
-    )
-    .optionsGroup('Pods and images:')
-    .addOption(
-      new Option(
-        '--runtime <kind>',
-        'Runtime for pods. "sim" simulates them, "cri" adds a node that runs real containers with containerd (Linux only, root is optional), ' +
-          '"process" adds a node that runs each container\'s command as a local process, ' +
-          'and "hosts" makes every node a host with systemd and containerd, built by init and join (see --driver) (default: sim)',
-      ).choices(runtimes),
-    )
+    .optionsGroup('Advanced flags for pods and images:')
+    .addOption(runtimeOption())
     .option(
       '--permissive',
       'Let charts install on simulated pods: skip their webhooks, and start them although a Secret or ConfigMap is missing',
     )
     .option(
       '--registry <host:port>',
-      'With --runtime cri or hosts, a registry with plain HTTP that the nodes pull from, such as localhost:5001',
+      'In a lab or with --runtime cri, a registry with plain HTTP that the nodes pull from, such as localhost:5001',
       registryAddress,
     )
     .option(
       '--registry-mirror <[registry=]url>',
-      'With --runtime cri or hosts, a mirror of docker.io or of the named registry. Can be repeated',
+      'In a lab or with --runtime cri, a mirror of docker.io or of the named registry. Can be repeated',
       registryMirrors,
     )
-    .optionsGroup('API access:')
+    .optionsGroup('Advanced flags for the network and the API:')
+    .addOption(
+      new Option(
+        '--ip-family <family>',
+        'IP family of nodes, pods and Services. "dual" gives them both IPv4 and IPv6 addresses (default: ipv4)',
+      ).choices(clusterIpFamilies),
+    )
     .option('--api-port <port>', 'Port of the Kubernetes API on 127.0.0.1, or 0 to choose a free port (default: 0)', portNumber)
     .option('--kubeconfig <file>', 'Kubeconfig file to add the context to (default: $KUBECONFIG or ~/.kube/config)')
     .option('--faults', 'Serve the FaultRule resource, with which tests make API requests fail')
-    .optionsGroup('Labs:')
-    .addOption(
-      new Option(
-        '--driver <driver>',
-        'Create a lab (--runtime hosts) whose hosts are containers of Docker or Podman, or namespaces of this machine, which need Linux and root ' +
-          '(default: $QUORATE_DRIVER, or with --runtime hosts the first of namespaces, docker and podman that works)',
-      ).choices(driverKinds),
-    )
+    .optionsGroup('Advanced flags for labs:')
     .option('--node-image <image>', 'With Docker or Podman, a prebuilt node image to use instead of building one')
     .option('--subnet <cidr>', 'With Docker or Podman, the /24 network of the hosts (default: a free one in 10.89.0.0/16)', labSubnet)
     .option(
@@ -101,11 +107,11 @@ export function addUp(program: Command): void {
       "With Docker or Podman, let pods have the SYS_MODULE capability, with which they can load code into the kernel of the engine's machine",
     )
     .addOption(controlPlaneOption())
-    .option('--no-init', 'With --runtime hosts, leave the hosts prepared but empty, so that you can run init and join yourself')
-    .option('--no-pod-network', 'With --runtime hosts, leave out the built-in pod network, so that you can install another one')
-    .option('--offline', 'With --runtime hosts, give the hosts no outbound network access, not even to pull images')
-    .option('--host-root <dir>', "With --runtime hosts and --no-init, boot the hosts from this Linux distribution's root directory")
-  withDistributionOptions(command.optionsGroup('Upstream Kubernetes:'))
+    .option('--no-init', 'Leave the hosts prepared but empty, so that you can run init and join yourself')
+    .option('--no-pod-network', 'Leave out the built-in pod network, so that you can install another one')
+    .option('--offline', 'Block all outbound network access of the hosts, even to pull images')
+    .option('--host-root <dir>', "With --no-init, boot the hosts from this Linux distribution's root directory")
+  withDistributionOptions(command.optionsGroup('Advanced flags for upstream Kubernetes:'), modifiersHeading)
     .optionsGroup('Options:')
     .addOption(waitOption('Maximum time without progress while waiting for all nodes to be Ready, or 0 to wait only for the control plane'))
     .addOption(outputOption())
@@ -114,38 +120,42 @@ export function addUp(program: Command): void {
       runUp(args.length > 0 ? name : undefined, flags, flags.config === undefined ? undefined : readKindFile(flags.config)),
     )
   withExamples(command, [
-    ['quorate up', 'Create a cluster with three control plane nodes and two simulated workers'],
-    ['quorate up dev --control-planes 1', 'Create a small cluster named "dev", with the context quorate-dev'],
-    ['quorate up big --workers 1000', 'Simulate 1,000 workers'],
+    ['quorate up', 'Create a simulated cluster with three control plane nodes and two workers'],
+    ['quorate up lab --driver docker', 'Create a lab in Docker, with the context quorate-lab'],
+    ['quorate up copy --from prod', 'Create a simulated copy of the cluster of the context "prod"'],
+    ['quorate up big --workers 1000 --zones 3', 'Simulate 1,000 workers in zone-a, zone-b and zone-c'],
     ['quorate up --etcd stacked', 'Replicate the data with an etcd member on each control plane node'],
     ['quorate up --kubernetes-version 1.34', 'Download Kubernetes 1.34 and run its own control plane'],
-    ['quorate up --driver docker', 'Run real containers, on nodes in Docker'],
+    ['quorate up --config kind.yaml', 'Create the cluster that a kind configuration describes'],
     ['quorate up --driver docker --control-plane compact --control-planes 1 --workers 0', 'Start one compact node in Docker'],
     ['quorate up --runtime cri', 'Run real containers on Linux, without Docker'],
-    ['quorate up --permissive', 'Install Helm charts on simulated pods'],
-    ['quorate up --zones 3', 'Spread the nodes over zone-a, zone-b and zone-c'],
-    ['quorate up --ip-family dual', 'Create a dual-stack cluster, with both IPv4 and IPv6 addresses'],
-    ['quorate up --config kind.yaml', 'Create the cluster that a kind configuration describes'],
-    ['quorate up copy --from prod', 'Create a simulated copy of the cluster of the context "prod"'],
-    ['quorate up lab --runtime hosts', 'Build a kubeadm-style cluster whose nodes are hosts with systemd'],
-    ['quorate up --api-port 6443 -o json', 'Use a fixed API port and print the result as JSON'],
   ])
+}
+
+/** Returns --runtime. Other tools use that word for a container engine or a container runtime. */
+function runtimeOption(): Option {
+  const option = new Option(
+    '--runtime <kind>',
+    'Runtime for pods. "sim" simulates them, "cri" adds a node that runs real containers with containerd (Linux only, root is optional), ' +
+      '"process" adds a node that runs each container\'s command as a local process, ' +
+      'and "hosts" creates a lab with the first of the drivers namespaces, docker and podman that works (default: sim)',
+  )
+  return withChoices(option, runtimes, (value) => {
+    if (driverKinds.some((driver) => driver === value)) return `--driver ${value}`
+    if (['lab', 'kind', 'container', 'containers'].includes(value)) return '--driver docker'
+    if (['containerd', 'cri-o', 'crio'].includes(value)) return '--driver docker or --runtime cri, which both run containerd'
+    return undefined
+  })
 }
 
 /** Returns --control-plane. A number as its value is most likely a typo of --control-planes. */
 function controlPlaneOption(): Option {
-  const kinds = ['pods', 'services', 'compact']
-  return new Option(
+  const option = new Option(
     '--control-plane <kind>',
-    'With --runtime hosts, how the API server, controller manager, scheduler and kube-proxy run: as pods, as systemd services, ' +
+    'How the API server, controller manager, scheduler and kube-proxy run: as pods, as systemd services, ' +
       'or in the process of the kubelet ("compact"), which starts fastest (default: pods)',
   )
-    .choices(kinds)
-    .argParser((value) => {
-      if (kinds.includes(value)) return value
-      const suggestion = /^\d+$/.test(value) ? ` Did you mean --control-planes ${value}?` : ''
-      throw new InvalidArgumentError(`Allowed choices are ${kinds.join(', ')}.${suggestion}`)
-    })
+  return withChoices(option, ['pods', 'services', 'compact'], (value) => (/^\d+$/.test(value) ? `--control-planes ${value}` : undefined))
 }
 
 async function runUp(name: string | undefined, flags: UpFlags, file: KindFile | undefined): Promise<void> {
@@ -185,10 +195,7 @@ export async function startCluster(
       ? await upRequest(context, name, flags, file, work)
       : await (await import('./up-from.js')).copyRequest(context, name, flags, work)
     progress.end()
-    for (const { field, reason } of ignored) console.error(escapeLine(`Warning: ${field} is not honored: ${reason.replace(/\.$/, '')}.`))
-    const apiAddress = requested.layout?.settings?.apiAddress
-    if (apiAddress && apiAddress !== '::1' && !apiAddress.startsWith('127.'))
-      console.error(`Warning: networking.apiServerAddress publishes the API on ${apiAddress}, where other machines may reach it.`)
+    warnIgnored(ignored)
     const release = requested.layout?.settings?.upstream
     if (release) await obtainRelease(context, release, binaries, work)
     for (const directory of missingDirectories) {
@@ -196,14 +203,31 @@ export async function startCluster(
       console.error(escapeLine(`Created the empty directory ${directory} for extraMounts.`))
     }
     const outcome = await upCluster(context, { ...requested, ...work })
+    progress.end()
+    const dropped = reportApiAddress(requested.layout?.settings?.apiAddress, outcome.cluster.state.settings?.apiAddress)
     const ready = outcome.hasKubeconfig ? `${readyText(requested.name, flags)}\n` : ''
-    return { ...outcome, text: ready + outcome.note, ignored, applied }
+    return { ...outcome, text: ready + outcome.note, ignored: [...ignored, ...dropped], applied }
   } finally {
     progress.end()
     process.off('SIGINT', interrupt)
     process.off('SIGTERM', interrupt)
     if (interrupted.signal.aborted) process.exitCode = 130
   }
+}
+
+function warnIgnored(fields: readonly IgnoredField[]): void {
+  for (const { field, reason } of fields) console.error(escapeLine(`Warning: ${field} is not honored: ${reason.replace(/\.$/, '')}.`))
+}
+
+/** Warns if the API is exposed, or if it does not use the requested address. In the second case, it returns the ignored field. */
+function reportApiAddress(requested: string | undefined, used: string | undefined): IgnoredField[] {
+  const field = 'networking.apiServerAddress'
+  if (used && used !== '::1' && !used.startsWith('127.'))
+    console.error(`Warning: ${field} publishes the API on ${used}, where other machines may reach it.`)
+  if (!requested || used) return []
+  const ignored = [{ field, reason: `the engine cannot listen on ${requested}, so the API uses 127.0.0.1` }]
+  warnIgnored(ignored)
+  return ignored
 }
 
 function outcomeJson({ cluster: { state, paths }, created, started, renewed, nodes, ignored, applied }: Outcome): string {

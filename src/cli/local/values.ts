@@ -26,6 +26,15 @@ export function duration(text: string): number {
   return ms
 }
 
+/** Limits a flag to its choices. `suggest` receives any other value in lowercase, and returns the flags that the user may have meant. */
+export function withChoices(option: Option, choices: readonly string[], suggest: (value: string) => string | undefined): Option {
+  return option.choices(choices).argParser((value) => {
+    if (choices.includes(value)) return value
+    const meant = suggest(value.toLowerCase())
+    throw new InvalidArgumentError(`Allowed choices are ${choices.join(', ')}.${meant ? ` Did you mean ${meant}?` : ''}`)
+  })
+}
+
 export function waitOption(description: string): Option {
   return new Option('--wait <duration>', description).argParser(duration).default(duration('2m'), '2m')
 }

@@ -44,7 +44,7 @@ export async function serviceUrls(context: LocalContext, cluster: string, servic
   const forwarder = openCluster(context, cluster).serviceProcess
   if (forwarder === undefined)
     throw new QuorateError('NotSupported', `cannot reach Service ${service.name}: the pods of cluster "${cluster}" are simulated`, {
-      remedy: 'To run real containers, create a cluster with `quorate up NAME --runtime cri`.',
+      remedy: 'To run real containers, create a cluster with `quorate up NAME --driver docker` (or --runtime cri on Linux).',
     })
   const socket = platform.socketAddress(clusterPaths(home, cluster).socket(servicesSocket))
   const ownForwards = async (): Promise<ForwardStatus[]> => {

@@ -43,8 +43,7 @@ export function Controls({ of }: { readonly of: Subject }): ReactNode {
         ) : (
           <Prose
             text={
-              action.data ??
-              (of.kind === 'Node' && !cluster.canPartition ? 'To partition nodes, create a cluster with `--runtime hosts`.' : '')
+              action.data ?? (of.kind === 'Node' && !cluster.canPartition ? 'To partition nodes, create a lab with `--driver docker`.' : '')
             }
           />
         )}

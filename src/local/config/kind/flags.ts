@@ -33,7 +33,7 @@ const reserved = new Set([
 /** Each item of these flags stands alone, and the flags can be repeated. */
 const lists = new Set(['feature-gates', 'runtime-config'])
 
-export const noRuntime = 'it has an effect only on pods that run in containers. Use --runtime cri or --runtime hosts'
+export const noRuntime = 'it has an effect only on pods that run in containers. Use a lab (--driver docker) or --runtime cri'
 
 /** Returns whether a supported field of the KubeletConfiguration has no effect on the nodes of this runtime. */
 export function needsContainers(field: string, { runtime }: Review): boolean {

@@ -41,13 +41,16 @@ function kubeProxyOf({ kubeProxyMode: mode }: KindNetworking, review: Review): P
   const { kubeadm } = review.capabilities
   if (mode === 'none' && kubeadm) return { noKubeProxy: true }
   const actual = kubeadm && review.isUpstream('kube-proxy') ? 'iptables' : 'nftables'
-  if (mode === 'none') review.ignore(field, 'this runtime always provides Services. To replace kube-proxy, use --runtime hosts')
+  if (mode === 'none') review.ignore(field, 'this runtime always provides Services. To replace kube-proxy, use a lab (--driver docker)')
   else if (mode && mode !== actual) review.ignore(field, `kube-proxy always uses ${actual}`)
   return {}
 }
 
 function reviewUnsupported({ disableDefaultCNI, dnsSearch }: KindNetworking, review: Review): void {
   if (disableDefaultCNI && !review.capabilities.kubeadm)
-    review.ignore('networking.disableDefaultCNI', 'this runtime always provides the pod network. To install your own, use --runtime hosts')
+    review.ignore(
+      'networking.disableDefaultCNI',
+      'this runtime always provides the pod network. To install your own, use a lab (--driver docker)',
+    )
   if (dnsSearch?.length) review.ignore('networking.dnsSearch', "nodes have no search domains. Set them in a pod's dnsConfig")
 }

@@ -23,7 +23,7 @@ export interface NodeEntry {
   readonly isSimulated: boolean
 }
 
-const noKubelet = 'a simulated worker has no kubelet of its own. Use --runtime cri or --runtime hosts'
+const noKubelet = 'a simulated worker has no kubelet of its own. Use a lab (--driver docker) or --runtime cri'
 
 export async function nodeSettings({ node, field, patches, isSimulated }: NodeEntry, review: Review): Promise<NodeSettings> {
   const imageReason = node.image && imageWarning(node.image, review.upstreamVersion)
@@ -44,7 +44,7 @@ export async function nodeSettings({ node, field, patches, isSimulated }: NodeEn
   const mounts = (node.extraMounts ?? []).flatMap((mount, index) => {
     const place = `${field}.extraMounts[${index}]`
     return isSimulated
-      ? review.ignore(place, 'a simulated worker has no files. Use --runtime cri or --runtime hosts')
+      ? review.ignore(place, 'a simulated worker has no files. Use a lab (--driver docker) or --runtime cri')
       : mountOf(mount, place, review)
   })
   const ports = (node.extraPortMappings ?? []).flatMap((mapping, index) => portOf(mapping, `${field}.extraPortMappings[${index}]`, review))
@@ -109,7 +109,8 @@ function portOf(mapping: KindPortMapping, field: string, review: Review): PortMa
   const address = listenAddress || '127.0.0.1'
   if (!isPort(containerPort) || hostPort < -1 || hostPort > 65_535) return review.reject(field, 'ports must be between 1 and 65535')
   if (!isIp(address)) return review.reject(`${field}.listenAddress`, 'must be an IP address')
-  if (review.runtime === 'sim') return review.ignore(field, 'simulated pods do not listen on ports. Use --runtime cri or --runtime hosts')
+  if (review.runtime === 'sim')
+    return review.ignore(field, 'simulated pods do not listen on ports. Use a lab (--driver docker) or --runtime cri')
   if (review.hasEngine) {
     const published = { address, hostPort: Math.max(hostPort, 0), nodePort: containerPort }
     if (protocol === 'udp' || protocol === 'sctp') return { ...published, protocol }

@@ -11,7 +11,7 @@ const manifests = '/etc/kubernetes/manifests'
 const onEveryNode = ['/etc/kubernetes/pki/ca.crt', '/etc/kubernetes/kubelet.conf', '/run', '/var']
 const onControlPlanes = [...onEveryNode, '/etc/kubernetes/pki/ca.key', '/var/lib/kubelet/config.yaml']
 const etcdData = '/var/lib/etcd/member'
-const useLab = 'Remove the mount, or create a lab with --driver docker or --runtime hosts'
+const useLab = 'Remove the mount, or create a lab with --driver docker'
 
 export function reviewProcessMounts(
   controlPlanes: readonly PlacedNode[],
@@ -29,7 +29,7 @@ export function reviewProcessMounts(
         (review.runtime === 'cri' ? runtimeError(mount) : undefined)
       if (reason) review.reject(field, `cannot mount ${mount.target}: ${reason}`)
       if (review.runtime === 'sim' && localPathDirectories.includes(mount.target))
-        review.ignore(`${mount.target} in ${field}`, 'simulated volumes have no files. Use --runtime cri or --runtime hosts')
+        review.ignore(`${mount.target} in ${field}`, 'simulated volumes have no files. Use a lab (--driver docker) or --runtime cri')
     }
   }
 }

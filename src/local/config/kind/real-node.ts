@@ -22,7 +22,7 @@ export function withRealNode(
   if (workers.length > 1)
     review.ignore(
       'the number of workers in nodes',
-      `${oneNode}, which stands in for the ${workers.length} workers. Use --runtime hosts to get all of them`,
+      `${oneNode}, which stands in for the ${workers.length} workers. Use a lab (--driver docker) to get all of them`,
     )
   const labels: Record<string, string> = {}
   for (const { field, settings } of all)

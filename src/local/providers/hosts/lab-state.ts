@@ -102,7 +102,7 @@ export function planHosts(existing: readonly LabHost[], role: HostRole, count: n
   const used = new Set(withRole(existing, role).map(({ index }) => index))
   if (used.size + count > max) {
     const noun = role === 'worker' ? 'workers' : 'control plane nodes'
-    throw new QuorateError('BadUsage', `a cluster with --runtime hosts can have at most ${max} ${noun}`, {
+    throw new QuorateError('BadUsage', `a lab can have at most ${max} ${noun}`, {
       remedy: 'Specify fewer nodes. To simulate many workers, create a cluster without --runtime.',
     })
   }

@@ -109,7 +109,7 @@ export function openLab(context: LocalContext, name: string): Lab {
 
 export function requireRoot(cluster: string): void {
   if (process.getuid?.() !== 0)
-    throw new QuorateError('RuntimeMissing', `cluster "${cluster}" uses --runtime hosts, which needs root`, {
+    throw new QuorateError('RuntimeMissing', `the lab "${cluster}" uses --driver namespaces, which needs root`, {
       remedy: 'Run this command as root.',
     })
 }

@@ -26,7 +26,7 @@ function containerdSocket(context: LocalContext, name: string): string {
   const node = state.realNode
   if (node?.runtime !== 'cri')
     throw new QuorateError('BadUsage', `cannot load images: cluster "${name}" has no node that runs containers`, {
-      remedy: 'Run `quorate up NAME --runtime cri` to create a cluster that has one.',
+      remedy: 'Run `quorate up NAME --driver docker` (or --runtime cri on Linux) to create a cluster that has one.',
     })
   if (!processes.running(node.name))
     throw new QuorateError('NotRunning', `${node.name} is not running`, {

@@ -9,7 +9,7 @@ function note({ store = 'embedded', controlPlanes = 3, workers = 0, runtime = 's
 test('the note of a default cluster names both limits and both flags', () => {
   expect(note({ workers: 2 })).toBe(
     'Note: pods are simulated, and the store and the load balancer are single processes. ' +
-      'Create a cluster with --runtime cri for real containers or --etcd stacked for replicated etcd.',
+      'Create a cluster with --driver docker (or --runtime cri) for real containers or --etcd stacked for replicated etcd.',
   )
 })
 
@@ -17,7 +17,7 @@ test.each([{ store: 'stacked' }, { store: 'external' }, { store: 'external', con
   'replicated etcd is not called a single process: %j',
   (cluster) => {
     expect(note(cluster)).toBe(
-      'Note: pods are simulated, and the load balancer is a single process. Create a cluster with --runtime cri for real containers.',
+      'Note: pods are simulated, and the load balancer is a single process. Create a cluster with --driver docker (or --runtime cri) for real containers.',
     )
   },
 )
@@ -34,9 +34,11 @@ test('a cluster with real containers is not advised to get them', () => {
 })
 
 test('processes are not called containers', () => {
-  expect(note({ runtime: 'process' })).toMatch(/pods run as local processes on node-1,.* --runtime cri for real containers/)
+  expect(note({ runtime: 'process' })).toMatch(
+    /pods run as local processes on node-1,.* --driver docker \(or --runtime cri\) for real containers/,
+  )
 })
 
-test.each(['darwin', 'win32'])('on %s, real containers need Linux', (os) => {
-  expect(note({ os })).toContain('--runtime cri on Linux for real containers')
+test.each(['darwin', 'win32'])('on %s, real containers need a lab', (os) => {
+  expect(note({ os })).toContain('--driver docker for real containers')
 })

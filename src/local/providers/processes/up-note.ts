@@ -8,7 +8,7 @@ export function limitsNote(state: ClusterState, os: NodeJS.Platform): string {
   const isReplicated = store === 'external' || (store === 'stacked' && !hasOneControlPlane)
   const singles = isReplicated ? 'the load balancer is a single process' : 'the store and the load balancer are single processes'
   const options: string[] = []
-  if (realNode?.runtime !== 'cri') options.push(`--runtime cri${os === 'linux' ? '' : ' on Linux'} for real containers`)
+  if (realNode?.runtime !== 'cri') options.push(`--driver docker${os === 'linux' ? ' (or --runtime cri)' : ''} for real containers`)
   if (!isReplicated) options.push(`--etcd stacked${hasOneControlPlane ? ' --control-planes 3' : ''} for replicated etcd`)
   const advice = options.length > 0 ? ` Create a cluster with ${options.join(' or ')}.` : ''
   return `Note: ${podsPhrase(state)}, and ${singles}.${advice}`
