@@ -4,6 +4,9 @@ import { componentPurposes } from '../../../src/component-base/components/mains.
 
 const help = new Help()
 
+/** A flag is described only once if at least this many commands define it identically. */
+const sharingCommandsMin = 7
+
 const introduction = `<!-- Generated from the command tree by test/docs/reference/cli.test.ts. Do not edit. -->
 <!-- To regenerate it, run \`make docs\` or \`npx vitest run test/docs/reference --update\`. -->
 
@@ -21,14 +24,24 @@ export function cliPage(program: Command): string {
       commands.filter((command) => command.helpGroup() === group),
     ),
   )
-  const sections = commands.filter((command) => !isComponent(command)).flatMap((command) => section(command, '##'))
+  const shared = sharedFlags(program)
+  const sections = commands.filter((command) => !isComponent(command)).flatMap((command) => section(command, '##', shared))
   const flags = ['### Top-level flags', ...optionTable('Flag', help.visibleOptions(program))]
-  return `${[introduction, '## Index', ...index, ...flags, ...sections].join('\n\n')}\n`
+  const sharedSection = [
+    '## Shared flags',
+    'These flags have the same meaning in every command that lists them as shared.',
+    ...optionTable('Flag', shared),
+  ]
+  return `${[introduction, '## Index', ...index, ...flags, ...sharedSection, ...sections].join('\n\n')}\n`
 }
 
 /** Returns the subcommands that --help shows. */
 export function subcommands(command: Command): Command[] {
   return help.visibleCommands(command)
+}
+
+export function descendants(command: Command): Command[] {
+  return subcommands(command).flatMap((each) => [each, ...descendants(each)])
 }
 
 export function pathOf(command: Command): string {
@@ -68,23 +81,23 @@ function commandTable(commands: readonly Command[]): string {
   )
 }
 
-function section(command: Command, level: string): string[] {
+function section(command: Command, level: string, shared: readonly Option[]): string[] {
   const heading = `${level} ${pathOf(command)}`
   if (command.name() === 'phase') return [heading, ...phases(command)]
   const { notes, examples } = helpFooter(command)
   const children = subcommands(command)
   return [
     heading,
-    sentence(command.description()),
+    ...paragraphs(sentence(command.description())),
     block('text', `${pathOf(command)} ${command.usage()}`.trim()),
     ...paragraphs(notes),
     ...(runsComponent(command) ? ["See [component flags](component-flags.md) for the server's flags."] : []),
     ...(command.aliases().length > 0 ? [`Aliases: ${command.aliases().map(code).join(', ')}.`] : []),
     ...argumentTable(command.registeredArguments),
-    ...optionTable('Flag', flagsOf(command)),
+    ...flagParagraphs(flagsOf(command), shared),
     ...(children.length > 0 ? [commandTable(children)] : []),
     ...exampleBlock(examples),
-    ...children.flatMap((child) => section(child, '###')),
+    ...children.flatMap((child) => section(child, '###', shared)),
   ]
 }
 
@@ -106,7 +119,7 @@ function phases(group: Command): string[] {
   const hasSubphases = rows.length > all.length
   const { notes, examples } = helpFooter(group)
   return [
-    sentence(group.description()),
+    prose(sentence(group.description())),
     block('text', `${pathOf(group)} <phase>${hasSubphases ? ' [subphase]' : ''} [options]`),
     ...paragraphs(notes),
     `Each phase accepts the flags of ${code(pathOf(verb))}${except}.` +
@@ -127,17 +140,52 @@ function flagsOf(command: Command): Option[] {
   return command.options.filter(({ hidden }) => !hidden)
 }
 
+/** Returns the flags that many commands share. Only the most common definition of a name counts, so that the name identifies it. */
+function sharedFlags(program: Command): Option[] {
+  const options = descendants(program)
+    .filter((command) => command.parent?.name() !== 'phase')
+    .flatMap(flagsOf)
+  const uses = (option: Option): number => options.filter((other) => isSameFlag(option, other)).length
+  const common = options.filter((option) => uses(option) >= sharingCommandsMin).toSorted((a, b) => uses(b) - uses(a))
+  return common.filter((option) => option === common.find(({ long }) => long === option.long))
+}
+
+function isSameFlag(a: Option, b: Option): boolean {
+  return a.flags === b.flags && optionRow(a).join() === optionRow(b).join()
+}
+
+/** Returns a table for each group of flags in the command's help, and then the names of its shared flags. */
+function flagParagraphs(options: readonly Option[], shared: readonly Option[]): string[] {
+  const isShared = (option: Option): boolean => shared.some((other) => isSameFlag(option, other))
+  const own = options.filter((option) => !isShared(option))
+  const tables = [...new Set(own.map((option) => option.helpGroupHeading))].flatMap((heading) => {
+    const group = own.filter((option) => option.helpGroupHeading === heading)
+    return [...(heading ? [`**${heading}**`] : []), ...optionTable('Flag', group)]
+  })
+  const names = options.filter(isShared).map(({ long, flags }) => code(long ?? flags))
+  return names.length > 0 ? [...tables, `[Shared flags](#shared-flags): ${names.join(', ')}.`] : tables
+}
+
 function argumentTable(all: readonly Argument[]): string[] {
   const rows = all.map((argument) => [code(argument.name()), ...describe(argument)])
-  return rows.length > 0 ? [table(['Argument', 'Description', 'Default'], rows)] : []
+  return inputTable('Argument', rows)
 }
 
 function optionTable(heading: string, options: readonly Option[]): string[] {
-  const rows = options.map((option) => {
-    const [description, fallback] = describe(option)
-    return [code(option.flags), description, option.mandatory && !fallback ? 'Required' : fallback]
-  })
-  return rows.length > 0 ? [table([heading, 'Description', 'Default'], rows)] : []
+  return inputTable(heading, options.map(optionRow))
+}
+
+function optionRow(option: Option): string[] {
+  const [description, fallback] = describe(option)
+  return [code(option.flags), description, option.mandatory && !fallback ? 'Required' : fallback]
+}
+
+/** Returns a table of arguments or flags, if there are any. It omits the column of defaults if that is empty. */
+function inputTable(heading: string, rows: readonly (readonly string[])[]): string[] {
+  if (rows.length === 0) return []
+  if (rows.some(([, , fallback]) => fallback)) return [table([heading, 'Description', 'Default'], rows)]
+  const withoutDefaults = rows.map((row) => row.slice(0, 2))
+  return [table([heading, 'Description'], withoutDefaults)]
 }
 
 /** A default that Commander does not apply itself is at the end of the description. */
@@ -160,7 +208,7 @@ function exampleBlock(examples: string): string[] {
 }
 
 function sentence(text: string): string {
-  return prose(text.endsWith('.') ? text : `${text}.`)
+  return text.endsWith('.') ? text : `${text}.`
 }
 
 /** Marks flags, variables and paths as code, and escapes the characters that Markdown would interpret in the rest. */

@@ -1,17 +1,12 @@
 /** Keeps docs/reference/cli.md equal to the command tree. `make docs` regenerates the page. */
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import type { Command } from 'commander'
 import { expect, test } from 'vitest'
 import { createProgram } from '../../../src/cli/program.js'
-import { cliPage, helpFooter, isComponent, pathOf, subcommands } from './cli-page.js'
+import { cliPage, descendants, helpFooter, isComponent, pathOf, subcommands } from './cli-page.js'
 
 const program = await createProgram()
 const page = fileURLToPath(new URL('../../../docs/reference/cli.md', import.meta.url))
-
-function descendants(command: Command): Command[] {
-  return subcommands(command).flatMap((each) => [each, ...descendants(each)])
-}
 
 test('docs/reference/cli.md is up to date', async () => {
   // Outside CI, Vitest writes a missing snapshot and passes.
