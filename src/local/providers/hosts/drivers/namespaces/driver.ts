@@ -113,7 +113,7 @@ export class NamespaceDriver implements HostDriver {
 
 /** Throws QuorateError, which lists everything that this machine lacks. */
 export function checkMachine(stock: boolean, alternative = ''): void {
-  rejectNeeds('cannot use --runtime hosts on this machine', missingForHosts({ stock }), alternative)
+  rejectNeeds('cannot run a lab on this machine', missingForHosts({ stock }), alternative)
 }
 
 /** Finds the hosts by their directories, so that it also works if cluster.json is damaged. */
