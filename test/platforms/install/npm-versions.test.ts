@@ -118,7 +118,10 @@ async function checkCommands(account: Account, cwd: string): Promise<void> {
   try {
     expect(output).not.toMatch(/warning|flag/i)
     expect(await account.bash('./quorate-kind get clusters 2>&1', { cwd })).toBe('default\n')
-    expect(await account.bash('./quorate rehearse --drain all', { cwd })).toContain('Rehearsed 1 scenario on a copy of quorate-default')
+    // The cluster has no workload, so the rehearsal is incomplete.
+    const report = await account.bash('./quorate rehearse --drain all || echo "exit code $?"', { cwd })
+    expect(report).toContain('Rehearsed 1 scenario on a copy of quorate-default')
+    expect(report).toMatch(/exit code 2\n$/)
   } finally {
     await account.bash('./quorate delete', { cwd })
   }
