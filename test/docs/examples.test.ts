@@ -3,6 +3,7 @@ import { expect, it } from 'vitest'
 import { isOnPath } from '../support/programs.js'
 import { readManual, scriptOf } from './pages.js'
 import { runScript, scriptTimeoutMs } from './run-examples.js'
+import { shownOutput } from './shown-output.js'
 
 /** Programs that a machine may lack, each with the text that shows that a script needs it. */
 const optionalPrograms = {
@@ -34,6 +35,8 @@ for (const { path, blocks } of readManual()) {
     it(`${path} has commands that succeed in order`, { timeout }, async ({ skip }) => {
       expect(changesHost.exec(script)?.[0], 'this command changes the host, so mark its block as not run').toBeUndefined()
       skip(missing.length > 0, `needs ${missing.join(', ')}`)
-      await runScript(script)
+      const output = await runScript(script)
+      // The other pages show generated names and times, or leave out the output of some commands.
+      if (path === 'README.md') expect(output).toMatch(shownOutput(blocks))
     })
 }

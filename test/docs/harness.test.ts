@@ -5,6 +5,7 @@ import { isOnPath } from '../support/programs.js'
 import { commandLines, usageError } from './command-lines.js'
 import { parsePage } from './pages.js'
 import { runModules, runScript, stripTypes } from './run-examples.js'
+import { shownOutput } from './shown-output.js'
 
 const block = (language: string, text: string) => ({ language, text, runs: true })
 
@@ -48,6 +49,19 @@ describe('command lines', () => {
     ['fleet --nods=a', 'unknown option'],
   ])('are rejected: quorate %s', async (line, reason) => {
     expect(await usageError(line.split(' '))).toContain(reason)
+  })
+})
+
+describe('the output that a page shows', () => {
+  const pattern = shownOutput([block('console', '$ first\nDown for 2s (proven)\n...\n$ second\nDone.')])
+
+  it.each([
+    ['omitted lines and another duration', 'Down for 13s (proven)\nmore\nDone.\n', true],
+    ['no omitted line', 'Down for 2s (proven)\nDone.\n', true],
+    ['other text', 'Down for 2s (proven)\nDone!\n', false],
+    ['a line that the page lacks', 'Warning\nDown for 2s (proven)\nDone.\n', false],
+  ])('is compared with %s', (_, output, matches) => {
+    expect(pattern.test(output)).toBe(matches)
   })
 })
 

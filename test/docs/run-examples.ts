@@ -13,8 +13,8 @@ import { type Block, root } from './pages.js'
 
 export const scriptTimeoutMs = 240_000
 
-/** Runs the script in bash and rejects with its output if a command fails. Its clusters and background jobs are always removed. */
-export async function runScript(script: string): Promise<void> {
+/** Runs the script in bash and returns its output, or rejects with it if a command fails. Its clusters and jobs are always removed. */
+export async function runScript(script: string): Promise<string> {
   const home = mkdtempSync(join(tmpdir(), 'quorate-docs-'))
   const bin = join(home, '.bin')
   mkdirSync(bin)
@@ -26,7 +26,7 @@ export async function runScript(script: string): Promise<void> {
     PATH: `${bin}${delimiter}${process.env['PATH']}`,
   }
   try {
-    await runBash(script, home, env)
+    return await runBash(script, home, env)
   } finally {
     const clusters = JSON.parse(await must(process.execPath, [command, 'list', '-o', 'json'], { env })) as { name: string }[]
     for (const { name } of clusters) await must(process.execPath, [command, 'delete', name], { env })
@@ -34,7 +34,7 @@ export async function runScript(script: string): Promise<void> {
   }
 }
 
-async function runBash(script: string, cwd: string, env: Record<string, string>): Promise<void> {
+async function runBash(script: string, cwd: string, env: Record<string, string>): Promise<string> {
   // The output goes to a file, because a background job would hold a pipe open.
   const log = join(cwd, '.output')
   const output = openSync(log, 'a')
@@ -54,7 +54,9 @@ async function runBash(script: string, cwd: string, env: Record<string, string>)
   } catch {
     // The script left no process in its group.
   }
-  if (code !== 0) throw new Error(`${code === null ? 'the script timed out' : 'a command failed'}:\n${readFileSync(log, 'utf8')}`)
+  const printed = readFileSync(log, 'utf8')
+  if (code !== 0) throw new Error(`${code === null ? 'the script timed out' : 'a command failed'}:\n${printed}`)
+  return printed
 }
 
 /** Type-checks each block as a module of a project that depends on Quorate, then runs the blocks that are meant to run. */
