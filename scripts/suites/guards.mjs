@@ -109,6 +109,7 @@ export const guards = {
   'src/local/engine/': [docker('contract'), docker('mishaps'), whole('podman')],
   'src/local/home/': [recovery('killed-commands'), recovery('up-recovery'), wine],
   'src/local/images/': [recovery('up-containers'), containerd],
+  'src/local/linux/boot-mounts.ts': [recovery('up-containers'), lab('contract')],
   'src/local/linux/container-host/': [recovery('up-containers'), containerd],
   'src/local/providers/hosts/': [lab('contract'), docker('contract')],
   'src/local/providers/hosts/control-plane-services/': [faults('services')],
