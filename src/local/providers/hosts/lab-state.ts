@@ -103,7 +103,7 @@ export function planHosts(existing: readonly LabHost[], role: HostRole, count: n
   if (used.size + count > max) {
     const noun = role === 'worker' ? 'workers' : 'control plane nodes'
     throw new QuorateError('BadUsage', `a lab can have at most ${max} ${noun}`, {
-      remedy: 'Specify fewer nodes. To simulate many workers, create a cluster without --runtime.',
+      remedy: 'Specify fewer nodes. For many workers, create a simulated cluster.',
     })
   }
   return Array.from({ length: max }, (_, at) => at + 1)
