@@ -28,9 +28,10 @@ export const productionWarning =
   'Quorate is not recommended for production. It is young, is not certified by the CNCF, and lacks some features (docs/reference/limitations.md).'
 
 const realContainers = 'To run real containers on Linux without Docker, use "quorate up --runtime cri".'
-const otherDrivers = 'Without Docker, use --driver podman, or --driver namespaces as root on Linux.'
+const createLab =
+  'create a lab with "quorate up --driver docker". Without Docker, use --driver podman, or --driver namespaces as root on Linux.'
 const realHosts =
-  `For several nodes with real systemd, containerd and networking, create a lab with "quorate up --driver docker". ${otherDrivers} ` +
+  `For several nodes with real systemd, containerd and networking, ${createLab} ` +
   'Add --no-init to run "quorate init" and "quorate join" yourself (docs/guides/labs.md).'
 const upstreamLab = '"quorate up --driver docker --distribution upstream"'
 const hostPractice =
@@ -87,7 +88,7 @@ function forDevelopment(design: Design): Recommendation {
     otherwise: [
       'For fast tests of controllers and manifests, use "quorate up". To debug an operator as a local process, use "quorate up --runtime process".',
       realContainers,
-      `To test real containers under node failures and network partitions, create a lab with "quorate up --driver docker". ${otherDrivers}`,
+      `To test real containers under node failures and network partitions, ${createLab}`,
       `To run those tests on upstream Kubernetes, use ${upstreamLab}. --kubernetes-version selects the release (docs/guides/upstream-labs.md).`,
     ],
   }
