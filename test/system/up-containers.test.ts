@@ -148,6 +148,11 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       expect(await cluster.kubectl('exec', 'web', '--', 'cat', '/proc/sys/net/ipv4/ip_unprivileged_port_start')).toBe('0\n')
     })
 
+    it("keeps its pods and images when most of this machine's disk is used", async () => {
+      const { kubeletconfig } = JSON.parse(await cluster.kubectl('get', '--raw', '/api/v1/nodes/node-1/proxy/configz'))
+      expect(kubeletconfig).toMatchObject({ imageGCHighThresholdPercent: 100, evictionHard: { 'imagefs.available': '500Mi' } })
+    })
+
     it('reaches Services by their names', async () => {
       const ask = () => cluster.kubectl('exec', 'web', '--', 'timeout', '3', 'wget', '-qO-', 'http://front.default.svc.cluster.local')
       await vi.waitFor(async () => expect(await ask()).toBe('web\n'), soon)

@@ -4,6 +4,7 @@ import type { JsonValue } from '../../../api/object.js'
 import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
 import { type ComponentArgs, componentExtras } from '../../config/layout/components.js'
 import { kubeletArgsOf, type NodeSettings } from '../../config/layout/settings.js'
+import { sharedDiskSettings } from '../../config/shared-disk.js'
 import { labSubnets } from './addresses.js'
 import { apiNames } from './drivers/containers/internal-api.js'
 import type { LabState } from './lab-state.js'
@@ -77,11 +78,6 @@ export function apiEndpoint({ addresses: [primary = ''], isContainer }: LabNode)
 
 const isIpv6 = (address: string): boolean => ipFamilyOf(address) === 'IPv6'
 
-/** The hosts share this machine's disk. The default thresholds are percentages, and would evict pods with many gigabytes free. */
-export const sharedDiskSettings = {
-  evictionHard: { 'memory.available': '100Mi', 'nodefs.available': '500Mi', 'imagefs.available': '500Mi' },
-  imageGCHighThresholdPercent: 100,
-}
 const kubeletConfiguration = { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', ...sharedDiskSettings }
 
 /** As in kind, an engine's full disk causes no evictions, before which upstream's kubelet would delete the images that were loaded. */

@@ -4,6 +4,7 @@ import { dnsServiceIp } from '../../../dns/manifests.js'
 import { type Document, merged } from '../../../kubelet/configuration/read.js'
 import type { ClusterSettings } from '../../config/layout/settings.js'
 import { subnetsOf } from '../../config/node-addresses.js'
+import { sharedDiskSettings } from '../../config/shared-disk.js'
 import type { ControlPlanePorts } from '../../home/port-allotment.js'
 
 /** The user's fields are merged into the defaults, so that one field of `authentication` does not remove the client CA. */
@@ -48,5 +49,12 @@ export function realNodeConfigText(
   { address, port, endpoint, cgroupRoot }: RealNodeKubelet,
 ): string {
   const groups = cgroupRoot === undefined ? { cgroupsPerQOS: false, enforceNodeAllocatable: [] } : { cgroupRoot }
-  return writeYaml({ ...common(settings), address, port, healthzPort: 0, containerRuntimeEndpoint: endpoint, ...groups })
+  return writeYaml({
+    ...common(settings, sharedDiskSettings),
+    address,
+    port,
+    healthzPort: 0,
+    containerRuntimeEndpoint: endpoint,
+    ...groups,
+  })
 }

@@ -4,8 +4,8 @@
  */
 import { kubeletConfigPath } from '../../../../adm/service/kubelet-service.js'
 import { shellWord } from '../../../../base/shell-word.js'
+import { sharedDiskSettings } from '../../../config/shared-disk.js'
 import type { ImageFile } from '../../../images/tar.js'
-import { sharedDiskSettings } from '../kubeadm-config.js'
 import { scriptFile } from '../software/files.js'
 
 const scriptPath = '/usr/local/sbin/quorate-lab-disk'
