@@ -8,7 +8,7 @@ import { gathered, unlessUnknown } from '../../partly-checked.js'
 import { controllerRetry } from '../../retries.js'
 import type { Snapshot } from '../../snapshot.js'
 import { type Subject, subjectText } from '../../subject.js'
-import { grouped } from '../../workloads.js'
+import { distinctBy } from '../../workloads.js'
 import { bytesOf, isTiny, unitRemedy } from '../application/tiny-memory.js'
 import { concluded } from '../conclusion.js'
 import { configurationsIn, type Webhook } from '../control-plane/webhook-rules.js'
@@ -44,7 +44,7 @@ export const createRefused: Check = {
       CronJob: cronJobs?.filter(isIdleCronJob),
     })
     const failures = lacking.flatMap((each) => failedCreationsOf(cluster, each))
-    const findings = await gathered(grouped(failures, ({ workload }) => subjectText(workload)).map(([first]) => findingOf(cluster, first)))
+    const findings = await gathered(distinctBy(failures, ({ workload }) => subjectText(workload)).map((each) => findingOf(cluster, each)))
     return unlessUnknown(findings, { replicaSets, statefulSets, daemonSets, jobs, events: cluster.known.events })
   },
 }
