@@ -122,6 +122,32 @@ describe.skipIf(why !== undefined)(`cri runtime on containerd (skipped: ${why ??
     client.close()
   })
 
+  it('removes a container whose start was interrupted, but not one that is still starting', async () => {
+    const { runtime, client } = await open()
+    const pod = podOf('interrupted', 'sleep 100')
+    const uid = pod.metadata.uid as string
+    const start = (name: string) => runtime.startContainer(pod, { ...pod.spec?.containers[0], name }, 0)
+    const states = () => runtime.pod(uid)?.containers.map(({ name, state }) => `${name} ${state}`)
+    await runtime.runPod(pod, { hostIps: [], podCidr: undefined, nodeName: 'node' })
+    const startInRuntime = client.startContainer.bind(client)
+    let proceed = () => {}
+    vi.spyOn(client, 'startContainer')
+      .mockImplementationOnce((id) => new Promise<void>((resolve) => (proceed = resolve)).then(() => startInRuntime(id)))
+      .mockRejectedValueOnce(new Error('connection reset'))
+    const slowStart = start('slow')
+    await vi.waitFor(() => expect(states()).toEqual(['slow created']), { timeout: 15_000 })
+    await expect(start('main')).rejects.toThrow('connection reset')
+    await vi.waitFor(() => expect(states()).toEqual(['slow created']), { timeout: 15_000 })
+
+    proceed()
+    await slowStart
+    await start('main')
+    expect(states()).toEqual(['slow running', 'main running'])
+    await runtime.removePod(uid)
+    runtime.stop()
+    client.close()
+  })
+
   it("reports a container's image as the spec spelled it, unless an earlier release started the container", async () => {
     const { runtime, client } = await open()
     const pod = podOf('spelled', 'sleep 100', { image: 'busybox:1.36' })

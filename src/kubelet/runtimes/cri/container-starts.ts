@@ -74,7 +74,7 @@ const hookMsMax = 600_000
 export class ContainerStarts {
   readonly #options: ContainerStartsOptions
   readonly #deps: StartDeps
-  readonly #pending = new Set<{ readonly uid: string; readonly canceling: AbortController }>()
+  readonly #pending = new Set<{ readonly uid: string; readonly name: string; readonly canceling: AbortController }>()
 
   constructor(options: ContainerStartsOptions, deps: StartDeps) {
     this.#options = options
@@ -82,13 +82,17 @@ export class ContainerStarts {
   }
 
   async start(pod: Pod, container: AnyContainer, attempt: number): Promise<void> {
-    const start = { uid: pod.metadata.uid ?? '', canceling: new AbortController() }
+    const start = { uid: pod.metadata.uid ?? '', name: container.name, canceling: new AbortController() }
     this.#pending.add(start)
     try {
       await this.#run(pod, container, attempt, start.canceling.signal)
     } finally {
       this.#pending.delete(start)
     }
+  }
+
+  isPending(uid: string, name: string): boolean {
+    return [...this.#pending].some((start) => start.uid === uid && start.name === name)
   }
 
   /** Abandons the image pulls and postStart hooks that the pod's containers wait for. */

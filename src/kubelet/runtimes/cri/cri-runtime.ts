@@ -104,6 +104,7 @@ export class CriRuntime implements Runtime {
       logsDir: options.sandbox.logsDir,
       hostIps: () => options.hostIps(),
       onChange: (uid) => this.#changed(uid),
+      onPolled: () => this.#stopAbandoned(),
       ...(relisted ? { relisted } : {}),
     })
     this.#poller = poller
@@ -319,7 +320,14 @@ export class CriRuntime implements Runtime {
     this.#stops.stop(uid, container, graceMs)
   }
 
-  /** A kubelet that crashed can leave a container that was created but never started. Stopping it does not make it exit. */
+  /** A crash of the kubelet or the runtime can leave a container that was created but never started. Its pod needs a new one. */
+  #stopAbandoned(): void {
+    for (const { uid, containers } of this.pods())
+      for (const { name } of containers)
+        if (this.#current(uid, name)?.view.state === 'created' && !this.#starts.isPending(uid, name)) this.#stops.stop(uid, name, 0)
+  }
+
+  /** A container that never started does not exit when it is stopped, so it is removed. */
   async #afterStop(uid: string, entry: ContainerEntry): Promise<void> {
     await this.#refreshContainer(uid, entry)
     const current = this.#current(uid, entry.view.name)

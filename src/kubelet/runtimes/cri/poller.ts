@@ -28,6 +28,8 @@ export interface PollerOptions {
   /** Returns the addresses for hostNetwork pods. */
   hostIps(): readonly string[]
   onChange(uid: string): void
+  /** Called after each periodic relist that succeeds. */
+  onPolled?(): void
   /** Records metrics for a relist. */
   readonly relisted?: (list: Promise<void>) => Promise<void>
 }
@@ -88,6 +90,7 @@ export class Poller {
     this.#skips = 0
     this.#unchangedLists++
     await this.relist()
+    if (!this.#stopped) this.#options.onPolled?.()
   }
 
   async #relist(): Promise<void> {
