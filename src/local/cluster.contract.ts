@@ -3,7 +3,7 @@
  * capability. The tests share one cluster and run in order. They need the built command.
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { QuorateError } from '../base/errors.js'
 import { resources } from '../client/resources.js'
 import { type Capabilities, capabilitiesOf } from './capabilities.js'
@@ -27,6 +27,7 @@ export function clusterContract(title: string, options: ContractOptions): void {
       expect(await fixture.up()).toMatchObject({ created: true, hasKubeconfig: true })
       await fixture.untilHealthy()
     }, timeout)
+    beforeEach(({ onTestFailed }) => onTestFailed(() => fixture.keepLogs(), timeout))
     afterAll(() => fixture.remove(), timeout)
 
     describe('description', () => descriptionTests(fixture, options))

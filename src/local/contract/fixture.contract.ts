@@ -8,11 +8,12 @@ import { realClock } from '../../base/real-clock.js'
 import type { Client } from '../../client/client.js'
 import type { Runtime } from '../capabilities.js'
 import type { LocalCluster } from '../cluster.js'
-import { openCluster, removeCluster, upCluster } from '../clusters.js'
+import { findCluster, openCluster, removeCluster, upCluster } from '../clusters.js'
 import type { Progress, ProviderOptions } from '../config/options.js'
 import type { LocalContext } from '../context.js'
 import { thisPlatform } from '../home/platform.js'
 import { listClusters } from '../list.js'
+import { exportLogs } from '../logs/export-logs.js'
 import type { UpOutcome } from '../providers/provider.js'
 import type { NodeStatus } from '../status/probes.js'
 
@@ -81,6 +82,15 @@ export class Fixture {
       ...this.#options,
       ...changes,
     })
+  }
+
+  /** Exports the logs to a directory that outlasts the cluster, and prints its path. */
+  async keepLogs(): Promise<void> {
+    const cluster = findCluster(this.context, name)
+    if (!cluster) return
+    const directory = mkdtempSync(join(tmpdir(), 'quorate-contract-logs-'))
+    await exportLogs(cluster, directory)
+    process.stderr.write(`The cluster's logs are in ${directory}.\n`)
   }
 
   async remove(): Promise<void> {
