@@ -124,6 +124,13 @@ describeLaptop('docker', 'three control planes and two workers in Docker', (lapt
     await vi.waitFor(() => quorate('drill', 'check'), soon)
   })
 
+  it('stops a node that has a frozen container, and its kubelet before containerd', async () => {
+    await quorate('ssh', 'worker-2', '--', 'sh', '-c', 'ctr --namespace k8s.io task pause "$(crictl ps -q | head -n 1)"')
+    expect(await quorate('stop', 'worker-2')).toContain('Stopped worker-2.')
+    const steps = (await quorate('logs', 'worker-2', '--tail=2000')).match(/Stopped kubelet|Stopping containerd/g)
+    expect(steps?.slice(-2)).toEqual(['Stopped kubelet', 'Stopping containerd'])
+  })
+
   it('is deleted completely', async () => {
     await quorate('delete')
     expect(await engineObjects(laptop)).toEqual([])

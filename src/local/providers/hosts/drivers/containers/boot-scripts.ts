@@ -112,6 +112,10 @@ ${loadRules(partitionFile)}`
 const unmasked = `mkdir -m 700 /run/unmasked
 for type in proc sysfs; do mount --mkdir -t "$type" "$type" "/run/unmasked/$type"; done`
 
+/** In a shutdown, the kubelet finishes the container starts that it has begun. containerd would otherwise exit in the middle of them. */
+const unitOrder = String.raw`mkdir -p /run/systemd/system/containerd.service.d
+printf '[Unit]\nBefore=kubelet.service\n' > /run/systemd/system/containerd.service.d/quorate-lab-order.conf`
+
 const hostScript = `${kernel}
 ${unmasked}
 ${cgroups}
@@ -121,6 +125,7 @@ if [ -n "$RELAYS_NAMES" ]; then
 ${nameRelayScript}
 fi
 ${files}
+${unitOrder}
 ${shareClaimsScript}
 ${addresses}
 ${routes}

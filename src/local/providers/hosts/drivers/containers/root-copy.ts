@@ -106,6 +106,8 @@ END
     while sleep $((30 + 30 * SECONDS)); do SECONDS=0; "$0" save; done ;;
   finish)
     [ "$(systemctl is-system-running)" = stopping ] || exit 0
+    # An interrupted runc can leave a container frozen. In cgroup v1, nothing can kill it then, and the host never exits.
+    for state in $(find /sys/fs/cgroup/freezer -mindepth 2 -name freezer.state 2> /dev/null); do echo THAWED > "$state" || true; done
     # Pods outlive containerd, and can write to host paths until they exit.
     kill $(pod_processes) 2> /dev/null || true
     while [ -n "$(pod_processes)" ] && [ $SECONDS -lt ${podGraceSeconds} ]; do sleep 0.2; done
