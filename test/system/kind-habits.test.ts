@@ -99,7 +99,9 @@ describe.skipIf(!isOnPath('kubectl'))('a cluster from a kind file (skipped witho
       '-',
     )
     await cluster.kubectl('rollout', 'status', 'deployment/web', '--timeout=30s')
-    expect(await cluster.kubectl('top', 'pods', '--no-headers')).toMatch(/^web-\S+ +20[01]m +\d+Mi/)
+    // The first rate covers one second, so a delay of 5 ms between a timestamp and its counter changes it by 1m.
+    const [, millicores] = /^web-\S+ +(\d+)m +\d+Mi/.exec(await cluster.kubectl('top', 'pods', '--no-headers')) ?? []
+    expect(Math.abs(Number(millicores) - 200)).toBeLessThanOrEqual(20)
     expect(await cluster.kubectl('top', 'nodes', '--no-headers')).toMatch(/^worker-2 +\d+m/m)
     await cluster.kubectl('expose', 'deployment/web', '--type=LoadBalancer', '--port=80')
     await cluster.kubectl('wait', 'service/web', '--for=jsonpath={.status.loadBalancer.ingress[0].ip}=172.19.0.1', '--timeout=30s')
