@@ -112,13 +112,14 @@ describe.skipIf(why !== undefined)(`cri runtime on containerd (skipped: ${why ??
     const pod = podOf('unstarted', 'sleep 100')
     const uid = pod.metadata.uid as string
     vi.spyOn(client, 'startContainer').mockResolvedValue()
+    // The periodic relist would remove the container too.
+    runtime.stop()
     await runtime.runPod(pod, { hostIps: [], podCidr: undefined, nodeName: 'node' })
     await runtime.startContainer(pod, pod.spec?.containers[0] as never, 0)
     expect(runtime.pod(uid)?.containers).toMatchObject([{ state: 'created' }])
     runtime.stopContainer(uid, 'main', 30_000)
     await vi.waitFor(() => expect(runtime.pod(uid)?.containers).toEqual([]), { timeout: 15_000 })
     await runtime.removePod(uid)
-    runtime.stop()
     client.close()
   })
 
