@@ -202,6 +202,22 @@ test('stats: usage of each container, of its pod and of its node', async () => {
   )
 })
 
+test('/metrics/resource yields exactly the CPU rate that a simulated pod declares', async () => {
+  await api.client.resource<Pod>(resources.pods).create({
+    metadata: { name: 'busy', namespace: 'default', annotations: { 'sim.quorate.dev/cpu': '200m' } },
+    spec: { nodeName: 'worker-1', tolerations: [{ operator: 'Exists' }], containers: [{ name: 'main', image: 'nginx' }] },
+  })
+  const nextSample = async () => {
+    await turns(1_000)
+    const { text } = await get('/metrics/resource')
+    const [, seconds, atMs] = /^container_cpu_usage_seconds_total\{.*pod="busy"\} (\S+) (\d+)$/m.exec(text) ?? []
+    return { cpuMs: Number(seconds) * 1000, atMs: Number(atMs) }
+  }
+  const first = await nextSample()
+  const second = await nextSample()
+  expect((second.cpuMs - first.cpuMs) / (second.atMs - first.atMs)).toBeCloseTo(0.2, 6)
+})
+
 test('/metrics/cadvisor reports simulated containers with the usual labels', async () => {
   const { status, text } = await get('/metrics/cadvisor')
   expect(status).toBe(200)
