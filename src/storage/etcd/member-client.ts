@@ -3,6 +3,7 @@ import type { Clock } from '../../base/clock.js'
 import { Channel, type ChannelTls, RpcError } from '../../base/node/grpc/channel.js'
 import { grpcCode } from '../../base/node/grpc/status.js'
 import { scaled } from '../../base/timeout-scale.js'
+import { type MemberView, readMemberView } from './fence/member-view.js'
 import { type EtcdMember, toEtcdMember } from './members.js'
 import * as rpc from './rpc.js'
 
@@ -102,6 +103,11 @@ export class MemberClient {
   async members(): Promise<EtcdMember[]> {
     const answer = await this.#call(rpc.methods.memberList, rpc.statusRequest.encode({}))
     return rpc.memberListResponse.decode(answer).members.map(toEtcdMember)
+  }
+
+  /** Returns the facts from which `replacementOf` decides whether a cluster is fenced. It works without a quorum. */
+  view(): Promise<MemberView> {
+    return readMemberView(this.#channel, this.#timeoutMs)
   }
 
   /** Performs a linearizable read, which fails without a quorum. */
