@@ -53,6 +53,7 @@ import {
 import { sharedLeases } from './event-leases.js'
 import { FaultInjector, type Serve } from './faults/injector.js'
 import { FilterChain, type SentResponse } from './filter-chain.js'
+import { fencedHealth, respondFenced, type ServingFence } from './lifecycle/fenced.js'
 import { rejectDuringShutdown } from './lifecycle/reject-during-shutdown.js'
 import { flowControlOf } from './flowcontrol/flow-control-of.js'
 import type { FlowControl } from './flowcontrol/flow-control.js'
@@ -77,6 +78,8 @@ import { cacheSyncStep, checkNamesOf } from './bootstrap/startup-checks.js'
 
 export interface ApiServerOptions {
   readonly store: Store
+  /** Stops the server from serving a store that has been replaced. */
+  readonly fence?: ServingFence
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
@@ -319,6 +322,9 @@ export class ApiServer {
     ]
     this.#addHealthChecks()
     this.#addMetrics()
+    options.fence?.onChange(() => {
+      if (options.fence?.reason !== undefined) void this.finish()
+    })
   }
 
   /** Runs the post-start hooks; resolves when the server is ready. Rejects with the first hook that fails. */
@@ -363,8 +369,20 @@ export class ApiServer {
   }
 
   handle(request: ApiRequest, responder: Responder): void {
+    const { fence } = this.#options
+    const pending = fence?.pending()
+    if (pending) return void pending.then(() => this.handle(request, responder))
+    if (fence?.reason !== undefined) return respondFenced(request, responder, fence.reason)
     if (this.#rejectsRequests && rejectDuringShutdown(request, responder)) return
     void this.#chain.run(request, responder, (measured, error) => this.#respondError(request, measured, error))
+  }
+
+  /** Returns the status code of a health path, for probes from the same process. */
+  async healthStatus(path: string): Promise<number> {
+    const { fence } = this.#options
+    await fence?.pending()
+    const answer = fence?.reason === undefined ? await this.health.answer(path) : fencedHealth(path, fence.reason)
+    return answer?.status ?? 404
   }
 
   /** Returns an in-process transport that acts as the given user. */

@@ -9,6 +9,7 @@ import { withoutBrackets } from '../base/host-port.js'
 import type { Logger } from '../base/logger.js'
 import { type Compactor, startCompactor } from './etcd/compactor.js'
 import { openEtcdStore } from './etcd/etcd.js'
+import { Fence } from './etcd/fence/fence.js'
 import { underPrefix } from './etcd/prefix.js'
 import { connectFramed } from './framed/client.js'
 import { FramesNotOffered, type UpgradeAddress, upgradedSocket } from './framed/upgrade.js'
@@ -31,18 +32,28 @@ const framedScheme = 'quorate+https:'
 /** The prefix of the keys that the API server uses. */
 const ownPrefix = '/registry'
 
+/** Returns a fence for `openStore`. It stays inactive with the framed transport, because the embedded store has only one member. */
+export function fenceOf(address: StoreAddress): Fence {
+  const { servers, tls, clock, logger } = address
+  return new Fence({ endpoints: servers, tls, prefix: prefixOf(address), clock, logger })
+}
+
 /** Rejects with QuorateError if the address is invalid. */
-export async function openStore(address: StoreAddress): Promise<Store> {
-  const store = isEtcd(address.servers) ? await openEtcd(address) : openFramed(address)
-  const prefix = `/${address.prefix.replace(/^\/+|\/+$/g, '')}`
+export async function openStore(address: StoreAddress, fence?: Fence): Promise<Store> {
+  const store = isEtcd(address.servers) ? await openEtcd(address, fence) : openFramed(address)
+  const prefix = prefixOf(address)
   return prefix === ownPrefix ? store : underPrefix(store, { from: ownPrefix, to: prefix })
+}
+
+function prefixOf({ prefix }: StoreAddress): string {
+  return `/${prefix.replace(/^\/+|\/+$/g, '')}`
 }
 
 function isEtcd(servers: readonly string[]): boolean {
   return servers.length > 0 && servers.every((server) => /^https?:\/\//.test(server))
 }
 
-async function openEtcd({ servers, tls, clock, logger, compactionIntervalMs }: StoreAddress): Promise<Store> {
+async function openEtcd({ servers, tls, clock, logger, compactionIntervalMs }: StoreAddress, fence: Fence | undefined): Promise<Store> {
   for (const server of servers) {
     if (!URL.canParse(server) || new URL(server).port === '') throw invalidServers(servers, `${server} must be a URL with a port`)
   }
@@ -52,7 +63,7 @@ async function openEtcd({ servers, tls, clock, logger, compactionIntervalMs }: S
   const [url = ''] = servers
   // Several servers are members of one etcd cluster, and need the failover of the gRPC client.
   if (servers.length === 1 && (await offersFrames({ url, tls }, clock))) return connectFramed({ address: { url, tls }, clock })
-  const store = openEtcdStore({ endpoints: servers, tls, clock, logger })
+  const store = openEtcdStore({ endpoints: servers, tls, clock, logger, fence })
   const compactor: Compactor | undefined =
     compactionIntervalMs > 0 ? startCompactor({ store, clock, logger, intervalMs: compactionIntervalMs }) : undefined
   const close = store.close.bind(store)

@@ -27,7 +27,7 @@ import { reportedVersion } from './reported-version.js'
 import type { HostedApiServer, HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../component-base/components/component.js'
 import { ownCertificate } from '../../apiserver/component-server/own-certificate.js'
-import { openStore, type StoreAddress } from '../../storage/open-store.js'
+import { fenceOf, openStore, type StoreAddress } from '../../storage/open-store.js'
 import { componentMetrics } from '../../component-base/process-metrics.js'
 import { probeComponent } from '../../kubelet/runtimes/native/component-health.js'
 import { switchedGates, table } from './flags.js'
@@ -120,7 +120,8 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
     logger,
     resolvePath,
   }
-  const plainStore = await openStore(storeAddress)
+  const fence = fenceOf(storeAddress)
+  const plainStore = await openStore(storeAddress, fence)
   ends.push(() => plainStore.close())
   const store = encryption?.over(plainStore) ?? plainStore
   const clientCa = read('client-ca-file')
@@ -138,6 +139,7 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
   const { authorizers } = authorization
   const options: ApiServerOptions = {
     ...serverOptions(flags, deps, { store, metrics, isEnabled, ends, authorizers, ip, port, clientCa, requestHeaderCa }),
+    fence,
     componentProbes: componentProbes(storeAddress, (name, healthPort) => probeComponent(name, healthPort, deps.hostedHealth)),
     // Unlike upstream, Quorate allows privileged containers by default.
     flags: { ...flags.printed(), ...(flags.has('allow-privileged') ? {} : { 'allow-privileged': 'true' }) },
@@ -168,9 +170,10 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
   logger.info('Serving securely', { address: `${flags.string('bind-address')}:${listening.port}` })
   const gone = new AbortController()
   ends.push(async (how) => {
-    if (how?.crash) {
+    // A fenced server has no requests to finish, and cannot release its leases.
+    if (how?.crash || fence.reason !== undefined) {
       gone.abort()
-      await server.stop(how)
+      await server.stop({ crash: true })
       await listening.close(0)
     } else await shutDown({ server, listening, clock }, shutDownOptions(flags))
     gone.abort()
@@ -184,7 +187,7 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
     },
   }
   const names = new Set([`127.0.0.1:${listening.port}`, joinHostPort(ip, listening.port)])
-  const health = async (path: string) => (await server.health.answer(path))?.status ?? 404
+  const health = (path: string) => server.healthStatus(path)
   const added = [...names].flatMap((name) => [deps.hostedApiServers?.add(name, hosted), deps.hostedHealth?.add(name, health)])
   ends.push(() => {
     for (const remove of added) remove?.()

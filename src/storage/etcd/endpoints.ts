@@ -10,13 +10,16 @@ import type { Logger } from '../../base/logger.js'
 import { Channel, type ChannelTls, RpcError, type Stream, type StreamHandlers } from '../../base/node/grpc/channel.js'
 import { grpcCode } from '../../base/node/grpc/status.js'
 import { scaled } from '../../base/timeout-scale.js'
-import { methods, rangeRequest } from './rpc.js'
+import type { Fence } from './fence/fence.js'
+import { headerResponse, methods, rangeRequest } from './rpc.js'
 
 export interface EndpointsOptions {
   readonly endpoints: readonly string[]
   readonly tls?: ChannelTls
   readonly clock: Clock
   readonly logger: Logger
+  /** Restricts the calls to the members of one cluster. Any other member counts as failed. */
+  readonly fence?: Fence | undefined
 }
 
 export interface CallOptions {
@@ -52,6 +55,7 @@ const notProposed = /no leader|proposal dropped|too many requests|database space
 export class Endpoints {
   readonly #clock: Clock
   readonly #logger: Logger
+  readonly #fence: Fence | undefined
   readonly #channels: readonly Channel[]
   readonly #loggedAtMs = new Map<Channel, number>()
   #current = 0
@@ -61,7 +65,8 @@ export class Endpoints {
   #isLeaderConfirmed = false
   #lastResponseAtMs = 0
 
-  constructor({ endpoints, tls, clock, logger }: EndpointsOptions) {
+  constructor({ endpoints, tls, clock, logger, fence }: EndpointsOptions) {
+    this.#fence = fence
     this.#clock = clock
     this.#logger = logger
     this.#channels = endpoints.map((url) => new Channel({ url, clock, ...(tls ? { tls } : {}) }))
@@ -90,7 +95,10 @@ export class Endpoints {
       const cancelProbe = this.#clock.timer(probeAfterMs, () => void this.#failOverIfUnreachable(channel))
       try {
         const attempt = { metadata: requireLeader, signal: options.signal }
+        throwObjection(this.#fence?.objectionToRequest(channel.url), { sent: false })
         const answer = await channel.unary(path, request, Math.min(fullMs, Math.max(leftMs, 1)), attempt)
+        // The member can have changed its cluster since the last check, so each response is verified too.
+        if (this.#fence) throwObjection(await this.#fence.objectionToResponse(clusterIdOf(answer)), { sent: true })
         this.recordResponse()
         return answer
       } catch (error) {
@@ -113,9 +121,13 @@ export class Endpoints {
   /** Opens a stream to the current member. The stream ends on failover. Rejects with RpcError if the member is unreachable. */
   async stream(path: string, metadata: Readonly<Record<string, string>>, handlers: StreamHandlers): Promise<Stream> {
     const channel = this.#channel()
+    let clusterId: string | undefined
     try {
+      throwObjection(this.#fence?.objectionToRequest(channel.url), { sent: false })
       return await channel.stream(path, metadata, {
         message: (bytes) => {
+          // The channel ends a stream whose handler throws.
+          throwObjection(this.#fence?.objectionTo((clusterId ??= clusterIdOf(bytes))), { sent: true })
           this.recordResponse()
           handlers.message(bytes)
         },
@@ -187,6 +199,15 @@ export class Endpoints {
     // member, and each of those failures would drop the next connection.
     if (this.#channels.length > 1) channel.reset()
   }
+}
+
+function throwObjection(objection: string | undefined, { sent }: { sent: boolean }): void {
+  if (objection !== undefined) throw new RpcError(grpcCode.unavailable, objection, sent)
+}
+
+/** Every response of etcd starts with the same header. */
+function clusterIdOf(response: Buffer): string {
+  return headerResponse.decode(response).header?.clusterId ?? '0'
 }
 
 /** Returns whether the member caused the error, so that the request may succeed on another member. */

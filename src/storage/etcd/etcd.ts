@@ -25,6 +25,7 @@ import {
 import { type ChannelTls, RpcError } from '../../base/node/grpc/channel.js'
 import { grpcCode } from '../../base/node/grpc/status.js'
 import { type CallOptions, Endpoints } from './endpoints.js'
+import type { Fence } from './fence/fence.js'
 import { afterKey, keyBytes, rangeEnd } from './keys.js'
 import type { Message } from '../../base/proto-messages.js'
 import { scaled } from '../../base/timeout-scale.js'
@@ -38,6 +39,8 @@ export interface EtcdOptions {
   readonly tls?: ChannelTls
   readonly clock: Clock
   readonly logger: Logger
+  /** Chooses the cluster if the endpoints belong to several. The store starts and closes it. */
+  readonly fence?: Fence | undefined
 }
 
 export function openEtcdStore(options: EtcdOptions): Store {
@@ -68,6 +71,7 @@ class EtcdStore implements Store {
   readonly #endpoints: Endpoints
   readonly #lanes: WatchLanes
   readonly #unanswered: UnansweredWrites
+  readonly #fence: Fence | undefined
   #closed = false
   /** The highest revision and Raft term in any response. */
   #seen = 0
@@ -92,6 +96,8 @@ class EtcdStore implements Store {
       probe: () => this.ping(),
       get: (key, at) => this.get(key, { at }),
     })
+    this.#fence = options.fence
+    if (options.fence) this.#follow(options.fence)
   }
 
   async get(key: string, { at, serializable }: ReadOptions = {}): Promise<Entry | undefined> {
@@ -198,6 +204,21 @@ class EtcdStore implements Store {
     this.#lanes.close()
     this.#unanswered.close()
     this.#endpoints.close()
+    this.#fence?.close()
+  }
+
+  /** The revisions, terms and watches of one cluster mean nothing in another. */
+  #follow(fence: Fence): void {
+    let clusterId: string | undefined
+    fence.onChange(() => {
+      if (clusterId !== undefined && clusterId !== fence.clusterId) {
+        this.#seen = 0
+        this.#term = 0
+        this.#lanes.failAll(new StoreUnavailableError('the etcd cluster was replaced'))
+      }
+      clusterId = fence.clusterId
+    })
+    fence.start()
   }
 
   async #range(request: Parameters<typeof rpc.rangeRequest.encode>[0], signal?: AbortSignal) {

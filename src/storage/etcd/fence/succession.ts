@@ -90,6 +90,7 @@ function membersOf(cluster: Cluster): EtcdMember[] {
   return cluster.flatMap(({ members }) => members).filter(({ clientUrls }) => clientUrls.length > 0)
 }
 
-function selfOf({ members, memberId }: MemberView): EtcdMember | undefined {
+/** Returns the member that reported a view. */
+export function selfOf({ members, memberId }: MemberView): EtcdMember | undefined {
   return members.find(({ id }) => id === memberId)
 }
