@@ -45,6 +45,8 @@ export interface ListenOptions {
   readonly compressesWatches?: boolean
   /** The probability of sending GOAWAY after an HTTP/2 request, which rebalances clients across servers (--goaway-chance). */
   readonly goawayChance?: { readonly chance: number; readonly random: Random }
+  /** While it returns true, each connection closes after its next request, so that a load balancer can move the client. */
+  readonly shedsClients?: () => boolean
   handle(request: ApiRequest, responder: Responder): void
 }
 
@@ -173,8 +175,8 @@ function onStream(
   const { ':method': method = 'GET', ':path': target = '/' } = headers
   const request = new HttpRequest(options, { method, target, headers, rawHeaders, peer, body: stream, answer: stream })
   options.handle(request, shaping(options, streamResponder(stream, headers['audit-id']), request, headers))
-  const { goawayChance } = options
-  if (goawayChance && goawayChance.random.next() < goawayChance.chance) stream.session?.close()
+  const { goawayChance, shedsClients } = options
+  if (shedsClients?.() || (goawayChance && goawayChance.random.next() < goawayChance.chance)) stream.session?.close()
 }
 
 /** Wraps a responder with the compression and pretty-printing that the client requests. */
@@ -195,6 +197,7 @@ function shaping(
 }
 
 function onRequest(options: ListenOptions, connections: Connections, message: IncomingMessage, response: ServerResponse): void {
+  if (options.shedsClients?.()) response.shouldKeepAlive = false
   connections.begin(message.socket, response)
   const request = requestOfMessage(options, message, response)
   options.handle(request, shaping(options, httpOneResponder(message, response), request, message.headers))

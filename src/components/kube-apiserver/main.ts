@@ -161,6 +161,7 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
     compressesWatches: isEnabled('WatchListCompression'),
     ...(flags.int('http2-max-streams-per-connection') > 0 ? { maxStreams: flags.int('http2-max-streams-per-connection') } : {}),
     ...(goawayChance > 0 ? { goawayChance: { chance: goawayChance, random: deps.random } } : {}),
+    shedsClients: () => fence.reason !== undefined,
     handle: origins.length > 0 ? allowingOrigins(origins, handle) : handle,
   }).catch((error: unknown) => {
     throw listenFailed({ component: 'kube-apiserver', host: flags.string('bind-address'), port }, error)

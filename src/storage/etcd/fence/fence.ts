@@ -189,14 +189,18 @@ export class Fence {
     const known = this.#replaced
     this.#replaced = new Map()
     for (const { clusterId, url } of this.#endpointViews()) {
-      const replacement = replacementOf(clusterId, views, witnesses) ?? known.get(clusterId)
+      const stored = storedReplacement(clusterIn(views, clusterId))
+      const [found, previous] = [replacementOf(clusterId, views, witnesses), known.get(clusterId)]
+      // The advice changes only when a later recovery appears, and not with the member that responded last.
+      const isLater = found && ![stored, previous].some((each) => each?.successorId === found.successorId)
+      const replacement = isLater ? found : (previous ?? found)
       if (!replacement) continue
       this.#replaced.set(clusterId, replacement)
-      if (!storedReplacement(clusterIn(views, clusterId)) && this.#views.responded(url)) void this.#store(url, replacement)
+      if (!stored && this.#views.responded(url)) void this.#store(url, replacement)
     }
     this.#use(this.#clusterId)
     // The successor may be among the endpoints.
-    if (this.#replaced.size > known.size) void this.#check()
+    if (this.#replaced.size > known.size || clusterIn(this.#endpointViews(), this.#clusterId).length === 0) void this.#check()
   }
 
   async #store(url: string, replacement: Replacement): Promise<void> {
@@ -226,7 +230,7 @@ export class Fence {
     const { logger } = this.#options
     const replacement = this.#replaced.get(clusterId)
     // A fence only ends with a move to another cluster.
-    const reason = (clusterId === this.#clusterId ? this.#reason : undefined) ?? (replacement && describe(replacement))
+    const reason = replacement ? describe(replacement) : clusterId === this.#clusterId ? this.#reason : undefined
     if (clusterId === this.#clusterId && reason === this.#reason) return
     if (reason !== undefined) logger.error('Rejecting all requests', { reason })
     else if (this.#clusterId !== undefined)

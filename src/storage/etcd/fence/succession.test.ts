@@ -1,0 +1,95 @@
+import { expect, it } from 'vitest'
+import { chooseCluster } from './choose-cluster.js'
+import type { MemberView } from './member-view.js'
+import { parseRecovery, parseReplacement } from './records.js'
+import { replacementOf } from './succession.js'
+import { cluster, urlOf } from './testdata/views.js'
+
+const original = cluster('1', 'ab', { lists: 'abc' })
+const restoredBefore = cluster('1', 'ab', { lists: 'abc', recovered: { at: 50 } })
+const successors = (views: MemberView[]) => ['1', '2'].map((id) => replacementOf(id, views)?.successorId)
+
+it.each([
+  ['a restore', original, cluster('2', 'c', { recovered: { at: 9 } })],
+  ['a restore that left no record', original, cluster('2', 'c')],
+  ['a restore that an old host is about to join', original, cluster('2', 'c', { unstarted: 'a' })],
+  ["a restore of another cluster's snapshot", original, cluster('2', 'c', { uid: 'other', recovered: { at: 9, former: 'abc' } })],
+  ['a restore whose member list has an address of the old cluster', original, cluster('2', 'c', { lists: 'ac', recovered: { at: 9 } })],
+  ['a second restore with lost data, an older snapshot and a slow clock', restoredBefore, cluster('2', 'c', { recovered: { at: 9 } })],
+  ["a second restore that only has the first one's record", restoredBefore, cluster('2', 'c', { recovered: { at: 50, of: '1' } })],
+  [
+    'a recovery with a slow clock that knew the first',
+    cluster('1', 'c', { recovered: { at: 50 } }),
+    cluster('2', 'a', { recovered: { at: 9, replaced: ['1'] } }),
+  ],
+  ['the later of two independent recoveries', cluster('1', 'c', { recovered: { at: 9 } }), cluster('2', 'a', { recovered: { at: 50 } })],
+  ['one of two simultaneous recoveries', cluster('1', 'c', { recovered: { at: 9 } }), cluster('2', 'a', { recovered: { at: 9 } })],
+  [
+    'a cluster whose fenced predecessor has a later time',
+    cluster('1', 'c', { recovered: { at: 50 }, fencedBy: { id: '2', host: 'a' } }),
+    cluster('2', 'a', { recovered: { at: 9 } }),
+  ],
+  ['a restore of fenced data', original, cluster('2', 'c', { fencedBy: { id: '7', host: 'd', of: '1' } })],
+  ['an unreachable successor', cluster('1', 'ab', { fencedBy: { id: '2', host: 'c' } }), []],
+])('lets %s replace the old cluster, and never the reverse', (_, old, next) => {
+  expect(successors([...old, ...next])).toEqual(['2', undefined])
+})
+
+it.each([
+  ['an unrelated cluster with the same CA', original, cluster('2', 'c', { uid: 'other', recovered: { at: 9, former: 'cde' } })],
+  ['a member that lost its data and started empty', original, cluster('2', 'c', { uid: null })],
+  ['another empty cluster', cluster('1', 'ab', { lists: 'abc', uid: null }), cluster('2', 'c', { uid: null })],
+  ['a copy that was restored on another host', original, cluster('2', 'd', { recovered: { at: 9, former: 'abc' } })],
+  ["the original cluster at a member's address", restoredBefore, cluster('2', 'c')],
+  ['a cluster that also lists its hosts', original, cluster('2', 'c', { lists: 'abc' })],
+  ['a later time, while the shared host is down', restoredBefore, cluster('2', 'd', { lists: 'cd', recovered: { at: 99 } })],
+])('fences neither side for %s', (_, one, other) => {
+  expect(successors([...one, ...other])).toEqual([undefined, undefined])
+})
+
+it('names the last of several successors', () => {
+  const second = cluster('2', 'c', { recovered: { at: 9 }, fencedBy: { id: '3', host: 'd' } })
+  expect(replacementOf('1', [...original, ...second])).toEqual({ clusterId: '1', successorId: '3', endpoint: urlOf('d') })
+})
+
+it('takes only a witness as proof', () => {
+  expect(replacementOf('1', [...original, ...cluster('2', 'c')], original)).toBeUndefined()
+})
+
+it.each([
+  ['the successor, although it is the minority', [...original, ...cluster('2', 'c')], '', '2'],
+  ['the successor, although it is down', [...original, ...cluster('2', 'c')], 'c', '2'],
+  ['its cluster during an outage', [...original, ...cluster('2', 'c', { uid: 'other' })], 'ab', '1'],
+  ['the cluster with objects', [...cluster('1', 'ab', { uid: null }), ...cluster('2', 'c')], '', '2'],
+  ['its cluster among equals', [...cluster('2', 'a'), ...cluster('1', 'b')], '', '1'],
+  ['a restore without a record, once its cluster is down', [...restoredBefore, ...cluster('2', 'c')], 'ab', '2'],
+  [
+    'nothing if only an unrelated cluster is left',
+    [...cluster('1', 'a', { fencedBy: { id: '3', host: 'd' } }), ...cluster('2', 'c', { uid: null })],
+    '',
+    undefined,
+  ],
+])('an API server of cluster 1 chooses %s', (_, views, down, expected) => {
+  const silent = down.split('').map(urlOf)
+  const endpoints = views.map((view) => ({ view, responds: !silent.includes(view.url), replacement: replacementOf(view.clusterId, views) }))
+  expect(chooseCluster(endpoints, '1')).toBe(expected)
+})
+
+const json = (value: unknown) => Buffer.from(JSON.stringify(value))
+
+it.each([
+  ['https://10.0.0.1:2379', '2', true],
+  ['https://[fd00::1]:2379', '2', true],
+  ['https://a:2379/; echo', '2', false],
+  ['https://a:99999', '2', false],
+  ['https://a:2379', 'two', false],
+])('validates a replacement at %s by cluster %s', (endpoint, successorId, isValid) => {
+  const record = { clusterId: '1', successorId, endpoint }
+  expect(parseReplacement(json(record))).toEqual(isValid ? record : undefined)
+})
+
+it('ignores malformed recoveries, and bounds their lists', () => {
+  for (const value of [Buffer.from('{'), json(null), json({ clusterId: '1' })]) expect(parseRecovery(value)).toBeUndefined()
+  const record = { clusterId: '1', timeMs: 1, replaced: Array(99).fill('2'), formerEndpoints: [7, urlOf('a')] }
+  expect(parseRecovery(json(record))).toEqual({ ...record, replaced: Array(32).fill('2'), formerEndpoints: [urlOf('a')] })
+})

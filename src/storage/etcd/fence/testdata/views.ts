@@ -1,0 +1,40 @@
+/** Builds member views for tests. A host is one letter. */
+import type { MemberView } from '../member-view.js'
+
+export const urlOf = (host: string): string => `https://${host}:2379`
+
+export interface ClusterFacts {
+  /** The hosts in the member list. Defaults to the responding ones. */
+  readonly lists?: string
+  readonly unstarted?: string
+  /** Null for a cluster without Kubernetes objects. */
+  readonly uid?: string | null
+  readonly recovered?: { readonly at: number; readonly replaced?: string[]; readonly former?: string; readonly of?: string }
+  readonly fencedBy?: { readonly id: string; readonly host: string; readonly of?: string }
+}
+
+/** Returns the views of the responding hosts of a cluster. */
+export function cluster(clusterId: string, hosts: string, facts: ClusterFacts = {}): MemberView[] {
+  const { lists = hosts, unstarted = '', uid = 'ours', recovered, fencedBy } = facts
+  const members = (lists + unstarted).split('').map((host) => ({
+    id: clusterId + host,
+    name: host,
+    peerUrls: [`https://${host}:2380`],
+    clientUrls: unstarted.includes(host) ? [] : [urlOf(host)],
+    isLearner: false,
+  }))
+  return hosts.split('').map((host) => ({
+    url: urlOf(host),
+    clusterId,
+    memberId: clusterId + host,
+    members,
+    kubernetesUid: uid ?? undefined,
+    recovery: recovered && {
+      clusterId: recovered.of ?? clusterId,
+      timeMs: recovered.at,
+      replaced: recovered.replaced ?? [],
+      formerEndpoints: (recovered.former ?? '').split('').map(urlOf),
+    },
+    replacement: fencedBy && { clusterId: fencedBy.of ?? clusterId, successorId: fencedBy.id, endpoint: urlOf(fencedBy.host) },
+  }))
+}
