@@ -1,5 +1,6 @@
 /** The model of a cluster that `quorate up` created. Each folder in providers/ implements it, and clusters.ts opens one by name. */
 import type { SavedSnapshot } from '../adm/etcd/operations.js'
+import type { RecoverOptions, Recovery } from '../adm/etcd/recover.js'
 import type { RestoreOptions } from '../adm/etcd/restore.js'
 import type { SurveyOptions } from '../adm/etcd/survey.js'
 import type { Client } from '../client/client.js'
@@ -127,6 +128,8 @@ export interface LocalStore {
   save(file: string): Promise<SavedSnapshot>
   /** Verifies a snapshot, replaces the cluster's data with it, and starts the cluster again. */
   restore(options: RestoreOptions, progress: Progress): Promise<void>
+  /** Makes etcd serve again from the data of its most recent survivor. Throws QuorateError ClusterAlive if it has quorum. */
+  recover(options: RecoverOptions, progress: Progress): Promise<Recovery>
 }
 
 export interface StoreEndpoint {

@@ -84,14 +84,16 @@ export function etcdPod(options: EtcdMemberOptions): StaticPod {
   // The endpoints that kubeadm probes came with 3.4.29 and 3.5.11.
   const endpoints = version.minor > 5 || (version.minor === 5 && version.patch >= 11) || (version.minor === 4 && version.patch >= 29)
   const ready = probe(endpoints ? '/readyz' : '/health')
-  const live = probe(endpoints ? '/livez' : '/health?serializable=true')
+  // A restart fixes neither a lost quorum nor an alarm, and a member that restarts without quorum serves no client. /readyz and /health
+  // depend on both, and old versions ignore /health?serializable=true. So only the readiness probe uses them, unlike in kubeadm's pod.
+  const live = probe(endpoints ? '/livez' : '/metrics')
   return staticPod({
     name: 'etcd',
     image: `quorate/etcd-host:${version.text}`,
     annotations: { 'kubeadm.kubernetes.io/etcd.advertise-client-urls': clientUrl },
     flags: etcdFlags(options),
     extra,
-    probes: probes({ live, ready, startup: ready, startTimeoutMs: options.startTimeoutMs }),
+    probes: probes({ live, ready, startup: live, startTimeoutMs: options.startTimeoutMs }),
     port: metricsPort,
     requests: { cpu: '100m', memory: '100Mi' },
     volumes: [

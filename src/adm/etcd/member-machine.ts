@@ -95,5 +95,6 @@ export function setDataAside({ member, files, clock }: MemberMachine): { path: s
 
 export function setMemberFlags({ member, files }: MemberMachine, flags: Readonly<Record<string, string>>): void {
   const path = member.runsAs === 'pod' ? memberManifestPath : memberServicePath
-  files.write(path, withMemberFlags(files.read(path) ?? '', flags))
+  const text = files.read(path)
+  if (text !== undefined) files.write(path, withMemberFlags(text, flags))
 }

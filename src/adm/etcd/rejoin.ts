@@ -4,12 +4,14 @@
  */
 import { QuorateError } from '../../base/errors.js'
 import { remainingLosses } from '../../base/quorum.js'
+import { rejoinCommand, type Replacement } from '../../storage/etcd/fence/records.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
 import { clusterStateOf, type EtcdClusterState } from './cluster-state.js'
 import { type MemberMachine, memberSettings, setDataAside, setMemberFlags, stopMember } from './member-machine.js'
 import { addMember, promoteMember } from './membership.js'
 import { changeMembers } from './operations.js'
-import { memberClient, surveyMembers, type SurveyOptions } from './survey.js'
+import { surveyMembers, type SurveyOptions } from './survey.js'
+import { contactMembers, replacementFor } from './survivors.js'
 
 /** Changes nothing unless the other members have quorum. `timeout`, such as "2m0s", applies to each step. */
 export async function rejoinCluster(machine: MemberMachine, timeout: string): Promise<void> {
@@ -40,21 +42,24 @@ function isOwn({ peerUrls }: EtcdMember, peerUrl: string): boolean {
   return peerUrls.includes(peerUrl)
 }
 
-/** Returns the endpoints that have a leader, except for the local member's. */
+/** Returns the endpoints that have a leader, except for the local member's and those of a replaced cluster. */
 async function otherMembers(survey: SurveyOptions, ownUrl: string): Promise<string[]> {
   const clusters = new Map<string, string[]>()
-  for (const url of survey.access.endpoints) {
-    if (isLocal(url, ownUrl)) continue
-    const client = memberClient(url, survey)
-    try {
-      const { leaderId, clusterId } = await client.status()
-      if (leaderId !== '0') clusters.set(clusterId, [...(clusters.get(clusterId) ?? []), url])
-    } catch {
-      // An unreachable member is skipped. If all are unreachable, the error below reports it.
-    } finally {
-      client.close()
-    }
+  const endpoints = survey.access.endpoints.filter((url) => !isLocal(url, ownUrl))
+  const contacts = await contactMembers(endpoints, survey)
+  let replacement: Replacement | undefined
+  for (const member of contacts.reached.filter(({ url }) => endpoints.includes(url))) {
+    const { leaderId, clusterId } = member.status
+    const successor = replacementFor(member, contacts)
+    replacement ??= successor
+    if (leaderId !== '0' && !successor) clusters.set(clusterId, [...(clusters.get(clusterId) ?? []), member.url])
   }
+  if (clusters.size === 0 && replacement)
+    throw new QuorateError('NoQuorum', `cannot join an etcd cluster that has been replaced by the one at ${replacement.endpoint}`, {
+      remedy: isLocal(replacement.endpoint, ownUrl)
+        ? 'This host has the recovered data. Run "quorate etcd rejoin" on the other hosts instead.'
+        : `Check that the member there is running, then run "${rejoinCommand(replacement)}".`,
+    })
   const found = [...clusters.values()]
   if (found.length === 1) return found[0] as string[]
   throw new QuorateError(

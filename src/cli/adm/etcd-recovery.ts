@@ -7,9 +7,10 @@ import { memberService } from '../../adm/etcd/etcd-service.js'
 import { type MemberMachine, memberSettings } from '../../adm/etcd/member-machine.js'
 import { memberEndpoints } from '../../adm/etcd/membership.js'
 import { ownMember } from '../../adm/etcd/own-member.js'
+import { hostSurvivors } from '../../adm/etcd/recover.js'
 import { rejoinCluster } from '../../adm/etcd/rejoin.js'
 import { restoreCluster } from '../../adm/etcd/restore.js'
-import { findMembers } from '../../adm/etcd/survey.js'
+import { contactMembers, knownUrls, replacementFor } from '../../adm/etcd/survivors.js'
 import { kubeconfigPath, localUrl } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
 import { withHostLock } from '../../adm/machine/host-lock.js'
@@ -25,7 +26,7 @@ import { withEndpoints } from './etcd-options.js'
 
 export const stepTimeout = '2m0s'
 const apiTimeout = '4m0s'
-const useMemberHost = 'Run this command on a control plane node with stacked etcd, or on a host of an external etcd cluster.'
+export const useMemberHost = 'Run this command on a control plane node with stacked etcd, or on a host of an external etcd cluster.'
 
 export function addRestore(snapshot: Command): void {
   const restore = snapshot
@@ -75,8 +76,12 @@ async function runRestore(file: string, flags: { force?: true; skipHashCheck?: t
   const { members, revision } = await withHostLock(machine, () => restoreCluster(machine, options, () => waitForControlPlane(machine)))
   const others = members.filter((each) => each.name !== name).map((each) => each.name)
   console.log(`\nRestored the cluster to revision ${revision}. ${name} is now the only etcd member.`)
-  if (others.length > 0)
-    console.log(`Next, run this command on the host of each other member (${others.join(', ')}) that still exists:
+  if (others.length > 0) console.log(rejoinAdvice(others, clientUrl))
+}
+
+/** Returns the steps that make a one-member cluster whole again. */
+export function rejoinAdvice(others: readonly string[], clientUrl: string): string {
+  return `Next, run this command on the host of each other member (${others.join(', ')}) that still exists:
 
   quorate etcd rejoin --endpoints ${clientUrl}
 
@@ -84,7 +89,7 @@ To replace a host that is lost, remove its member, upload the certificates to ge
 
   quorate etcd member remove NAME --delete-node
   quorate init phase upload-certs --upload-certs
-  quorate token create --print-join-command --certificate-key KEY`)
+  quorate token create --print-join-command --certificate-key KEY`
 }
 
 async function runRejoin(flags: EtcdAccessFlags): Promise<void> {
@@ -95,11 +100,12 @@ async function runRejoin(flags: EtcdAccessFlags): Promise<void> {
   })
 }
 
-/** Collects the members' client URLs from this host's member and from the Kubernetes API, which another host may still serve. */
+/** Collects the members' client URLs from this host's member, from its data, and from the Kubernetes API, which another host may still serve. */
 async function knownEndpoints(): Promise<string[]> {
-  const { survey, files } = thisMember({})
-  const byMember = await findMembers(survey).catch(() => [])
-  const found = byMember.flatMap(({ clientUrls }) => clientUrls)
+  const machine = thisMember({})
+  const { survey, files } = machine
+  const contacts = await contactMembers(knownUrls(hostSurvivors(machine)), survey)
+  const found = contacts.reached.flatMap((member) => [member.url, replacementFor(member, contacts)?.endpoint ?? member.url])
   if (files.exists(kubeconfigPath('admin'))) {
     const client = clusterClient(files, [kubeconfigPath('admin')])
     found.push(...(await memberEndpoints(client).catch(() => [])))
@@ -111,7 +117,7 @@ async function knownEndpoints(): Promise<string[]> {
   })
 }
 
-async function waitForControlPlane({ member, files, clock, service, print }: MemberMachine): Promise<void> {
+export async function waitForControlPlane({ member, files, clock, service, print }: MemberMachine): Promise<void> {
   if (member.runsAs !== 'pod') return
   const { endpoint, name } = installedNode(files, hostname())
   if (!endpoint) return

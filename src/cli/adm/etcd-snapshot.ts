@@ -1,6 +1,10 @@
 /** `quorate etcd snapshot save|status|restore`. */
 import type { Command } from 'commander'
-import { saveSnapshot } from '../../adm/etcd/operations.js'
+import { type SavedSnapshot, saveSnapshot } from '../../adm/etcd/operations.js'
+import { ownMember } from '../../adm/etcd/own-member.js'
+import { hostSurvivors } from '../../adm/etcd/recover.js'
+import { saveFromAnyMember } from '../../adm/etcd/survivor-snapshot.js'
+import { nodeFiles } from '../../adm/machine/node-files.js'
 import { table } from '../../base/table.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { openCluster } from '../../local/clusters.js'
@@ -32,11 +36,19 @@ export function addSnapshot(snapshot: Command): void {
 
 async function runSave(file: string, { output, ...access }: AccessFlags & { output?: 'json' }): Promise<void> {
   const saved = await (access.cluster === undefined
-    ? saveSnapshot(file, surveyOf(access))
+    ? saveOnHost(file, access)
     : openCluster(localContext(), access.cluster).store.save(file))
   if (!saved.hasQuorum) console.error('warning: etcd has no quorum, so the snapshot may be missing the most recent writes')
   if (output === 'json') return console.log(JSON.stringify({ file, ...saved }))
   console.log(`Saved a snapshot of ${saved.member} to ${file}: revision ${saved.revision}, ${bytesText(saved.sizeBytes)}`)
+}
+
+function saveOnHost(file: string, access: AccessFlags): Promise<SavedSnapshot> {
+  const survey = surveyOf(access)
+  const files = nodeFiles()
+  // Explicit endpoints can belong to another cluster than this host's member.
+  const member = access.endpoints === undefined ? ownMember(files) : undefined
+  return member ? saveFromAnyMember(file, survey, () => hostSurvivors({ member, files, survey })) : saveSnapshot(file, survey)
 }
 
 function showSnapshot(file: string, { output, cluster }: { output?: 'json'; cluster?: string }): void {

@@ -12,6 +12,7 @@ import { outputOption } from '../local/output.js'
 import { addExternal } from './etcd-external.js'
 import { addMembers } from './etcd-members.js'
 import { type AccessFlags, bytesText, usesEmbeddedStore, surveyOf, withAccess, withWriteAccess } from './etcd-options.js'
+import { addRecover } from './etcd-recover.js'
 import { addRejoin } from './etcd-recovery.js'
 import { addSnapshot } from './etcd-snapshot.js'
 
@@ -68,6 +69,7 @@ export function addEtcd(program: Command): void {
     ['quorate etcd move-leader', 'Transfer leadership to the most up-to-date follower'],
     ['quorate etcd move-leader cp-2', 'Transfer leadership to cp-2'],
   ])
+  addRecover(etcd)
   addRejoin(etcd)
   addExternal(etcd)
   addSnapshot(etcd.command('snapshot').description('Save, verify and restore etcd snapshots'))

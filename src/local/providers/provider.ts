@@ -51,3 +51,8 @@ export function clusterAlive(name: string, revision: number): QuorateError {
     remedy: `Pass --force, or run \`quorate down ${name}\` first.`,
   })
 }
+
+/** Returns the next step after `etcd recover` has found a quorum. */
+export function nothingToRecover(name: string): string {
+  return `Nothing was changed. Run \`quorate status ${name}\` to check the members, or \`quorate up ${name}\` to bring back the missing ones.`
+}

@@ -9,6 +9,7 @@ import { killHostedComponent } from './compact-node.js'
 import { newestContainer, withRuntime } from './containers.js'
 import { type Lab, openLab } from './lab.js'
 import { startNetwork, stopGateway } from './network.js'
+import { rejoinPending } from './recover.js'
 import { type LabTarget, parseLabTarget } from './targets.js'
 
 type Component = Extract<LabTarget, { readonly name: string }>
@@ -63,6 +64,7 @@ export const startTarget: TargetAction = onTarget(async (lab, target, text) => {
     // A lab that is down has no network, but a gateway that the user stopped stays stopped.
     if (!(await lab.driver.hasNetwork())) await startNetwork(lab)
     await bootHosts(lab, [host])
+    await rejoinPending(lab, progress)
     if (power === 'paused') return [...notes, resumedByStart(text)].join('\n')
   }
   return [...notes, `Started ${text}.`].join('\n')

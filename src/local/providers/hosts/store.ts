@@ -2,6 +2,7 @@
 import { once } from 'node:events'
 import { createReadStream } from 'node:fs'
 import { type SavedSnapshot, writeSnapshotFile } from '../../../adm/etcd/operations.js'
+import type { RecoverOptions, Recovery } from '../../../adm/etcd/recover.js'
 import type { RestoreOptions } from '../../../adm/etcd/restore.js'
 import { QuorateError, messageOf } from '../../../base/errors.js'
 import { joinHostPort } from '../../../base/host-port.js'
@@ -15,13 +16,15 @@ import { withClusterLock } from '../../context.js'
 import { clusterAlive } from '../provider.js'
 import { bootHosts } from './boot.js'
 import { type Host, withPower } from './driver.js'
-import { Lab, openLab, inTurn } from './lab.js'
+import { commandTimeoutMs, memberHosts, runEtcd, runningMembers, runStep } from './etcd-commands.js'
+import { Lab, openLab } from './lab.js'
 import { startNetwork } from './network.js'
 import { hostMemberHealth } from './probes.js'
+import { untilReady } from './ready.js'
+import { recoverLab } from './recover.js'
 import { downLab } from './teardown.js'
 import { upLab } from './up.js'
 
-const commandTimeoutMs = 600_000
 /** A restore without --force must not take a busy member for a dead one. */
 const aliveTimeoutMs = 30_000
 const readyWaitMs = 300_000
@@ -34,6 +37,7 @@ export function labStore(lab: Lab): LocalStore {
     },
     save: (file) => save(lab, file),
     restore: (options, progress) => restore(lab, options, progress),
+    recover: (options, progress) => recover(lab, options, progress),
   }
 }
 
@@ -59,6 +63,15 @@ function download(host: Host, path: string, file: string): Promise<SnapshotInfo>
   return writeSnapshotFile(file, (output) =>
     once(spawn(program, args, { stdio: ['ignore', output, 'ignore'], timeout: scaled(commandTimeoutMs) }), 'close'),
   )
+}
+
+async function recover(lab: Lab, options: RecoverOptions, progress: Progress): Promise<Recovery> {
+  const { context, state } = lab
+  const recovery = await withClusterLock(context, state.name, () => recoverLab(openLab(context, state.name), options, progress))
+  const controlPlanes = (await withPower(lab.hosts('control-plane'), 'on')).filter(({ partition }) => partition === undefined)
+  if (state.init && !options.dryRun && controlPlanes.length > 0)
+    await untilReady(lab, { nodes: controlPlanes, systemPods: false, waitMs: readyWaitMs, progress, signal: new AbortController().signal })
+  return recovery
 }
 
 async function restore(lab: Lab, options: RestoreOptions, progress: Progress): Promise<void> {
@@ -89,16 +102,12 @@ async function restoreMembers(lab: Lab, { file, checkDigest }: RestoreOptions, p
   if (!(await lab.driver.hasNetwork())) await startNetwork(lab)
   await bootHosts(lab, await withPower(lab.hosts('control-plane', 'etcd'), 'off', 'paused'))
   const [first, ...others] = await runningMembers(lab)
-  const runStep = async (host: Host, ...args: readonly string[]): Promise<void> => {
-    // The tagged lines say where the old data is. The others give next steps that this function takes itself.
-    for (const line of (await runEtcd(host, ...args)).split('\n')) if (line.startsWith('[')) progress.done(`${host.name}: ${line}`)
-  }
   try {
     await withTemporaryFile(first, async (path) => {
       await first.must(['dd', `of=${path}`, 'bs=1M'], { stdin: createReadStream(file), timeoutMs: commandTimeoutMs })
-      await runStep(first, 'snapshot', 'restore', path, '--force', ...(checkDigest ? [] : ['--skip-hash-check']))
+      await runStep(first, progress, 'snapshot', 'restore', path, '--force', ...(checkDigest ? [] : ['--skip-hash-check']))
     })
-    for (const host of others) await runStep(host, 'rejoin', `--endpoints=https://${joinHostPort(lab.addressOf(first), 2379)}`)
+    for (const host of others) await runStep(host, progress, 'rejoin', `--endpoints=https://${joinHostPort(lab.addressOf(first), 2379)}`)
   } catch (error) {
     throw new QuorateError('RestoreFailed', `cannot restore cluster "${lab.state.name}": ${messageOf(error)}`, {
       remedy: `Run \`${lab.command('doctor')}\` to find the cause. After you fix it, run the restore again with --force.`,
@@ -107,31 +116,11 @@ async function restoreMembers(lab: Lab, { file, checkDigest }: RestoreOptions, p
   }
 }
 
-function memberHosts(lab: Lab): Host[] {
-  return lab.hosts(lab.state.store === 'external' ? 'etcd' : 'control-plane')
-}
-
 /** Returns a host whose member has a leader. */
 async function healthyMember(lab: Lab, timeoutMs?: number): Promise<Host | undefined> {
   const hosts = memberHosts(lab)
   const reports = await Promise.all(hosts.map((host) => hostMemberHealth(lab, host, timeoutMs)))
   return hosts.find((_, at) => reports[at]?.healthy)
-}
-
-/** Returns the running hosts that have a member. In a `--no-init` lab, the user may have set up only some. */
-async function runningMembers(lab: Lab): Promise<[Host, ...Host[]]> {
-  const members: Host[] = []
-  for (const host of await withPower(memberHosts(lab), 'on'))
-    if (lab.state.init || (await host.exec(['test', '-f', '/etc/kubernetes/pki/etcd/peer.crt'])).code === 0) members.push(host)
-  const [first, ...others] = members
-  if (first) return [first, ...others]
-  throw new QuorateError('EtcdUnreachable', `no running host of cluster "${lab.state.name}" has an etcd member`, {
-    remedy: `Run \`quorate up ${lab.state.name}\` first${lab.state.init ? '' : `, and create the cluster with \`${lab.distribution.installer} init\``}.`,
-  })
-}
-
-function runEtcd(host: Host, ...args: readonly string[]): Promise<string> {
-  return host.must(inTurn('quorate', ['etcd', ...args]), { timeoutMs: commandTimeoutMs })
 }
 
 /** The file is in root's home directory, because a snapshot contains Secrets and /tmp is in memory. */

@@ -24,6 +24,7 @@ import { driverOf, isLab, withRole } from './lab-state.js'
 import { type Lab, openLab } from './lab.js'
 import { ensureGateway, ensureNetwork } from './network.js'
 import { needsPodNetwork, untilReady } from './ready.js'
+import { rejoinPending } from './recover.js'
 import { untilServicesWork } from './services-ready.js'
 import { removeLab } from './teardown.js'
 import { mountWarnings } from './user-mounts.js'
@@ -116,6 +117,7 @@ async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport
   progress.done(booted.length === 0 ? 'All hosts are already running' : `Started hosts: ${booted.join(', ')}`)
   for (const host of lab.hosts()) for (const warning of await mountWarnings(lab, host)) progress.done(`Warning: ${warning}`)
   signal.throwIfAborted()
+  await rejoinPending(lab, progress)
   forgetInterruptedAdditions(lab.paths, lab.context.platform)
   if (lab.state.init && lab.state.hosts.some(({ setup }) => setup !== 'done')) lab.save({ needsAddOns: true })
   const bootstrapped = lab.state.needsAddOns === true

@@ -17,7 +17,10 @@ const meta = { pageBytes: 24, root: 32, freelist: 48, pages: 56, checksum: 72 }
 const noFreelist = 2n ** 64n - 1n
 const compactionKeys = ['finishedCompactRev', 'scheduledCompactRev']
 
-/** Writes a copy of a verified snapshot that starts at `revision` with no history. The copy has no SHA-256 at its end. */
+/**
+ * Writes a copy of a verified snapshot that starts at `revision` with no history. It has no alarms or members either: they belong to the
+ * old cluster, but etcd's tools keep the alarms, and those of 3.4 also the members. The copy has no SHA-256 at its end.
+ */
 export function copyWithRevision(source: string, target: string, revision: number): void {
   const { buckets, entries, metaPage } = readRoot(source)
   // A revision is a main and a sub number with an underscore between them.
@@ -28,9 +31,14 @@ export function copyWithRevision(source: string, target: string, revision: numbe
     ...entries.filter(({ key }) => !compactionKeys.includes(key.toString())),
     ...compactionKeys.map((key) => ({ key: Buffer.from(key), value })),
   ].toSorted((a, b) => a.key.compare(b.key))
-  const inlineBucket = Buffer.concat([Buffer.alloc(bucketHeaderBytes), encodeLeaf(metaEntries, 0)])
+  const inline = (content: readonly BoltEntry[]): Buffer => Buffer.concat([Buffer.alloc(bucketHeaderBytes), encodeLeaf(content, 0)])
+  const replaced = new Map([
+    ['meta', inline(metaEntries)],
+    ['alarm', inline([])],
+    ['members', inline([])],
+  ])
   const root = encodeLeaf(
-    buckets.map((bucket) => (bucket.key.toString() === 'meta' ? { key: bucket.key, value: inlineBucket } : bucket)),
+    buckets.map((bucket) => ({ key: bucket.key, value: replaced.get(bucket.key.toString()) ?? bucket.value })),
     isBucket,
   )
 

@@ -63,3 +63,16 @@ function memberOf(value: Buffer): SnapshotMember[] {
   const { name = '', peerURLs = [], isLearner = false } = JSON.parse(value.toString()) as Record<string, unknown>
   return typeof name === 'string' && Array.isArray(peerURLs) && isLearner !== true ? [{ name, peerUrls: peerURLs.map(String) }] : []
 }
+
+/** Returns the client URLs of the members in a database, or none if it is unreadable. */
+export function storedClientUrls(path: string): string[] {
+  let file: BoltFile | undefined
+  try {
+    file = new BoltFile(path)
+    return [...file.entries('members')].flatMap(({ value }) => (JSON.parse(value.toString()) as { clientURLs?: string[] }).clientURLs ?? [])
+  } catch {
+    return []
+  } finally {
+    file?.close()
+  }
+}

@@ -32,14 +32,18 @@ export interface RestoreReport {
 }
 
 /** The members' new data is built in a directory with the first prefix. Renaming it to the second one commits the restore. */
-const stagingPrefix = '.restore-staged-'
+export const stagingPrefix = '.restore-staged-'
 const committedPrefix = '.restore-committed-'
 
 /** Stops the cluster and restores its store. The cluster stays stopped. */
 export function restoreStore(context: LocalContext, name: string, snapshot: SnapshotToRestore): Promise<RestoreReport> {
   return withClusterLock(context, name, async () => {
     const cluster = openProcessCluster(context, name)
-    if (cluster.state.store !== 'embedded') return restoreMembers(context, cluster, snapshot)
+    if (cluster.state.store !== 'embedded') {
+      const replacedEarlier = finishRestore(cluster)
+      const { revision, replaced } = await restoreMembers(context, cluster, snapshot)
+      return { revision, replaced: [...replacedEarlier, ...replaced] }
+    }
     await stopCluster(cluster)
     // The file may be the store's own data.mdb, which changed as the store stopped.
     const verified = verifySnapshot(snapshot.file, snapshot)
@@ -68,20 +72,30 @@ export function finishRestore(cluster: ProcessCluster): string[] {
 interface Member {
   readonly name: string
   readonly peerUrl: string
+  readonly clientUrl: string
   readonly dataDir: string
 }
 
-function membersOf({ state, paths }: ProcessCluster): Member[] {
-  const member = (name: string, port: number, dataDir: string) => ({ name, peerUrl: `https://127.0.0.1:${port}`, dataDir })
+/** Returns the etcd members of a cluster with stacked or external etcd. */
+export function membersOf({ state, paths }: ProcessCluster): Member[] {
+  const urls = (peer: number, client: number) => ({ peerUrl: `https://127.0.0.1:${peer}`, clientUrl: `https://127.0.0.1:${client}` })
   return state.store === 'external'
-    ? state.etcdMembers.map(({ name, peerPort }) => member(name, peerPort, join(paths.store, name)))
-    : state.controlPlanes.map(({ name, ports }) => member(name, ports.etcdPeer, join(paths.node(name), 'var/lib/etcd')))
+    ? state.etcdMembers.map(({ name, peerPort, clientPort }) => ({ name, ...urls(peerPort, clientPort), dataDir: join(paths.store, name) }))
+    : state.controlPlanes.map(({ name, ports }) => ({
+        name,
+        ...urls(ports.etcdPeer, ports.etcdClient),
+        dataDir: join(paths.node(name), 'var/lib/etcd'),
+      }))
 }
 
-/** Builds the new data of every member before it stops anything. */
-async function restoreMembers(context: LocalContext, cluster: ProcessCluster, snapshot: SnapshotToRestore): Promise<RestoreReport> {
-  const { program } = restoreTool(binariesOf(context, cluster.state.settings))
-  const replacedEarlier = finishRestore(cluster)
+/** Builds the new data of every member, and calls `confirm`, before it stops anything. Call `finishRestore` first. */
+export async function restoreMembers(
+  context: LocalContext,
+  cluster: ProcessCluster,
+  snapshot: Omit<SnapshotToRestore, 'checkDigest'>,
+  confirm?: () => Promise<unknown>,
+): Promise<RestoreReport> {
+  const program = restoreTool(binariesOf(context, cluster.state.settings))
   const members = membersOf(cluster)
   const nowMs = context.clock.now()
   const revision = restoredRevision(snapshot.lastRevision, nowMs)
@@ -107,10 +121,13 @@ async function restoreMembers(context: LocalContext, cluster: ProcessCluster, sn
       })
     }
     const suffix = new Date(nowMs).toISOString().replaceAll(/[:.]/g, '-')
+    await confirm?.()
+    // A graceful stop would resume the paused members, which could then acknowledge writes that the new data lacks.
+    for (const { name } of members) if (cluster.processes.isPaused(name)) await cluster.processes.kill(name)
     await stopCluster(cluster)
     renameSync(staging, join(cluster.paths.dir, committedPrefix + suffix))
     syncDirectory(cluster.paths.dir)
-    return { revision, replaced: [...replacedEarlier, ...finishRestore(cluster)] }
+    return { revision, replaced: finishRestore(cluster) }
   } finally {
     remove(staging)
   }

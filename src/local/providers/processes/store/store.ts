@@ -2,10 +2,12 @@
 import { join } from 'node:path'
 import { etcdAccess } from '../../../../adm/etcd/access.js'
 import { type MemberResponse, clusterStateOf } from '../../../../adm/etcd/cluster-state.js'
-import { saveSnapshot } from '../../../../adm/etcd/operations.js'
+import { type SavedSnapshot, saveSnapshot } from '../../../../adm/etcd/operations.js'
 import { localDiskError } from '../../../../adm/etcd/own-disk.js'
+import type { RecoverOptions, Recovery } from '../../../../adm/etcd/recover.js'
 import type { RestoreOptions } from '../../../../adm/etcd/restore.js'
 import { type SurveyOptions, surveyMembers } from '../../../../adm/etcd/survey.js'
+import { saveFromAnyMember } from '../../../../adm/etcd/survivor-snapshot.js'
 import { nodeFiles } from '../../../../adm/machine/node-files.js'
 import { QuorateError } from '../../../../base/errors.js'
 import { assertSnapshotOf, readSnapshot } from '../../../../storage/etcd/snapshot/snapshot-file.js'
@@ -16,6 +18,7 @@ import { clusterAlive } from '../../provider.js'
 import type { ProcessCluster } from '../process-cluster.js'
 import { storeProcess, storeSocketOnNodes } from '../process-specs.js'
 import { up } from '../up.js'
+import { processSurvivors, recoverStore } from './recover.js'
 import { restoreStore } from './restore.js'
 import { maintenanceUrl } from './store-access.js'
 
@@ -28,8 +31,9 @@ export function processStore(context: LocalContext, cluster: ProcessCluster): Lo
       return endpointsOf(context, cluster)
     },
     access: () => accessTo(context, cluster),
-    save: async (file) => saveSnapshot(file, accessTo(context, cluster)),
+    save: (file) => save(context, cluster, file),
     restore: (options, progress) => restore(context, cluster, options, progress),
+    recover: (options, progress) => recover(context, cluster, options, progress),
   }
 }
 
@@ -60,6 +64,23 @@ function accessTo(context: LocalContext, { state, paths, processes }: ProcessClu
   const localError = () =>
     `If an older release started the store, restart it: \`${commandOn(name, 'stop store')}\`, then \`${commandOn(name, 'start store')}\`.`
   return { access: { endpoints: [maintenanceUrl(context, paths)] }, clock, localError }
+}
+
+async function save(context: LocalContext, cluster: ProcessCluster, file: string): Promise<SavedSnapshot> {
+  const survey = accessTo(context, cluster)
+  if (cluster.state.store === 'embedded') return saveSnapshot(file, survey)
+  return saveFromAnyMember(file, survey, () => processSurvivors(context, cluster, survey))
+}
+
+async function recover(context: LocalContext, cluster: ProcessCluster, options: RecoverOptions, progress: Progress): Promise<Recovery> {
+  const { name, store } = cluster.state
+  if (store === 'embedded')
+    throw new QuorateError('BadUsage', `cluster "${name}" uses the embedded store, which has no quorum to recover`, {
+      remedy: `If the store is stopped, run \`${commandOn(name, 'start store')}\`. If its files are damaged, see docs/hosts/etcd.md.`,
+    })
+  const recovery = await recoverStore(context, name, { ...options, survey: accessTo(context, cluster) }, progress)
+  if (!options.dryRun) await up(context, restartOptions(cluster.state, readyWaitMs, progress))
+  return recovery
 }
 
 async function restore(

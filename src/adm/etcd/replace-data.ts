@@ -1,0 +1,135 @@
+/**
+ * The steps that `snapshot restore` and `recover` share on a host. The data of a new one-member cluster is built next to the member's
+ * data, and then swapped in. A note inside the new data lets the next run continue after an interruption.
+ */
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { messageOf, QuorateError } from '../../base/errors.js'
+import { spawnBound } from '../../base/node/bound-child.js'
+import { renameSync } from '../../base/node/busy-files.js'
+import { makeDirectory, remove, syncDirectory } from '../../base/node/files.js'
+import { recordRecovery } from '../../storage/etcd/fence/record-recovery.js'
+import { copyWithRevision } from '../../storage/etcd/snapshot/raise-revision.js'
+import { lastLine, restoreTool } from '../../storage/etcd/snapshot/restore-tool.js'
+import { restoredRevision } from '../../storage/etcd/snapshot/restored-revision.js'
+import { type MemberMachine, memberSettings, setDataAside, setMemberFlags, startMember, stopMember } from './member-machine.js'
+import { hasMemberData } from './survivor-snapshot.js'
+
+const stagingDir = 'quorate-restoring'
+const stagedDataDir = `${stagingDir}/data`
+/** It is among the new data, so one rename puts both in place. */
+const noteFile = 'member/quorate-unfinished-restore'
+
+function inDataDir({ member }: MemberMachine, ...parts: readonly string[]): string {
+  return join(memberSettings(member).dataDir, ...parts)
+}
+
+/** Returns whether a run was interrupted between moving the old data out and the new data in. */
+function isHalfSwapped(machine: MemberMachine): boolean {
+  return machine.files.exists(inDataDir(machine, stagedDataDir, noteFile)) && !hasMemberData(machine.files.locate(inDataDir(machine)))
+}
+
+/** Returns the note of an interrupted run that had already moved the old data aside. */
+export function unfinishedNote(machine: MemberMachine): string | undefined {
+  return machine.files.read(inDataDir(machine, isHalfSwapped(machine) ? stagedDataDir : '', noteFile))
+}
+
+/** Calls `use` with an empty directory on the member's disk, and removes it afterward. */
+export async function withStaging<T>(machine: MemberMachine, use: (dir: string) => Promise<T>): Promise<T> {
+  const dir = machine.files.locate(inDataDir(machine, stagingDir))
+  remove(dir)
+  makeDirectory(dir)
+  try {
+    return await use(dir)
+  } finally {
+    remove(dir)
+  }
+}
+
+/** Builds the new data from a verified snapshot. It starts above `lastRevision` and has no history, so every watcher lists again. */
+export async function stageData(machine: MemberMachine, snapshot: string, lastRevision: number): Promise<void> {
+  const { member, files, clock } = machine
+  const program = restoreTool()
+  const { name, peerUrl } = memberSettings(member)
+  const file = files.locate(inDataDir(machine, stagingDir, 'raised.db'))
+  copyWithRevision(snapshot, file, restoredRevision(lastRevision, clock.now()))
+  const flags = [
+    `--name=${name}`,
+    `--initial-cluster=${name}=${peerUrl}`,
+    `--initial-advertise-peer-urls=${peerUrl}`,
+    // A unique token gives a new cluster ID, so the members of the old cluster are rejected.
+    `--initial-cluster-token=restored-${randomBytes(8).toString('hex')}`,
+    `--data-dir=${files.locate(inDataDir(machine, stagedDataDir))}`,
+    '--skip-hash-check=true',
+  ]
+  // If it outlived a killed command, it would write into the next run's directory.
+  const child = spawnBound(program, ['snapshot', 'restore', file, ...flags], { env: { ...process.env, ETCDCTL_API: '3' } })
+  child.stdout.resume()
+  const [stderr, [code, signal]] = await Promise.all([text(child.stderr), once(child, 'exit')])
+  if (code === 0) return
+  const reason = lastLine({ stderr, message: `it exited with ${code ?? signal}` })
+  throw new QuorateError('RestoreFailed', `"${program} snapshot restore" failed, and the etcd data was not changed: ${reason}`)
+}
+
+/** Stops the member, and replaces its data with the staged data. */
+export async function commitData(machine: MemberMachine, note: string): Promise<void> {
+  machine.files.write(inDataDir(machine, stagedDataDir, noteFile), note)
+  await swap(machine)
+}
+
+async function swap(machine: MemberMachine): Promise<void> {
+  const { print, files, service } = machine
+  const dataDir = files.locate(inDataDir(machine))
+  print('[restore] Stopping the etcd member and any control plane components on this host')
+  await stopMember(machine)
+  // If the host reboots between the two renames, etcd must not start an empty cluster.
+  setMemberFlags(machine, { 'initial-cluster-state': 'existing' })
+  const aside = setDataAside(machine)
+  try {
+    renameSync(join(dataDir, stagedDataDir, 'member'), join(dataDir, 'member'))
+  } catch (error) {
+    aside.undo()
+    await service.start()
+    throw new QuorateError('RestoreFailed', `cannot move the restored data, so the previous data was put back: ${messageOf(error)}`, {
+      cause: error,
+    })
+  }
+  syncDirectory(dataDir)
+  if (aside.path) print(`[restore] Moved the previous etcd data to ${aside.path}`)
+}
+
+/** Starts the member with the new data, runs `afterStart`, and removes the note. */
+export async function startWithNewData(
+  machine: MemberMachine,
+  { afterStart, snapshot }: { afterStart: (() => Promise<void>) | undefined; snapshot?: string },
+): Promise<void> {
+  if (isHalfSwapped(machine)) await swap(machine)
+  machine.files.remove(inDataDir(machine, stagingDir))
+  try {
+    machine.print('[restore] Starting the etcd member')
+    await startMember(machine)
+    await recordReplacedCluster(machine, snapshot)
+    await afterStart?.()
+  } finally {
+    // After a reported failure, the next run starts from the beginning.
+    machine.files.remove(inDataDir(machine, noteFile))
+  }
+}
+
+/** The new member list already fences the old cluster in the usual case, so a failure is only a warning. */
+async function recordReplacedCluster(machine: MemberMachine, snapshot: string | undefined): Promise<void> {
+  const { member, files, survey, clock, print } = machine
+  const previous = files
+    .list(inDataDir(machine))
+    .filter((name) => name.startsWith('member-until-'))
+    .toSorted()
+    .toReversed()
+  const databases = [...previous.map((name) => files.locate(inDataDir(machine, name, 'snap/db'))), ...(snapshot ? [snapshot] : [])]
+  await recordRecovery({ url: memberSettings(member).clientUrl, tls: survey.access.tls, clock, databases }).catch((error: unknown) =>
+    print(
+      `[restore] WARNING: cannot record which cluster was replaced: ${messageOf(error)}. Start the old members one at a time, and let each rejoin`,
+    ),
+  )
+}
