@@ -16,7 +16,7 @@ function project(suite: Suite): TestProjectInlineConfiguration {
       ...settings,
       name: suite.name,
       exclude: [...configDefaults.exclude, ...(settings?.exclude ?? [])],
-      setupFiles: ['test/support/freeze-cached-objects.ts', 'test/support/patient-waits.ts'],
+      setupFiles: ['test/support/freeze-cached-objects.ts', 'test/support/patient-waits.ts', 'test/support/no-etcd-download.ts'],
       expect: { poll: { timeout: 30_000 } },
       runner: 'scripts/vitest/runner.mjs',
       server: { deps: { external: [/\/\.vitest\/bundle-/] } },

@@ -69,7 +69,7 @@ export function addUp(program: Command): void {
       new Option(
         '--etcd <kind>',
         'Store for cluster data. "embedded" is Quorate\'s single-process store, "stacked" runs an etcd member on each control plane node, ' +
-          'and "external" runs three separate etcd members. The last two need etcd on your PATH, unless --distribution is upstream (default: embedded, or stacked for labs and upstream)',
+          'and "external" runs three separate etcd members. The last two download etcd if it is not on your PATH (default: embedded, or stacked for labs and upstream)',
       ).choices([...storeKinds]),
     )
     .option('--config <file>', 'kind configuration file that describes the cluster, or - for standard input')

@@ -40,8 +40,8 @@ export interface Progress {
 }
 
 /** A file that lists the nodes may have an even number of control plane nodes, because kind accepts it. */
-export function checkControlPlaneCount({ controlPlanes, layout }: Pick<UpOptions, 'controlPlanes' | 'layout'>): void {
-  if (controlPlanes !== undefined && !layout?.controlPlanes) checkControlPlanes(controlPlanes)
+export function checkControlPlaneCount({ controlPlanes, layout }: Pick<UpOptions, 'controlPlanes' | 'layout'>, store: StoreKind): void {
+  if (controlPlanes !== undefined && !layout?.controlPlanes) checkControlPlanes(controlPlanes, store)
 }
 
 /** The additional options have their defaults unless the runtime has the `kubeadm` capability. */

@@ -10,7 +10,7 @@ import { thisPlatform } from '../home/platform.js'
 import { binariesFor, binaryPath } from './binaries.js'
 import { obtainRelease, type ReleaseRequest, resolveRelease } from './obtain.js'
 import { releaseDirectory, type UpstreamBinary } from './release.js'
-import { etcdFile, kubernetesFile, sourcesOf } from './sources.js'
+import { etcdFile, etcdVersionFor, kubernetesFile, sourcesOf } from './sources.js'
 import { architecture, fakeBinary, macArchive, serveRelease, temporaryDirectory, writeFakeBinaries } from './testdata/release-server.js'
 
 const apiServer = `/v1.34.3/bin/linux/${architecture}/kube-apiserver`
@@ -49,7 +49,7 @@ it('has the URLs of the official releases', () => {
     url: 'https://dl.k8s.io/release/v1.34.3/bin/linux/arm64/kubelet',
     checksumUrl: 'https://dl.k8s.io/release/v1.34.3/bin/linux/arm64/kubelet.sha256',
   })
-  expect(etcdFile(sourcesOf({}), 'v1.37.0', 'amd64')).toMatchObject({
+  expect(etcdFile(sourcesOf({}), etcdVersionFor('v1.37.0'), { os: 'linux', architecture: 'amd64' })).toMatchObject({
     url: 'https://github.com/etcd-io/etcd/releases/download/v3.7.0/etcd-v3.7.0-linux-amd64.tar.gz',
     checksumUrl: 'https://github.com/etcd-io/etcd/releases/download/v3.7.0/SHA256SUMS',
   })

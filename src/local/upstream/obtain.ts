@@ -71,7 +71,8 @@ async function latestRelease(minor: string, target: BinaryTarget, network: Netwo
   throw downloadFailed(url, `it does not name a release of ${minor}`, `Specify a full version, such as ${minor}.0.`)
 }
 
-async function online<T>({ clock }: LocalContext, options: ObtainOptions, act: (network: Network) => Promise<T>): Promise<T> {
+/** Runs a download, and reports an abort as QuorateError Interrupted. */
+export async function online<T>({ clock }: LocalContext, options: ObtainOptions, act: (network: Network) => Promise<T>): Promise<T> {
   const { signal, env = process.env } = options
   try {
     return await act({ clock, env, signal })

@@ -1,11 +1,12 @@
 /** The URLs of the official release files of Kubernetes and etcd, and the formats of their checksum files. */
 import { QuorateError } from '../../base/errors.js'
+import type { BinaryTarget } from './target.js'
 import { minorOf } from './version.js'
 
 export interface Sources {
   /** Has stable-1.34.txt and VERSION/bin/linux/ARCH/BINARY, each binary with a .sha256 file. */
   readonly kubernetes: string
-  /** Has VERSION/etcd-VERSION-linux-ARCH.tar.gz and VERSION/SHA256SUMS. */
+  /** Has a directory for each version, with its archives and SHA256SUMS. */
   readonly etcd: string
   /** Has envtest-VERSION/envtest-VERSION-OS-ARCH.tar.gz. */
   readonly envtest: string
@@ -56,9 +57,15 @@ const etcdVersions = [
 ]
 const oldestEtcd = 'v3.5.24'
 
-export function etcdFile({ etcd }: Sources, kubernetesVersion: string, architecture: string): ReleaseFile {
-  const version = etcdVersions.find(({ minor }) => minor <= minorOf(kubernetesVersion))?.etcd ?? oldestEtcd
-  const name = `etcd-${version}-linux-${architecture}.tar.gz`
+/** Returns the version of etcd, such as v3.6.5, that kubeadm installs with a version of Kubernetes. */
+export function etcdVersionFor(kubernetesVersion: string): string {
+  return etcdVersions.find(({ minor }) => minor <= minorOf(kubernetesVersion))?.etcd ?? oldestEtcd
+}
+
+/** The names follow etcd's scripts/build-binary.sh. Its only build for Windows is for amd64, which Windows 11 on Arm emulates. */
+export function etcdFile({ etcd }: Sources, version: string, { os, architecture }: BinaryTarget): ReleaseFile {
+  const system = os === 'win32' ? 'windows-amd64' : `${os}-${architecture}`
+  const name = `etcd-${version}-${system}.${os === 'linux' ? 'tar.gz' : 'zip'}`
   return { name, url: `${etcd}/${version}/${name}`, checksumUrl: `${etcd}/${version}/SHA256SUMS` }
 }
 

@@ -15,7 +15,7 @@ const architectures: Partial<Record<NodeJS.Architecture, Architecture>> = { x64:
 export function thisTarget({ os }: Platform): BinaryTarget {
   const architecture = architectures[process.arch]
   if (architecture !== undefined) return { os, architecture }
-  throw new QuorateError('NotSupported', `Quorate downloads Kubernetes only for amd64 and arm64, not for ${process.arch}`, {
+  throw new QuorateError('NotSupported', `Quorate downloads binaries only for amd64 and arm64, not for ${process.arch}`, {
     remedy: 'Put the binaries in a directory, and pass --kubernetes-dir.',
   })
 }
@@ -28,4 +28,9 @@ export function foreignTarget({ os }: Platform, target: BinaryTarget | undefined
 /** Returns a name such as linux-arm64. */
 export function targetName({ os, architecture }: BinaryTarget): string {
   return `${os}-${architecture}`
+}
+
+/** Returns the file name of a program on an operating system. */
+export function executableName(program: string, os: NodeJS.Platform): string {
+  return os === 'win32' ? `${program}.exe` : program
 }

@@ -42,7 +42,7 @@ export interface LabReport {
 
 export async function upLab(context: LocalContext, options: ProviderOptions): Promise<LabReport> {
   const { name, waitMs, progress, signal } = options
-  checkControlPlaneCount(options)
+  checkControlPlaneCount(options, options.store ?? 'stacked')
   await checkDriver(context, options)
   const report = await withClusterLock(context, name, () => openAndStart(context, options))
   const { lab, bootstrapped } = report

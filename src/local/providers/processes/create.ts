@@ -2,8 +2,6 @@
 import { join, resolve } from 'node:path'
 import { timestamp } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
-import { etcdEnvironment } from '../../../base/etcd-environment.js'
-import { execFileSync } from '../../../base/node/child-process.js'
 import { makeDirectory, remove, writeFileAtomically } from '../../../base/node/files.js'
 import { type EtcdVersion, etcdPod } from '../../../manifests/etcd.js'
 import { manifestText } from '../../../manifests/static-pod.js'
@@ -34,9 +32,8 @@ import type { ProcessCluster } from './process-cluster.js'
 import { storeSocketOnNodes } from './process-specs.js'
 import { plannedRealNode } from './real-node.js'
 import type { ClusterState, ControlPlane, EtcdMember, Worker } from './state.js'
-import { installedEtcd } from './store/installed-etcd.js'
+import { etcdToRun } from './store/cluster-etcd.js'
 import { permitStoreCreation } from './store/store-access.js'
-import { releaseEtcd } from './upstream.js'
 import type { UnknownObject } from '../../../api/object.js'
 import { fillStore } from './copy.js'
 
@@ -45,6 +42,8 @@ export interface ClusterShape {
   readonly controlPlanes: number
   readonly workers: number
   readonly store: StoreKind
+  /** The downloaded release of etcd, if the cluster runs one. */
+  readonly etcdRelease?: string | undefined
   readonly runtime: RuntimeKind
   /** The port of the API, or 0 for any free port. */
   readonly apiPort: number
@@ -64,8 +63,8 @@ export function checkWorkers(count: number): void {
 export async function createCluster(context: LocalContext, shape: ClusterShape): Promise<ProcessCluster> {
   const { clock, home } = context
   const paths = clusterPaths(home, shape.name)
-  const etcd = releaseEtcd(context, shape.layout?.settings)
-  const etcdVersion = shape.store === 'embedded' ? undefined : installedEtcd(context.platform, etcdVersionText, etcd)
+  const etcd = { etcdRelease: shape.etcdRelease, settings: shape.layout?.settings }
+  const etcdVersion = shape.store === 'embedded' ? undefined : etcdToRun(context, etcd)
   if (shape.objects) markCopyIncomplete(context, shape.name)
   makeDirectory(paths.dir)
   const nowMs = clock.now()
@@ -113,6 +112,7 @@ function plan(context: LocalContext, { etcdVersion, portBlock: block, ...shape }
     ...(realNode ? { realNode } : {}),
     etcdMembers: shape.store === 'external' ? plannedEtcdMembers(block) : [],
     ...(etcdVersion ? { etcdVersion } : {}),
+    ...(shape.etcdRelease ? { etcdRelease: shape.etcdRelease } : {}),
     fleetPort: fleetPort(block),
     mergedInto: [resolve(userKubeconfig(context, shape.kubeconfig))],
     ...settingsField(settings),
@@ -181,10 +181,6 @@ function writeEtcdManifests({ state, paths }: ProcessCluster, version: EtcdVersi
 
 function loopbackUrl(port: number): string {
   return `https://127.0.0.1:${port}`
-}
-
-function etcdVersionText(program: string): string {
-  return execFileSync(program, ['--version'], { encoding: 'utf8', env: { ...process.env, ...etcdEnvironment() }, windowsHide: true })
 }
 
 /** Returns an API server's --etcd-servers. With stacked etcd, the local member comes first, and the others take over if it fails. */

@@ -6,6 +6,7 @@ import type { StartedProcess } from '../../home/process-table.js'
 import type { ProcessCluster } from './process-cluster.js'
 import { balancerProcess, fleetProcess, prepareProcess, processNames, processSpec } from './process-specs.js'
 import type { ClusterState } from './state.js'
+import { checkEtcd } from './store/etcd-check.js'
 import { checkBinaries } from './upstream.js'
 
 /** Starts all stopped processes concurrently. Each process waits for its own dependencies. */
@@ -17,6 +18,7 @@ export async function startMissing(
 ): Promise<void> {
   const missing = processNames(cluster.state).filter((name) => isChosen(name) && !cluster.processes.running(name))
   if (missing.length > 0) checkBinaries(context, cluster.state.settings)
+  checkEtcd(context, cluster, missing)
   await Promise.all(missing.map((name) => checkPorts(context, cluster, name)))
   for (const name of missing) {
     prepareProcess(context, cluster, name)
@@ -26,6 +28,7 @@ export async function startMissing(
 
 export async function startProcess(context: LocalContext, cluster: ProcessCluster, name: string): Promise<StartedProcess> {
   checkBinaries(context, cluster.state.settings)
+  checkEtcd(context, cluster, [name])
   await checkPorts(context, cluster, name)
   prepareProcess(context, cluster, name)
   return cluster.processes.start(processSpec(context, cluster, name))

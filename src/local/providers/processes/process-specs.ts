@@ -24,8 +24,9 @@ import { egressConfigFile, egressConfigText, type UpstreamNodeConfig } from './n
 import type { ProcessCluster } from './process-cluster.js'
 import { tunnelOf, writeRealNode } from './real-node.js'
 import type { ClusterState, ControlPlane, EtcdMember, RealNode } from './state.js'
+import { ownEtcd } from './store/cluster-etcd.js'
 import { maintenanceUrl } from './store/store-access.js'
-import { binariesOf, kubeletVersionOf, releaseEtcd } from './upstream.js'
+import { binariesOf, kubeletVersionOf } from './upstream.js'
 
 /** The name of the embedded store's process. */
 export const storeProcess = 'store'
@@ -59,7 +60,7 @@ export function processSpec(context: LocalContext, cluster: ProcessCluster, name
   if (name === cluster.state.realNode?.name) return realNodeSpec(context, cluster, cluster.state.realNode)
   const member = cluster.state.etcdMembers.find((each) => each.name === name)
   const spec = member ? etcdMemberSpec(context, cluster, member) : machineSpec(context, cluster, name)
-  const etcd = releaseEtcd(context, cluster.state.settings)
+  const etcd = ownEtcd(context, cluster.state)
   return etcd === undefined ? spec : { ...spec, env: { ...spec.env, QUORATE_ETCD: etcd } }
 }
 

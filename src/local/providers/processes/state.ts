@@ -22,6 +22,8 @@ export interface ClusterState extends CommonState {
   readonly etcdMembers: readonly EtcdMember[]
   /** The version of etcd with which the cluster was created. */
   readonly etcdVersion?: EtcdVersion
+  /** The release of etcd, such as v3.7.0, that `up` downloaded for the cluster. The cluster never runs another one. */
+  readonly etcdRelease?: string
   readonly fleetPort: number
 }
 
@@ -73,6 +75,8 @@ export function readState(paths: ClusterPaths): ClusterState | undefined {
     )
   if (!state || version !== stateVersion) throw damaged(paths, `its version is ${JSON.stringify(version)}, but must be ${stateVersion}`)
   if (![state.controlPlanes, state.workers, state.etcdMembers].every(Array.isArray)) throw damaged(paths, 'its node lists are missing')
+  if (state.etcdRelease !== undefined && !/^v\d+\.\d+\.\d+$/.test(state.etcdRelease))
+    throw damaged(paths, 'its etcdRelease is not a version')
   return state
 }
 

@@ -10,12 +10,13 @@ import { checkPortMappings } from '../../config/layout/port-mappings.js'
 import { type UpOptions, type Progress, checkControlPlaneCount } from '../../config/options.js'
 import { type LocalContext, withClusterLock } from '../../context.js'
 import { forgetInterruptedAdditions } from '../../home/addition-record.js'
-import { reservedBlocks, apiUrl, runtimeKinds } from '../../home/cluster-state.js'
+import { reservedBlocks, apiUrl, runtimeKinds, type StoreKind } from '../../home/cluster-state.js'
 import { clusterPaths } from '../../home/paths.js'
 import { portInUse, type BlockClaim, claimFreeBlock, isPortFree } from '../../home/port-allotment.js'
 import type { StartedProcess } from '../../home/process-table.js'
 import { copyIncomplete, markCopyComplete, rejectIncompleteCopy } from '../../incomplete-copy.js'
 import { checkContainerNeeds, containerWarnings, thisContainerMachine } from '../../linux/container-needs.js'
+import { obtainEtcd } from '../../upstream/etcd.js'
 import { killOutdatedBalancer } from './balancer-backends.js'
 import { giveAdminRsaKey, restrictKubeletClients } from './certificates/outdated.js'
 import { renewalMessage, renewCertificates } from './certificates/renewal.js'
@@ -40,6 +41,7 @@ import {
 } from './ready.js'
 import { failure, untilCandidatesStarted, watchStaticPods, withLoggedProblems } from './started.js'
 import { type ControlPlane, nodeNames } from './state.js'
+import { provideEtcd } from './store/cluster-etcd.js'
 import { finishRestore } from './store/restore.js'
 import { mayHoldData } from './store/store-access.js'
 import { applySeed } from './copy.js'
@@ -56,7 +58,7 @@ const defaults = { controlPlanes: 3, workers: 2, store: 'embedded', runtime: 'si
 
 export async function up(context: LocalContext, options: UpOptions): Promise<UpReport> {
   const { name } = options
-  checkControlPlaneCount(options)
+  checkControlPlaneCount(options, storeOf(options))
   if (options.workers !== undefined) checkWorkers(options.workers)
   // Held until the processes listen, so that no other `up` takes the same ports meanwhile.
   const claims: BlockClaim[] = []
@@ -105,6 +107,7 @@ async function prepare(context: LocalContext, options: UpOptions, claims: BlockC
     const ownsDirectory = !existsSync(clusterPaths(context.home, options.name).dir)
     return { cluster: await create(context, options, claims), created: true, ownsDirectory, hasMoved: false, renewed: [], warnings: [] }
   }
+  if (existing.state.etcdRelease) await obtainEtcd(context, existing.state.etcdRelease, options)
   const resumed = resumeAll(existing)
   if (resumed.length > 0) progress.done(`Resumed ${resumed.join(', ')}`)
   await finishInterrupted(context, existing, progress)
@@ -275,6 +278,8 @@ async function create(context: LocalContext, options: UpOptions, claims: BlockCl
     throw portInUse(apiPort, 'the API (--api-port)', 'Specify another --api-port, or 0 to choose a free port.')
   await checkPortMappings(options.layout)
   const runtime = runtimeKinds.find((kind) => kind === options.runtime) ?? defaults.runtime
+  const store = storeOf(options)
+  const etcdRelease = store === 'embedded' || options.layout?.settings?.upstream ? undefined : await provideEtcd(context, options)
   const claim = await claimFreeBlock(clusterPaths(context.home, options.name).dir, reservedBlocks(context.home))
   claims.push(claim)
   const cluster = await createCluster(context, {
@@ -283,7 +288,8 @@ async function create(context: LocalContext, options: UpOptions, claims: BlockCl
     // A cluster with a real node has no simulated workers by default, because they would take pods that are meant to run.
     workers: options.workers ?? (runtime === 'sim' ? defaults.workers : 0),
     runtime,
-    store: options.store ?? (options.layout?.settings?.upstream ? 'stacked' : defaults.store),
+    store,
+    etcdRelease,
     apiPort,
     portBlock: claim.block,
     kubeconfig: options.kubeconfig,
@@ -292,6 +298,10 @@ async function create(context: LocalContext, options: UpOptions, claims: BlockCl
   })
   options.progress.done('Generated certificates, kubeconfigs and static pod manifests')
   return cluster
+}
+
+function storeOf({ store, layout }: UpOptions): StoreKind {
+  return store ?? (layout?.settings?.upstream ? 'stacked' : defaults.store)
 }
 
 /** Rejects flags that contradict the existing cluster. */

@@ -18,11 +18,6 @@ export function checkBinaries(context: LocalContext, { upstream }: ClusterSettin
   if (upstream) for (const binary of binariesFor.processes) binaryPath(context, upstream, binary)
 }
 
-/** Returns the path of the release's etcd, or undefined if the cluster uses the one on the PATH. */
-export function releaseEtcd(context: LocalContext, { upstream }: ClusterSettings = {}): string | undefined {
-  return upstream && binaryPath(context, upstream, 'etcd')
-}
-
 /** Returns the version that the nodes report. A kubelet must not be newer than its API server. */
 export function kubeletVersionOf(settings: ClusterSettings | undefined): string | undefined {
   return settings?.upstream && `${settings.upstream.version.split('+')[0]}+quorate.${packageVersion}`

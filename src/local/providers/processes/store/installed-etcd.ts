@@ -7,7 +7,7 @@ import type { Platform } from '../../../home/platform.js'
 export function installedEtcd(platform: Platform, run: (program: string) => string, program = platform.findProgram('etcd')): EtcdVersion {
   if (program === undefined)
     throw new QuorateError('EtcdMissing', 'etcd is not installed: no etcd binary was found on the PATH', {
-      remedy: `${platform.etcdAdvice} To use the embedded store instead, omit --etcd.`,
+      remedy: platform.etcdAdvice,
     })
   let text: string
   try {
