@@ -4,6 +4,8 @@ import { helpdesk } from './access/helpdesk.js'
 import { prices } from './access/prices.js'
 import { audit } from './cluster/audit.js'
 import { campaign } from './cluster/campaign.js'
+import { blackout } from './cluster/etcd/blackout.js'
+import { stocktake } from './cluster/etcd/stocktake.js'
 import { fanswap } from './cluster/fanswap.js'
 import { nightshift } from './cluster/nightshift.js'
 import { release, standstill } from './cluster/processes.js'
@@ -126,6 +128,8 @@ export const drills: readonly Drill[] = [
   standstill,
   audit,
   campaign,
+  blackout,
+  stocktake,
   ...networkDrills,
   ...workerDrills,
   ...pressureDrills,

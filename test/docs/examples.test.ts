@@ -37,6 +37,6 @@ for (const { path, blocks } of readManual()) {
       skip(missing.length > 0, `needs ${missing.join(', ')}`)
       const output = await runScript(script)
       // The other pages show generated names and times, or leave out the output of some commands.
-      if (path === 'README.md') expect(output).toMatch(shownOutput(blocks))
+      if (['README.md', 'docs/guides/high-availability.md'].includes(path)) expect(output).toMatch(shownOutput(blocks))
     })
 }

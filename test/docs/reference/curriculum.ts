@@ -5,7 +5,8 @@ const topics: Readonly<Record<Domain, Readonly<Record<string, string>>>> = {
   troubleshooting: {
     'Failures of nodes and whole clusters':
       'wishlist nightshift warehouse dispatch scales forklift parcels barcodes packing courier pallets customs giftwrap',
-    'Failures of control plane components': 'standstill audit campaign freight cashbook sorting ledger restock backlog pickers tills',
+    'Failures of control plane components':
+      'standstill audit campaign freight cashbook sorting ledger restock backlog stocktake pickers tills',
     'Resource usage of nodes and applications': 'forecast archive thumbnails crawler',
     'Container logs': 'receipts sizeguide clickstream',
     'Failures of Services and the network': 'cart search storefinder release popups kiosks',
@@ -15,7 +16,7 @@ const topics: Readonly<Record<Domain, Readonly<Record<string, string>>>> = {
     'Getting hosts ready for an installation': 'unboxing engineroom',
     'Building and running a cluster with kubeadm': 'opening homecoming doorbell nameplate badge logbook strongbox',
     'Upgrades, backups and other maintenance': 'patchday springclean fanswap anniversary yearend pricelists',
-    'Control planes with several nodes': 'deputy expansion relocation turnstile nightshift',
+    'Control planes with several nodes': 'deputy expansion relocation turnstile nightshift blackout',
     'Installing with Helm and Kustomize': 'giftcards bonuspoints ratings preview',
     'Plugins for networks, storage and runtimes': 'cabling engineroom couriers uploads',
     'Custom resources and operators': 'discounts',
