@@ -7,6 +7,7 @@ import { killed, killedPod, notRunning, paused, resumedByStart } from '../power-
 import { bootHosts } from './boot.js'
 import { killHostedComponent } from './compact-node.js'
 import { newestContainer, withRuntime } from './containers.js'
+import { assertNoneFenced } from './fenced.js'
 import { type Lab, openLab } from './lab.js'
 import { startNetwork, stopGateway } from './network.js'
 import { rejoinPending } from './recover.js'
@@ -58,13 +59,17 @@ export const startTarget: TargetAction = onTarget(async (lab, target, text) => {
   } else {
     const host = lab.host(target.node)
     const power = await host.power()
-    if (power === 'on') return `${text} is already running.`
+    if (power === 'on') {
+      await assertNoneFenced(lab)
+      return `${text} is already running.`
+    }
     const progress = { working: () => undefined, done: (note: string) => notes.push(note) }
     await lab.driver.recover?.([lab.entry(host.name)], { progress, signal: new AbortController().signal })
     // A lab that is down has no network, but a gateway that the user stopped stays stopped.
     if (!(await lab.driver.hasNetwork())) await startNetwork(lab)
     await bootHosts(lab, [host])
     await rejoinPending(lab, progress)
+    await assertNoneFenced(lab)
     if (power === 'paused') return [...notes, resumedByStart(text)].join('\n')
   }
   return [...notes, `Started ${text}.`].join('\n')

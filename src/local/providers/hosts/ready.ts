@@ -23,14 +23,17 @@ export interface ReadyOptions {
   readonly waitMs: number
   readonly progress: Progress
   readonly signal: AbortSignal
+  /** Throws if the nodes can never become ready. It is called every few seconds during the wait. */
+  readonly assertPossible?: () => Promise<void>
 }
 
 const pollMs = 500
 /** A compact node is Ready within a second or two of its `init` or `join`. */
 const compactPollMs = 200
+const assertEveryMs = 5_000
 const requestTimeoutMs = 3_000
 
-export async function untilReady(lab: Lab, { nodes, systemPods, waitMs, progress, signal }: ReadyOptions): Promise<void> {
+export async function untilReady(lab: Lab, { nodes, systemPods, waitMs, progress, signal, assertPossible }: ReadyOptions): Promise<void> {
   const { clock } = lab.context
   const { compact, noKubeProxy = false } = lab.state.settings ?? {}
   const bootIds = new Map<string, string | undefined>()
@@ -44,7 +47,12 @@ export async function untilReady(lab: Lab, { nodes, systemPods, waitMs, progress
   const limit = progressLimit(clock, waitMs, () => {
     isLate = true
   })
+  let assertedAtMs = clock.monotonic()
   const check = async (): Promise<Missing[]> => {
+    if (clock.monotonic() - assertedAtMs >= assertEveryMs) {
+      await assertPossible?.()
+      assertedAtMs = clock.monotonic()
+    }
     const found = await findMissing(client, bootIds, expectation)
     limit.reached(`${found.length} ${found[0]?.kind}`)
     if (found.length > 0) progress.working(`Waiting for ${namesOf(found)}`)

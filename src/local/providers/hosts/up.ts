@@ -18,6 +18,7 @@ import { installServices } from './control-plane-services/install.js'
 import { createLab, defersInotifyCheck } from './create.js'
 import { withPower } from './driver.js'
 import { checkMachine } from './drivers/namespaces/driver.js'
+import { assertNoneFenced } from './fenced.js'
 import { gatewayProcess } from './gateway/config.js'
 import { connectToLab, refreshKubeconfig } from './kubeconfig.js'
 import { driverOf, isLab, withRole } from './lab-state.js'
@@ -47,10 +48,15 @@ export async function upLab(context: LocalContext, options: ProviderOptions): Pr
   await checkDriver(context, options)
   const report = await withClusterLock(context, name, () => openAndStart(context, options))
   const { lab, bootstrapped } = report
-  if (!lab.state.init || waitMs === 0) return report
+  if (!lab.state.init || waitMs === 0) {
+    await assertNoneFenced(lab)
+    return report
+  }
   const nodes = lab.hosts('control-plane', 'worker').filter((host) => host.partition === undefined)
   try {
-    await untilReady(lab, { nodes, systemPods: bootstrapped, waitMs, progress, signal })
+    await untilReady(lab, { nodes, systemPods: bootstrapped, waitMs, progress, signal, assertPossible: () => assertNoneFenced(lab) })
+    // The kubelet of a fenced node can be Ready through another node's API server.
+    await assertNoneFenced(lab)
     if (!bootstrapped && !report.needsPodNetwork) await untilServicesWork(lab, { nodes, waitMs, progress, signal })
   } catch (error) {
     if (signal.aborted) throw new QuorateError('Interrupted', `interrupted: cluster "${name}" is running, but may not be Ready yet`)
