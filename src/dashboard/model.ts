@@ -113,13 +113,19 @@ export interface StoreView {
   readonly kind: ToleranceInput['storeKind']
   /** Empty if the store is not visible. */
   readonly members: readonly MemberView[]
+  /** Describes several etcd clusters that run at the same time, as a clause. */
+  readonly split?: string | undefined
+  /** Describes the active alarms, as a clause. */
+  readonly alarms?: string | undefined
 }
 
 export interface MemberView {
   readonly name: string
   /** "member" means that it is healthy, but its role is not visible. */
-  readonly role: 'leader' | 'follower' | 'leaderless' | 'isolated' | 'member' | 'down'
+  readonly role: 'leader' | 'follower' | 'leaderless' | 'isolated' | 'member' | 'down' | 'learner' | 'outsider' | 'fenced'
   readonly isHealthy: boolean
+  /** Only voters count toward the quorum. */
+  readonly isVoter: boolean
   readonly term?: number
   /** The number of Raft entries by which it is behind the leader. */
   readonly lag?: number

@@ -1,11 +1,18 @@
-/** Pure functions that derive an etcd cluster's leader, replication lag and failure tolerance from the statuses of its members. */
-import { quorumOf, remainingLosses } from '../../base/quorum.js'
-import type { MemberAlarm, MemberStatus } from '../../storage/etcd/member-client.js'
+/** Presents the health of the etcd cluster behind an endpoint, for the `quorate etcd` commands. */
+import { type EtcdAlarm, etcdHealthOf, type EtcdQuorum, type MemberHealth, type SplitSide } from '../../availability/etcd-health.js'
+import { type EtcdReport, hexId } from '../../availability/etcd-report.js'
+import { splitText } from '../../availability/etcd-text.js'
+import type { MemberStatus } from '../../storage/etcd/member-client.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
+
+export { activeAlarms } from '../../availability/etcd-health.js'
+export { hexId }
 
 export interface MemberResponse {
   readonly member: EtcdMember
   readonly status?: MemberStatus
+  /** The member list as this member knows it. */
+  readonly peers?: readonly EtcdMember[]
   /** The reason why `status` is missing. */
   readonly fault?: string
 }
@@ -14,16 +21,11 @@ export interface EtcdClusterState {
   readonly clusterId: string
   /** The name of the leader, if there is one. */
   readonly leader?: string
-  readonly quorum: {
-    /** The number of voting members. */
-    readonly voters: number
-    readonly needed: number
-    readonly healthy: number
-    /** The number of additional member failures that etcd can tolerate. It is negative if quorum is lost. */
-    readonly margin: number
-  }
+  readonly quorum: EtcdQuorum
   readonly members: readonly MemberState[]
-  readonly alarms: readonly { readonly member: string; readonly alarm: string }[]
+  readonly alarms: readonly EtcdAlarm[]
+  /** The clusters that run at the same time. It is absent unless there are several. */
+  readonly split?: readonly SplitSide[]
 }
 
 export interface MemberState {
@@ -31,7 +33,7 @@ export interface MemberState {
   readonly id: string
   readonly name: string
   readonly endpoints: readonly string[]
-  readonly role: 'leader' | 'follower' | 'learner' | 'unknown'
+  readonly role: MemberHealth['role']
   /** True if the member responds and has a leader. */
   readonly healthy: boolean
   readonly fault?: string
@@ -45,47 +47,36 @@ export interface MemberState {
   readonly lag?: number
 }
 
-export function hexId(decimal: string): string {
-  return BigInt(decimal).toString(16)
-}
-
-export function clusterStateOf(answers: readonly MemberResponse[]): EtcdClusterState {
-  const statuses = answers.flatMap(({ status }) => (status ? [status] : []))
-  // If members report different leaders, the latest Raft term wins.
-  const latest = statuses.filter(({ leaderId }) => leaderId !== '0').toSorted((a, b) => b.raftTerm - a.raftTerm)[0]
-  const nameOf = (id: string) => answers.find(({ member }) => member.id === id)?.member.name || hexId(id)
-  const indexMax = Math.max(0, ...statuses.map(({ raftIndex }) => raftIndex))
-  const members = answers.map((answer) => memberState(answer, { leaderId: latest?.leaderId, indexMax }))
-  const voters = members.filter((_, at) => !answers[at]?.member.isLearner)
-  const healthy = voters.filter((member) => member.healthy).length
+/** `others` are the reports of endpoints that the member list lacks. */
+export function clusterStateOf(answers: readonly MemberResponse[], others: readonly EtcdReport[] = []): EtcdClusterState {
+  const reports = answers.map(reportOf)
+  const list = answers.map(({ member }) => member)
+  const { clusterId = '0', leader, quorum, members, outsiders, alarms, split } = etcdHealthOf([...reports, ...others], list)
+  const own = answers.map((answer, at): MemberResponse => {
+    const foreign = outsiders.find((report) => report === reports[at])?.status
+    return foreign ? { member: answer.member, fault: `a separate cluster with the ID ${hexId(foreign.clusterId)} responds at its URL` } : answer
+  })
+  const indexMax = Math.max(0, ...own.map(({ status }) => status?.raftIndex ?? 0))
   return {
-    clusterId: hexId(statuses[0]?.clusterId ?? '0'),
-    ...(latest ? { leader: nameOf(latest.leaderId) } : {}),
-    quorum: { voters: voters.length, needed: quorumOf(voters.length), healthy, margin: remainingLosses(voters.length, healthy) },
-    members,
-    alarms: activeAlarms(answers).map(({ memberId, alarm }) => ({ member: nameOf(memberId), alarm })),
+    clusterId,
+    ...(leader === undefined ? {} : { leader }),
+    quorum,
+    members: own.map((answer, at) => memberState(answer, members[at] as MemberHealth, indexMax)),
+    alarms,
+    ...(split.length > 0 ? { split } : {}),
   }
 }
 
-/** Returns each alarm that any member reports, once. A member that lags may not know them all. */
-export function activeAlarms(answers: readonly MemberResponse[]): MemberAlarm[] {
-  const reported = answers.flatMap(({ status }) => status?.alarms ?? [])
-  return [...new Map(reported.map((each) => [`${each.memberId} ${each.alarm}`, each])).values()]
+function reportOf({ member, status, peers = [] }: MemberResponse): EtcdReport {
+  return { node: member.name || undefined, url: member.clientUrls[0] ?? '', status: status && { ...status, members: peers } }
 }
 
-function memberState(
-  { member, status, fault }: MemberResponse,
-  { leaderId, indexMax }: { leaderId: string | undefined; indexMax: number },
-): MemberState {
-  const { id, name, clientUrls: endpoints, isLearner } = member
-  const shared = { id: hexId(id), name, endpoints }
-  if (!status) return { ...shared, role: isLearner ? 'learner' : 'unknown', healthy: false, ...(fault ? { fault } : {}) }
+function memberState({ member, status, fault }: MemberResponse, { role, healthy }: MemberHealth, indexMax: number): MemberState {
+  const shared = { id: hexId(member.id), name: member.name, endpoints: member.clientUrls, role, healthy }
+  if (!status) return { ...shared, ...(fault ? { fault } : {}) }
   const { version, dbSizeBytes, dbSizeInUseBytes, quotaBytes, raftTerm, raftIndex, raftAppliedIndex } = status
-  const healthy = status.leaderId !== '0'
   return {
     ...shared,
-    role: isLearner ? 'learner' : leaderId === id ? 'leader' : 'follower',
-    healthy,
     version,
     dbSizeBytes,
     dbSizeInUseBytes,
@@ -98,7 +89,8 @@ function memberState(
 }
 
 /** Describes whether the cluster has quorum and how many member failures it can tolerate. */
-export function quorumText({ quorum: { voters, needed, healthy, margin } }: EtcdClusterState): string {
+export function quorumText({ quorum: { voters, needed, healthy, margin }, split }: EtcdClusterState): string {
+  if (split) return `${splitText(split)}. Writes to one are missing from the other. Run "quorate doctor" for the next steps.`
   const count = `${healthy} of ${voters} voting ${voters === 1 ? 'member' : 'members'} healthy, ${needed} needed`
   if (margin < 0) return `No quorum: ${count}. etcd cannot accept writes.`
   if (margin === 0) return `Quorum: ${count}. etcd cannot tolerate a member failure.`

@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { alarmText, splitText } from '../../availability/etcd-text.js'
 import { marginText } from '../../availability/margin-text.js'
 import { isAvailable, type Margin } from '../../availability/tolerance.js'
 import { table } from '../../base/table.js'
@@ -45,6 +46,7 @@ function statusText(status: ClusterStatus & DistributionStatus): string {
   const release = status.distribution === 'upstream' ? `\nIt runs upstream Kubernetes ${status.kubernetesVersion}.` : ''
   const parts = [
     `Cluster "${name}" is ${state}. ${state === 'Down' ? `Run \`quorate up ${name}\` to start it.` : api}${release}`,
+    ...storeWarnings(status),
     table([
       ['NODE', 'ROLE', 'POWER', 'STATUS', 'ADDRESS', ...(hasZones ? ['ZONE'] : [])],
       ...shown.map((node) => [...nodeRow(node), ...(hasZones ? [node.zone ?? '-'] : [])]),
@@ -84,12 +86,23 @@ function statusText(status: ClusterStatus & DistributionStatus): string {
   if (store.kind !== 'embedded')
     parts.push(
       table([
-        ['ETCD MEMBER', 'HEALTHY', 'LEADER', 'VERSION'],
-        ...store.members.map((member) => [member.name, member.healthy ? 'yes' : 'no', member.leader ? 'yes' : '', member.version ?? '']),
+        ['ETCD MEMBER', 'HEALTHY', 'LEADER', 'VERSION', 'MEMBERSHIP'],
+        ...store.members.map((member) => [member.name, member.healthy ? 'yes' : 'no', member.leader ? 'yes' : '', member.version ?? '', member.fenced ? 'fenced' : member.membership]),
       ]),
     )
-  parts.push(toleranceText(status))
+  // Two clusters have no common margin.
+  if (store.split.length === 0) parts.push(toleranceText(status))
   return parts.join('\n\n')
+}
+
+function storeWarnings({ name, store: { split, alarms, members } }: ClusterStatus): string[] {
+  const outsiders = members.filter(({ membership }) => membership === 'none').map((member) => member.name)
+  const problems = [
+    split.length > 0 && `${splitText(split)}. Writes to one are missing from the other.`,
+    split.length === 0 && outsiders.length > 0 && `The etcd cluster does not include ${outsiders.join(', ')}.`,
+    alarms.length > 0 && `${alarmText(alarms)}.`,
+  ]
+  return problems.flatMap((problem) => (problem ? `${escapeLine(problem)} Run \`${commandOn(name, 'doctor')}\` for the next steps.` : []))
 }
 
 function toleranceText({ store, survives, tolerance }: ClusterStatus): string {
@@ -105,6 +118,7 @@ function toleranceText({ store, survives, tolerance }: ClusterStatus): string {
     row(store.kind === 'embedded' ? 'Embedded store' : 'etcd members', tolerance.store),
   ])
   if (!isAvailable(tolerance)) return `${margins}\n\nThe control plane is not available: ${survives.because}.`
+  if (store.alarms.length > 0) return margins
   const points = tolerance.singlePointsOfFailure.map(({ kind, name, effect }) => `  The ${kind} ${escapeLine(name)}: ${effect}.`)
   return `${margins}\n\n${marginText(tolerance, store.kind)}\n\nSingle points of failure:\n${points.join('\n')}`
 }

@@ -3,20 +3,21 @@ import type { Node } from '../../api/types/core-v1.js'
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { ClusterMonitor } from '../../local/cluster.js'
-import type { MemberHealth } from '../../local/status/etcd-health.js'
-import type { ClusterProbes } from '../../local/status/probes.js'
+import type { ClusterProbes, MemberReport } from '../../local/status/probes.js'
 import type { ComponentView, Power } from '../model.js'
 
 /** The latest results. A node that is not running, or whose first result has not arrived, has no entry in the maps. */
 export interface HostReadings extends Pick<ClusterProbes, 'nodes' | 'processes' | 'storeKind' | 'members'> {
   readonly powerOf: (nodeOrProcess: string) => Power
-  readonly reports: ReadonlyMap<string, MemberHealth>
+  readonly reports: ReadonlyMap<string, MemberReport>
   readonly serving: ReadonlyMap<string, boolean>
   readonly components: ReadonlyMap<string, readonly ComponentView[]>
   /** The names of the components of a control plane node. */
   readonly componentNames: readonly string[]
   /** Undefined if the cluster has no load balancer. */
   readonly dropped: readonly string[] | undefined
+  /** The running nodes that have the virtual IP on an interface. */
+  readonly holders: readonly string[]
   /** False until every running host has been probed once. */
   readonly isComplete: boolean
 }
@@ -28,8 +29,9 @@ export class HostPoller {
   error: string | undefined
   readonly #monitor: ClusterMonitor
   readonly #clock: Clock
-  readonly #reports = new Latest<MemberHealth>()
+  readonly #reports = new Latest<MemberReport>()
   readonly #serving = new Latest<boolean>()
+  readonly #holding = new Latest<boolean>()
   readonly #components = new Latest<readonly ComponentView[]>()
   #probedAtMs = Number.NEGATIVE_INFINITY
   #nextPollAtMs = Number.NEGATIVE_INFINITY
@@ -68,6 +70,7 @@ export class HostPoller {
     const areKnown = [
       this.#reports.refresh(members.filter(isOn), isDue, (name) => hosts.member(name)),
       this.#serving.refresh(controlPlanes, isDue, (node) => hosts.isServing(node)),
+      this.#holding.refresh(controlPlanes, isDue, async (node) => (await hosts.hasVirtualIp?.(node)) === true),
       this.#components.refresh(controlPlanes, isDue, (node) => hosts.components(node)),
     ]
     this.#isComplete ||= areKnown.every(Boolean)
@@ -82,6 +85,7 @@ export class HostPoller {
       components: this.#components.values,
       componentNames: ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', ...(storeKind === 'stacked' ? ['etcd'] : [])],
       dropped: this.#monitor.balancer?.dropped(),
+      holders: controlPlanes.filter((node) => this.#holding.values.get(node)),
       isComplete: this.#isComplete,
     }
   }

@@ -73,7 +73,7 @@ export function balancerReactions(checkInterval: string): Detector {
 }
 
 function hasQuorum({ store }: Picture): boolean {
-  const { healthy, needed } = quorumMargin(store.members)
+  const { healthy, needed } = quorumMargin(store.members.filter(({ isVoter }) => isVoter))
   return healthy >= needed
 }
 

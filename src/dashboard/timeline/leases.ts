@@ -1,6 +1,7 @@
 /** Follows a leader's Lease from the loss of its holder until another replica holds it. */
+import { virtualIpLease } from '../../lb/virtual-ip/virtual-ip.js'
 import type { LeaseView, Step } from '../model.js'
-import { kubeVipLease, virtualIpLeases } from '../view/leases.js'
+import { kubeVipLease } from '../view/leases.js'
 import type { Picture } from '../view/picture.js'
 import { settingOf } from './settings.js'
 import { type Detector, hasStopped, hostFailure, type Tracker } from './tracker.js'
@@ -10,8 +11,9 @@ const inFlightMs = 1_000
 /** In a local cluster of upstream's components, the new holder's node names itself in the Lease a moment after the takeover. */
 const namingMs = 3_000
 
+/** Quorate's virtual IP does not follow its Lease, so virtual-ip.ts tracks it. */
 export const leaseFailovers: Detector = (before, now) =>
-  before.leases.filter((lease) => lease.holder !== '' && hasLostHolder(lease, before, now)).map((lease) => leaseTracker(lease, now))
+  before.leases.filter((lease) => lease.name !== virtualIpLease.name && lease.holder !== '' && hasLostHolder(lease, before, now)).map((lease) => leaseTracker(lease, now))
 
 function hasLostHolder(lease: LeaseView, before: Picture, now: Picture): boolean {
   const current = leaseIn(now, lease.name)
@@ -30,20 +32,19 @@ function isAbandoned({ node = '', renewedAtMs, durationMs }: LeaseView, { nodes,
 
 function leaseTracker(lost: LeaseView, start: Picture): Tracker {
   const { name: component } = lost
-  const isVirtualIp = virtualIpLeases.includes(component)
   // kube-vip has settings with other names.
   const isKubeVip = component === kubeVipLease
   const expiry = {
     id: 'expiry',
     kind: 'reaction',
-    title: `The ${isVirtualIp ? 'virtual IP' : component} Lease expires`,
+    title: `The ${isKubeVip ? 'virtual IP' : component} Lease expires`,
     setting: isKubeVip ? undefined : { component, flag: 'leader-elect-lease-duration', value: `${lost.durationMs / 1000}s` },
   } as const
   const takeover = {
     id: 'takeover',
     kind: 'reaction',
-    title: isVirtualIp ? 'Another node takes the virtual IP' : `A new ${component} leads`,
-    setting: isKubeVip ? undefined : settingOf(start.cache, component, 'leader-elect-retry-period', isVirtualIp ? '500ms' : '2s'),
+    title: isKubeVip ? 'Another node takes the virtual IP' : `A new ${component} leads`,
+    setting: isKubeVip ? undefined : settingOf(start.cache, component, 'leader-elect-retry-period', '2s'),
   } as const
   let renewedAtMs = lost.renewedAtMs
   let takenAtMs: number | undefined

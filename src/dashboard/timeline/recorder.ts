@@ -5,6 +5,7 @@ import { balancerReactions, componentFailures, elections, outages, processFailur
 import { leaseFailovers } from './leases.js'
 import { nodeFailures } from './nodes.js'
 import type { Detector, Tracker } from './tracker.js'
+import { virtualIpMoves } from './virtual-ip.js'
 
 const failoversMax = 10
 const stepsMax = 60
@@ -34,7 +35,7 @@ export class FailoverRecorder {
   /** `checkInterval` is the flag of the cluster's load balancer, if it has a visible one. */
   constructor(checkInterval: string | undefined) {
     const balancer = checkInterval === undefined ? [] : [balancerReactions(checkInterval)]
-    this.#detectors = [nodeFailures(), processFailures, componentFailures, ...balancer, elections, outages, leaseFailovers]
+    this.#detectors = [nodeFailures(), processFailures, componentFailures, ...balancer, elections, outages, leaseFailovers, virtualIpMoves]
   }
 
   observe(now: Picture): void {

@@ -18,9 +18,11 @@ export function currentMargin(picture: Picture): MarginView {
 }
 
 export function marginView(tolerance: Tolerance | undefined, { store }: Picture): MarginView {
+  if (store.split) return { level: 'down', sentence: `${store.split}.` }
   if (!tolerance) return { level: 'unknown', sentence: 'The margin is unknown, because the control plane is not visible.' }
   const sentence = marginText(tolerance, store.kind)
   if (!isAvailable(tolerance)) return { level: 'down', sentence, tolerance }
+  if (store.alarms) return { level: 'down', sentence: `${store.alarms}.`, tolerance }
   if (store.members.length === 0) return { level: 'unknown', sentence, tolerance }
   // The level ignores the embedded store, which never tolerates a failure. The accompanying sentence states that limit.
   const isExhausted = tolerance.apiServers.tolerated === 0 || (store.kind !== 'embedded' && tolerance.store.tolerated === 0)

@@ -1,7 +1,6 @@
 /** Combines what the API and the hosts report into one picture of the cluster at one moment. */
 import type { ToleranceInput } from '../../availability/tolerance.js'
 import type { ComponentView, EntryView, LeaseView, NodeView, ProcessView, StoreView } from '../model.js'
-import type { HostReadings } from '../observe/host-poller.js'
 import { hostedComponents, mirroredComponents } from './components.js'
 import { controlPlaneLeases, virtualIpLeases } from './leases.js'
 import { nodeViews } from './nodes.js'
@@ -32,10 +31,10 @@ export function pictureOf(sources: Sources, previous: Picture | undefined): Pict
     ? hostedStore(hosts, nodes, nowMs - (previous?.electionStartMs ?? 0))
     : { store: mirroredStore(components), isElecting: false }
   const electionStartMs = isElecting ? (previous?.electionStartMs ?? 0) : nowMs
-  return { ...sources, nodes, components, store, electionStartMs, processes, leases, entry: entryOf(hosts, leases) }
+  return { ...sources, nodes, components, store, electionStartMs, processes, leases, entry: entryOf(sources, leases) }
 }
 
-function entryOf(hosts: HostReadings | undefined, leases: readonly LeaseView[]): EntryView {
+function entryOf({ hosts, nowMs }: Sources, leases: readonly LeaseView[]): EntryView {
   if (hosts?.dropped) {
     const { dropped, nodes, powerOf } = hosts
     const routed = nodes.filter(({ name, role }) => role === 'control-plane' && !dropped.includes(name)).map(({ name }) => name)
@@ -43,7 +42,14 @@ function entryOf(hosts: HostReadings | undefined, leases: readonly LeaseView[]):
   }
   const lease = leases.find(({ name }) => virtualIpLeases.includes(name))
   const process = hosts && 'gateway'
-  return lease ? { kind: 'virtual-ip', process, routed: lease.node ? [lease.node] : [] } : { kind: 'endpoint', process }
+  // The Lease is only a record, which is stale while the API rejects writes.
+  if (hosts && (lease || hosts.holders.length > 0)) return { kind: 'virtual-ip', process, routed: hosts.holders }
+  return lease ? { kind: 'virtual-ip', process, routed: recordedHolder(lease, nowMs) } : { kind: 'endpoint', process }
+}
+
+/** Returns undefined for an expired Lease, because any node can have the address then. */
+function recordedHolder({ node, renewedAtMs, durationMs }: LeaseView, nowMs: number): readonly string[] | undefined {
+  return node && nowMs <= renewedAtMs + durationMs ? [node] : undefined
 }
 
 /** Returns undefined if no API server is visible. */
@@ -56,7 +62,7 @@ export function controlPlaneOf({ nodes, components, store, hosts }: Picture): To
   return {
     apiServers: servers.map(({ node, ready }) => ({ name: node, zone: zoneOf(node), isHealthy: ready && isReachable(node) })),
     storeKind: store.kind,
-    storeMembers: store.members.map(({ name, isHealthy }) => ({ name, zone: zoneOf(name), isHealthy })),
+    storeMembers: store.members.filter(({ isVoter }) => isVoter).map(({ name, isHealthy }) => ({ name, zone: zoneOf(name), isHealthy })),
     entry: hosts && (hosts.dropped ? 'lb' : 'gateway'),
   }
 }

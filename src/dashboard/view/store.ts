@@ -1,5 +1,6 @@
 /** The members of the store, from their own reports or from their mirror pods. */
-import { quorumOf } from '../../base/quorum.js'
+import { alarmText, splitText } from '../../availability/etcd-text.js'
+import { type StoreMember, storeStatusOf, votersOf } from '../../local/status/store-status.js'
 import type { ComponentView, MemberView, NodeView, StoreView } from '../model.js'
 import type { HostReadings } from '../observe/host-poller.js'
 
@@ -17,30 +18,40 @@ export function hostedStore(
       name,
       role: powerOf(name) === 'on' ? 'member' : 'down',
       isHealthy: powerOf(name) === 'on',
+      isVoter: true,
     })
     return { store: { kind, members: members.map(member) }, isElecting: false }
   }
-  const quorum = quorumOf(members.length)
-  const responding = members.filter((name) => reports.get(name)?.term !== undefined)
-  const sideOf = (name: string): number | undefined => nodes.get(name)?.partition
-  const isIsolated = (name: string): boolean =>
-    sideOf(name) !== undefined && members.filter((other) => sideOf(other) === sideOf(name)).length < quorum
-  const connected = responding.filter((name) => !isIsolated(name))
-  const termOf = (name: string): number => reports.get(name)?.term ?? 0
-  // A deposed leader claims its role until it learns of the new term, and one without a majority until its election timeout.
-  const claimants = connected.length < quorum ? [] : connected.filter((name) => reports.get(name)?.leader)
-  const [leader] = claimants.toSorted((a, b) => termOf(b) - termOf(a))
+  const status = storeStatusOf(kind, members.map((node) => reports.get(node) ?? { node, url: '', healthy: false }))
+  const { quorum, clusterId, split, alarms } = status
+  const voters = votersOf(status)
+  const sideOf = ({ name }: StoreMember): number | undefined => nodes.get(name)?.partition
+  const isIsolated = (member: StoreMember): boolean =>
+    sideOf(member) !== undefined && voters.filter((other) => sideOf(other) === sideOf(member)).length < quorum
+  const connected = voters.filter((member) => member.term !== undefined && member.clusterId === clusterId && !isIsolated(member))
+  // A leader without a majority claims its role until its election timeout, which the timeline must not wait for.
+  const leader = connected.length < quorum ? undefined : connected.find((member) => member.leader)
   const isElecting = leader === undefined && connected.length >= quorum
-  const leaderIndex = leader === undefined ? undefined : reports.get(leader)?.index
-  const member = (name: string): MemberView => {
-    const { healthy, term, index = 0 } = reports.get(name) ?? {}
-    if (term === undefined) return { name, role: 'down', isHealthy: false }
-    const lag = leaderIndex === undefined ? undefined : Math.max(0, leaderIndex - index)
-    if (isIsolated(name)) return { name, role: 'isolated', isHealthy: false, term, lag }
-    if (leader === undefined) return { name, role: 'leaderless', isHealthy: !isElecting || electionMs < electionMsMax, term }
-    return { name, role: name === leader ? 'leader' : healthy ? 'follower' : 'leaderless', isHealthy: true, term, lag }
+  const stateOf = (member: StoreMember): Omit<MemberView, 'name' | 'isVoter'> => {
+    const { healthy, membership, fenced, term, index = 0 } = member
+    if (fenced) return { role: 'fenced', isHealthy: false }
+    if (membership === 'none' || (member.clusterId ?? clusterId) !== clusterId) return { role: 'outsider', isHealthy: false }
+    if (term === undefined) return { role: 'down', isHealthy: false }
+    const lag = leader?.index === undefined ? undefined : Math.max(0, leader.index - index)
+    if (isIsolated(member)) return { role: 'isolated', isHealthy: false, term, lag }
+    if (membership === 'learner') return { role: 'learner', isHealthy: healthy, term, lag }
+    if (leader === undefined) return { role: 'leaderless', isHealthy: !isElecting || electionMs < electionMsMax, term }
+    // Reports arrive one by one, so a member's last one can be from the election that the leader's has already ended.
+    const isHealthy = healthy || voters.filter((each) => each.healthy).length < quorum
+    return { role: member === leader ? 'leader' : healthy ? 'follower' : 'leaderless', isHealthy, term, lag }
   }
-  return { store: { kind, members: members.map(member) }, isElecting }
+  const store: StoreView = {
+    kind,
+    members: status.members.map((member) => ({ name: member.name, isVoter: voters.includes(member), ...stateOf(member) })),
+    split: split.length > 0 ? splitText(split) : undefined,
+    alarms: alarms.length > 0 ? alarmText(alarms) : undefined,
+  }
+  return { store, isElecting }
 }
 
 export function mirroredStore(components: readonly ComponentView[]): StoreView {
@@ -48,7 +59,7 @@ export function mirroredStore(components: readonly ComponentView[]): StoreView {
   const hasApiServer = (node: string): boolean => components.some((each) => each.name === 'kube-apiserver' && each.node === node)
   return {
     kind: members.length > 0 && members.every(({ node }) => hasApiServer(node)) ? 'stacked' : 'external',
-    members: members.map(({ node, ready }) => ({ name: node, role: ready ? 'member' : 'down', isHealthy: ready })),
+    members: members.map(({ node, ready }) => ({ name: node, role: ready ? 'member' : 'down', isHealthy: ready, isVoter: true })),
   }
 }
 

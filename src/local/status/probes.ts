@@ -1,21 +1,29 @@
 /** The state of a local cluster as its hosts report it, without the API. `quorate status` and the dashboard both read it. */
 import type { Node } from '../../api/types/core-v1.js'
+import type { EtcdReport } from '../../availability/etcd-report.js'
 import type { StoreKind } from '../home/cluster-state.js'
-import type { MemberHealth } from './etcd-health.js'
 
 /** `nodes` and `processes` are a snapshot from when this object was created. Each method sends its own request, and never rejects. */
 export interface ClusterProbes {
   readonly nodes: readonly NodeStatus[]
   readonly processes: readonly ProcessStatus[]
   readonly storeKind: StoreKind
-  /** The names of the nodes or processes on which the store runs. */
+  /** The names of the nodes or processes on which the store should run. */
   readonly members: readonly string[]
   /** Returns the simulated nodes that only the API lists, given its Nodes if they are known. It sends no request. */
   kwokNodes?(objects: readonly Node[] | undefined): NodeStatus[]
-  member(name: string): Promise<MemberHealth>
+  member(name: string): Promise<MemberReport>
   /** Returns whether the API server of a control plane node is ready. */
   isServing(node: string): Promise<boolean>
   components(node: string): Promise<HostedComponent[]>
+  /** Returns whether a control plane node has the virtual IP on an interface. Only a lab has it. */
+  hasVirtualIp?(node: string): Promise<boolean>
+}
+
+export interface MemberReport extends EtcdReport {
+  readonly node: string
+  /** Whether the process serves, in whichever cluster. It is all that the embedded store reports. */
+  readonly healthy: boolean
 }
 
 export type HostedComponent = Omit<ComponentStatus, 'leads'>

@@ -7,15 +7,14 @@ import { isReady } from '../../api/conditions.js'
 import type { Lease } from '../../api/types/coordination-v1.js'
 import type { Node } from '../../api/types/core-v1.js'
 import { zoneLabel } from '../../api/well-known.js'
+import { alarmText, splitText } from '../../availability/etcd-text.js'
 import { type Replica, type Tolerance, type ToleranceInput, toleranceOf } from '../../availability/tolerance.js'
 import { counted } from '../../base/counted.js'
-import { quorumOf } from '../../base/quorum.js'
 import { scaled } from '../../base/timeout-scale.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
-import type { StoreKind } from '../home/cluster-state.js'
-import type { MemberHealth } from './etcd-health.js'
 import type { ClusterProbes, ComponentStatus, NodeStatus, ProcessStatus } from './probes.js'
+import { type StoreStatus, storeStatusOf, votersOf } from './store-status.js'
 
 export interface ClusterStatus {
   readonly name: string
@@ -36,12 +35,6 @@ export interface ClusterStatus {
   /** Counts only the losses of control plane nodes and etcd members. `tolerance` has the whole picture. */
   readonly survives: Survival
   readonly tolerance: Tolerance
-}
-
-export interface StoreStatus {
-  readonly kind: StoreKind
-  readonly members: readonly MemberHealth[]
-  readonly quorum: number
 }
 
 /** The number of additional failures that the cluster tolerates, and the reason. */
@@ -70,7 +63,7 @@ export async function survey(
   const otherNodes = (seen?.nodes ?? []).flatMap(({ metadata: { name = '', labels } }) =>
     names.has(name) ? [] : { name, zone: labels?.[zoneLabel] },
   )
-  const store = { kind: probes.storeKind, members, quorum: quorumOf(members.length) }
+  const store = storeStatusOf(probes.storeKind, members)
   const replica = (name: string, isHealthy: boolean): Replica => ({ name, isHealthy, zone: nodes.find((node) => node.name === name)?.zone })
   return {
     apiAnswers: seen !== undefined,
@@ -84,7 +77,7 @@ export async function survey(
     tolerance: toleranceOf({
       apiServers: controlPlanes.map((name, at) => replica(name, serving[at] === true)),
       storeKind: store.kind,
-      storeMembers: members.map(({ name, healthy }) => replica(name, healthy)),
+      storeMembers: votersOf(store).map(({ name, healthy }) => replica(name, healthy)),
       entry,
     }),
   }
@@ -144,7 +137,10 @@ export function leadersOf(leases: readonly Lease[]): Record<string, string> {
 }
 
 /** Returns the failure tolerance of the store or of the API servers, whichever is lower. */
-export function survival({ kind, members, quorum }: StoreStatus, servers: number): Survival {
+export function survival(store: StoreStatus, servers: number): Survival {
+  const { kind, quorum, split, alarms } = store
+  if (split.length > 0) return { losses: 0, because: splitText(split) }
+  const members = votersOf(store)
   const healthy = members.filter((member) => member.healthy).length
   // The store is checked first, because its failure also makes every API server unready.
   const margin = healthy - quorum
@@ -156,6 +152,7 @@ export function survival({ kind, members, quorum }: StoreStatus, servers: number
           ? 'the embedded store is not running'
           : `etcd has lost quorum and cannot accept writes: ${healthy} of ${counted(members.length, 'member')} healthy, ${quorum} needed`,
     }
+  if (alarms.length > 0) return { losses: 0, because: alarmText(alarms) }
   if (servers === 0) return { losses: 0, because: 'no API server is ready' }
   if (kind === 'embedded')
     return {

@@ -41,5 +41,8 @@ export const memberStates: Readonly<Record<MemberView['role'], State>> = {
   member: { tone: 'good', label: 'Ready' },
   leaderless: { tone: 'warning', label: 'No leader' },
   isolated: { tone: 'bad', label: 'Isolated' },
+  learner: { tone: 'warning', label: 'Learner' },
+  outsider: { tone: 'bad', label: 'Not a member' },
+  fenced: { tone: 'bad', label: 'Fenced' },
   down: { tone: 'bad', label: 'Down' },
 }

@@ -1,13 +1,16 @@
 /** Implements `ClusterProbes` for a lab. It queries each host directly, so that it also reports hosts that the API cannot reach. */
+import { hasLeader } from '../../../availability/etcd-report.js'
 import { joinHostPort } from '../../../base/host-port.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import type { CriClient } from '../../../kubelet/runtimes/cri/api/client.js'
 import { type CriContainer, containerState } from '../../../kubelet/runtimes/cri/api/types.js'
 import { zoneOf } from '../../config/layout/zones.js'
-import { healthOfStatus, type MemberHealth } from '../../status/etcd-health.js'
+import type { RunResult } from '../../run-child.js'
+import { statusIn, statusPaths } from '../../status/etcd-gateway.js'
 import { hostedComponents } from '../../status/hosted-components.js'
-import type { ClusterProbes, HostedComponent, NodeStatus } from '../../status/probes.js'
+import type { ClusterProbes, HostedComponent, MemberReport, NodeStatus } from '../../status/probes.js'
 import { componentNames } from '../targets.js'
+import { virtualIpOf } from './addresses.js'
 import { staticPodReport } from './compact-node.js'
 import { newestContainer, withRuntime } from './containers.js'
 import { type ComponentState, serviceState } from './control-plane-services/state.js'
@@ -19,7 +22,7 @@ import { isGatewayOn } from './network.js'
 import { runsAsService } from './targets.js'
 
 const timeoutMs = 3_000
-const curl = ['curl', '--silent', '--fail', '--noproxy', '*']
+const curl = ['curl', '--silent', '--fail', '--fail-early', '--noproxy', '*']
 
 export async function labProbes(lab: Lab): Promise<ClusterProbes> {
   const { store } = lab.state
@@ -34,6 +37,7 @@ export async function labProbes(lab: Lab): Promise<ClusterProbes> {
     members: lab.hosts(store === 'external' ? 'etcd' : 'control-plane').map(({ name }) => name),
     member,
     isServing: serving,
+    hasVirtualIp: (node) => hasVirtualIp(lab, lab.host(node)),
     async components(node) {
       const [apiServer, etcd] = await Promise.all([serving(node), store === 'stacked' ? member(node) : undefined])
       const status = nodes.find(({ name }) => name === node) as NodeStatus
@@ -66,25 +70,30 @@ async function nodeStatus(lab: Lab, planned: LabHost): Promise<NodeStatus> {
   }
 }
 
-/** Returns the response body, or undefined if the request fails. */
-async function request(host: Host, args: readonly string[], limitMs = timeoutMs): Promise<string | undefined> {
+/** Returns undefined if the host cannot run curl. */
+function request(host: Host, args: readonly string[], limitMs = timeoutMs): Promise<RunResult | undefined> {
   const argv = [...curl, '--max-time', String(scaled(limitMs) / 1000), ...args]
-  const result = await host.exec(argv, { timeoutMs: 2 * limitMs }).catch(() => undefined)
-  return result?.code === 0 ? result.stdout : undefined
+  return host.exec(argv, { timeoutMs: 2 * limitMs }).catch(() => undefined)
 }
 
 async function isServing(lab: Lab, host: Host): Promise<boolean> {
-  return (
-    (await request(host, ['--cacert', '/etc/kubernetes/pki/ca.crt', `https://${joinHostPort(lab.addressOf(host), 6443)}/readyz`])) !==
-    undefined
-  )
+  const url = `https://${joinHostPort(lab.addressOf(host), 6443)}/readyz`
+  return (await request(host, ['--cacert', '/etc/kubernetes/pki/ca.crt', url]))?.code === 0
 }
 
-export async function hostMemberHealth(lab: Lab, host: Host, limitMs = timeoutMs): Promise<MemberHealth> {
-  const endpoint = `https://${joinHostPort(lab.addressOf(host), 2379)}`
+async function hasVirtualIp({ state }: Lab, host: Host): Promise<boolean> {
+  const result = await host.exec(['ip', '-o', 'address', 'show', 'to', virtualIpOf(state)], { timeoutMs }).catch(() => undefined)
+  return Boolean(result?.stdout.trim())
+}
+
+export async function hostMemberHealth(lab: Lab, host: Host, limitMs = timeoutMs): Promise<MemberReport> {
+  const url = `https://${joinHostPort(lab.addressOf(host), 2379)}`
   const pki = '/etc/kubernetes/pki/etcd'
   const tls = ['--cacert', `${pki}/ca.crt`, '--cert', `${pki}/healthcheck-client.crt`, '--key', `${pki}/healthcheck-client.key`]
-  return healthOfStatus(host.name, endpoint, await request(host, [...tls, '--data', '{}', `${endpoint}/v3/maintenance/status`], limitMs))
+  const result = await request(host, [...tls, '--write-out', '\\n', '--data', '{}', ...statusPaths.map((path) => url + path)], limitMs)
+  // The exit code does not count, because a learner rejects the second request.
+  const status = statusIn(result?.stdout ?? '')
+  return { node: host.name, url, status, healthy: hasLeader({ status }) }
 }
 
 /** `health` has the results of the components that were probed. The others are ready if they run. */
@@ -101,7 +110,9 @@ async function componentsOf(lab: Lab, node: NodeStatus, health: Readonly<Record<
   return Promise.all(
     names.map(async (name) => {
       const found = await stateOf(name).catch((): ComponentState => ({ state: 'Unknown', restarts: 0 }))
-      return { name, node: host.name, ...found, ready: found.state === 'Running' && (health[name] ?? true) }
+      // A component that passes its own probe runs, even if its kubelet or runtime is too slow to say so.
+      const state = found.state === 'Unknown' && health[name] ? 'Running' : found.state
+      return { name, node: host.name, ...found, state, ready: state === 'Running' && (health[name] ?? true) }
     }),
   )
 }

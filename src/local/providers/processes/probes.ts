@@ -2,15 +2,16 @@
 import { readFileSync } from 'node:fs'
 import { Agent } from 'node:https'
 import { join } from 'node:path'
+import { hasLeader } from '../../../availability/etcd-report.js'
 import { socketUrl } from '../../../base/local-socket.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import { type ReadyzCheck, readyzCheck } from '../../../lb/readyz.js'
 import type { NodeSettings, WithSettings } from '../../config/layout/settings.js'
 import { zoneOf } from '../../config/layout/zones.js'
 import type { LocalContext } from '../../context.js'
-import { healthOfStatus, type MemberHealth, memberHealth } from '../../status/etcd-health.js'
+import { localMemberStatus } from '../../status/etcd-gateway.js'
 import { hostedComponents } from '../../status/hosted-components.js'
-import type { ClusterProbes, HostedComponent, NodeStatus, ProcessStatus } from '../../status/probes.js'
+import type { ClusterProbes, HostedComponent, MemberReport, NodeStatus, ProcessStatus } from '../../status/probes.js'
 import { componentNames } from '../targets.js'
 import { pausedWorkers } from './fleet-nodes.js'
 import { kwokNodesOf } from './kwok-nodes.js'
@@ -81,20 +82,20 @@ async function storeMember(
   { state, paths }: ProcessCluster,
   process: ProcessStatus,
   kept: KeptConnections | undefined,
-): Promise<MemberHealth> {
+): Promise<MemberReport> {
   const { name } = process
   if (state.store === 'embedded') {
-    const endpoint = socketUrl(platform.socketAddress(paths.socket(storeProcess)))
-    return { name, endpoint, healthy: isActive(process), leader: isActive(process) }
+    const url = socketUrl(platform.socketAddress(paths.socket(storeProcess)))
+    return { node: name, url, healthy: isActive(process) }
   }
   const clientPort =
     state.etcdMembers.find((member) => member.name === name)?.clientPort ??
     state.controlPlanes.find((node) => node.name === name)?.ports.etcdClient ??
     0
-  // A request to a paused member would only wait for its timeout.
-  if (process.paused) return healthOfStatus(name, `https://127.0.0.1:${clientPort}`, undefined)
   const pki = join(paths.node(state.controlPlanes[0]?.name ?? ''), 'etc/kubernetes/pki')
-  return memberHealth({ name, clientPort, pki, agent: kept?.etcd }, scaled(timeoutMs))
+  // A request to a paused member would only wait for its timeout.
+  const status = process.paused ? undefined : await localMemberStatus({ clientPort, pki, agent: kept?.etcd }, scaled(timeoutMs))
+  return { node: name, url: `https://127.0.0.1:${clientPort}`, status, healthy: hasLeader({ status }) }
 }
 
 type PlannedNode = WithSettings<NodeSettings> & Pick<NodeStatus, 'name' | 'address'>

@@ -1,8 +1,7 @@
 /** Queries every etcd member separately, through the JSON gateway on its client port. A member that fails does not fail the survey. */
 import { posix } from 'node:path'
-import { alarmsOf } from '../../../../storage/etcd/member-client.js'
+import { responseIn, statusIn, statusPaths } from '../../../../local/status/etcd-gateway.js'
 import type { EtcdMember } from '../../../../storage/etcd/members.js'
-import { jsonIn } from '../../../parsing.js'
 import { perRun } from '../../../reads/per-run.js'
 import { clipped } from '../../../text.js'
 import type { Hosts } from '../../host.js'
@@ -11,7 +10,7 @@ import { pkiDirectory } from '../../pki/roles.js'
 import { isUnreachable, runPatiently, type TimedResult } from '../../sockets.js'
 import { allInstances, type Instance, listFlag, pathOnHost } from '../instances.js'
 import { addressesOf, isLoopback, isWildcard, urlOf } from '../urls.js'
-import type { EtcdAnswer, EtcdStatus } from './answer.js'
+import type { EtcdAnswer } from './answer.js'
 
 /** Returns the answers of all known members. The members are queried once for all checks. */
 export const etcdAnswers = perRun((hosts: Hosts): Promise<readonly EtcdAnswer[]> => hosts.storeAnswers?.() ?? survey(hosts))
@@ -85,7 +84,7 @@ export async function hasKey(etcd: Instance, key: string): Promise<boolean> {
 
 async function query(client: Instance, url: string): Promise<EtcdAnswer> {
   let problem = ''
-  for await (const result of post(client, url, ['/v3/maintenance/status', '/v3/cluster/member/list'], {})) {
+  for await (const result of post(client, url, statusPaths, {})) {
     const status = statusIn(result?.stdout ?? '')
     if (status) return { url, status, isSlow: result?.isSlow }
     problem = result?.code === 127 ? 'curl is not installed' : clipped(result?.stderr || result?.stdout || 'no response')
@@ -93,37 +92,3 @@ async function query(client: Instance, url: string): Promise<EtcdAnswer> {
   }
   return { url, problem, isUnknown: true }
 }
-
-interface GatewayResponse {
-  readonly header?: { readonly cluster_id?: string; readonly member_id?: string; readonly revision?: string }
-  readonly count?: string
-  readonly leader?: string
-  readonly dbSize?: string
-  readonly dbSizeInUse?: string
-  readonly errors?: readonly string[]
-  readonly members?: readonly { ID: string; name?: string; peerURLs?: string[]; clientURLs?: string[]; isLearner?: boolean }[]
-}
-
-function statusIn(output: string): EtcdStatus | undefined {
-  const responses = output.split('\n').flatMap((line) => responseIn(line) ?? [])
-  const [{ header, leader = '0', dbSize = '0', dbSizeInUse = '0', errors = [] } = {}, { members = [] } = {}] = responses
-  if (header?.member_id === undefined) return undefined
-  return {
-    clusterId: header.cluster_id ?? '0',
-    memberId: header.member_id,
-    leaderId: leader,
-    revision: Number(header.revision ?? 0),
-    dbSizeBytes: Number(dbSize),
-    dbSizeInUseBytes: Number(dbSizeInUse),
-    alarms: alarmsOf(errors),
-    members: members.map(({ ID, name = '', peerURLs = [], clientURLs = [], isLearner = false }) => ({
-      id: ID,
-      name,
-      peerUrls: peerURLs,
-      clientUrls: clientURLs,
-      isLearner,
-    })),
-  }
-}
-
-const responseIn = (line: string): GatewayResponse | undefined => (line.startsWith('{') ? (jsonIn(line) as GatewayResponse) : undefined)
