@@ -122,7 +122,7 @@ export interface StoreView {
 export interface MemberView {
   readonly name: string
   /** "member" means that it is healthy, but its role is not visible. */
-  readonly role: 'leader' | 'follower' | 'leaderless' | 'isolated' | 'member' | 'down' | 'learner' | 'outsider' | 'fenced'
+  readonly role: 'leader' | 'follower' | 'leaderless' | 'isolated' | 'member' | 'down' | 'learner' | 'outsider' | 'replaced'
   readonly isHealthy: boolean
   /** Only voters count toward the quorum. */
   readonly isVoter: boolean

@@ -85,6 +85,8 @@ export interface Finding {
   readonly isLogged?: true
   /** Marks a failure that takes several causes at once, such as a lost quorum. It is reported as one finding that names them all. */
   readonly isJoint?: true
+  /** Marks a failure that loses data while it lasts, so that it or its cause ranks first. The output omits it. */
+  readonly isFirst?: true
   /** Marks a failure that affects every namespace, so that `--namespace` does not hide it. */
   readonly isClusterWide?: true
   /** Marks a problem that has not caused a failure yet, such as an expiring certificate. Risks do not affect the exit code. */

@@ -10,6 +10,7 @@ import type { Area, Check, Finding, Found } from './check.js'
 import type { NotChecked } from './cluster-view.js'
 import { evidenceText } from './evidence.js'
 import { headline } from './headline.js'
+import type { Fallback } from './host/host.js'
 import { joinCauses, type Rooted } from './joint-causes.js'
 import { aimedAt, type KubectlTarget } from './kubectl.js'
 import { isOutOfReach } from './out-of-reach.js'
@@ -39,10 +40,12 @@ export interface Diagnosis {
   readonly checked: number
   /** True if `--probe` has sent traffic between pods. Otherwise, the verdict says nothing about whether traffic flows. */
   readonly trafficTried: boolean
+  /** The API server that the doctor used because the endpoint did not respond. */
+  readonly fallback?: Fallback
 }
 
 /** The fields of a finding that only the analysis reads. */
-type InternalField = 'container' | 'isGuess' | 'summary' | 'mentions' | 'onNode'
+type InternalField = 'container' | 'isGuess' | 'summary' | 'mentions' | 'onNode' | 'isFirst'
 
 /** A finding that no other finding explains. */
 export interface Cause
@@ -74,6 +77,7 @@ export interface Examination {
   readonly young?: readonly YoungObject[]
   readonly changes?: readonly ReportedChange[]
   readonly isTrafficTried?: boolean
+  readonly fallback?: Fallback | undefined
 }
 
 /**
@@ -139,6 +143,7 @@ export function analyze(examinations: readonly Examination[], namespace?: string
   const failing = young.filter(({ isFailing }) => isFailing)
   const verdict = verdictOf(causes, failing.length > 0 || isIncomplete)
   const recent = verdict === 'unhealthy' ? [] : examinations.flatMap(({ changes = [] }) => changes)
+  const fallback = examinations.find((each) => each.fallback)?.fallback
   const diagnosis: Diagnosis = {
     verdict,
     causes,
@@ -149,6 +154,7 @@ export function analyze(examinations: readonly Examination[], namespace?: string
     notChecked: [...(verdict === 'inconclusive' ? tooRecent(failing) : []), ...notChecked],
     checked,
     trafficTried: examinations.some(({ isTrafficTried }) => isTrafficTried),
+    ...(fallback ? { fallback } : {}),
   }
   return { diagnosis, roots: roots.map(([finding]) => finding) }
 }
@@ -207,7 +213,7 @@ const isSymptom = ({ isGuess, isLatent, isRisk }: Found): boolean => !isGuess &&
 
 function causeOf(found: Found, effects: readonly Found[], target: KubectlTarget): Cause {
   const { because: _, isLogged, container: _container, isGuess, summary: _summary, mentions: _mentions, onNode: _onNode, ...shown } = found
-  const { message, hint, culprit, origin, sharedWith, ...finding } = shown
+  const { message, hint, culprit, origin, sharedWith, isFirst: _isFirst, ...finding } = shown
   const { changes = [], rollback = [], remedy } = found
   const aimed = (commands: Finding['commands'] = []) => commands.map((command) => aimedAt(target, command))
   const offered = isGuess && !effects.some(isSymptom) ? [] : finding.commands
@@ -245,6 +251,7 @@ function rankOf([root, effects]: Rooted): readonly number[] {
   const failures = [root, ...effects].filter(({ isLogged, isRisk }) => !isLogged && !isRisk)
   return [
     !root.isRisk,
+    [root, ...effects].some(({ isFirst }) => isFirst),
     isFoundation && isCorroborated,
     isProven,
     isCorroborated,

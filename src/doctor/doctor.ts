@@ -150,14 +150,21 @@ async function examineByApi(
   if (options.namespace !== undefined) await assertNamespace(cluster, options.namespace)
   const [examination, young] = await Promise.all([examine(checks, cluster), youngObjects(cluster)])
   const result = await withContext(cluster, { ...examination, young })
-  const loss = (await isLost()) ? (await unreachable()).found.map((finding): Found => ({ ...finding, isClusterWide: true })) : []
-  return { ...result, found: [...loss, ...result.found], isIncomplete: result.isIncomplete || failures.length > 0, api: cluster }
+  const loss =
+    hosts.fallback || (await isLost()) ? (await unreachable()).found.map((finding): Found => ({ ...finding, isClusterWide: true })) : []
+  return {
+    ...result,
+    found: [...loss, ...result.found],
+    isIncomplete: result.isIncomplete || failures.length > 0,
+    api: cluster,
+    fallback: hosts.fallback,
+  }
 }
 
 const roleRemedy = 'Ask for the view role, or pass --namespace with a namespace that you can read.'
 
 /** Requests /api, and tries a second time if the request was not sent, because a congested link can delay one handshake. */
-async function firstResponse(client: Client): Promise<TransportResponse | ConnectionError> {
+export async function firstResponse(client: Client): Promise<TransportResponse | ConnectionError> {
   const request = { method: 'GET', path: '/api' } as const
   const first = await attempt(client, request)
   return first instanceof NotSent ? attempt(client, request) : first

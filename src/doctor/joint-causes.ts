@@ -14,6 +14,7 @@ export function joinCauses(roots: readonly Rooted[]): readonly Rooted[] {
   const merged: Found = {
     ...joint,
     isJoint: undefined,
+    isFirst: findings.find(({ isFirst }) => isFirst)?.isFirst,
     ...withReason(joint.cause, findings.map(({ cause, message }) => headline({ cause, message }).sentence).join('; ')),
     // Leave out the values, which are part of the reason now. Only a summary may reveal a misspelled word to a bundle.
     mentions: findings.flatMap(({ mentions = [] }) => mentions.filter(({ role }) => role !== 'value')),

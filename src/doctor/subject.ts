@@ -51,6 +51,9 @@ export const componentSubject = (component: string, node: string): Subject => ({
 /** A member of the etcd cluster, as opposed to its process, which is a component. */
 export const etcdMemberSubject = (name: string): Subject => ({ kind: 'EtcdMember', namespace: '', name })
 
+/** A host whose etcd data is outdated. It must rejoin, so advice to start or repair it follows from the finding about that. */
+export const oldMemberSubject = (node: string): Subject => ({ kind: 'OldEtcdMember', namespace: '', name: node })
+
 /** A process that the control plane nodes of `quorate up` share. */
 export const processSubject = (name: 'store' | 'load balancer'): Subject => ({ kind: 'Process', namespace: '', name })
 

@@ -1,11 +1,11 @@
 /** Presents the health of the etcd cluster behind an endpoint, for the `quorate etcd` commands. */
-import { type EtcdAlarm, etcdHealthOf, type EtcdQuorum, type MemberHealth, type SplitSide } from '../../availability/etcd-health.js'
-import { type EtcdReport, hexId } from '../../availability/etcd-report.js'
-import { splitText } from '../../availability/etcd-text.js'
+import { type EtcdAlarm, etcdHealthOf, type EtcdQuorum, type MemberHealth, type SplitSide } from './health/health.js'
+import { type EtcdReport, hexId } from './health/report.js'
+import { splitText } from './health/text.js'
 import type { MemberStatus } from '../../storage/etcd/member-client.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
 
-export { activeAlarms } from '../../availability/etcd-health.js'
+export { activeAlarms } from './health/health.js'
 export { hexId }
 
 export interface MemberResponse {
@@ -53,8 +53,10 @@ export function clusterStateOf(answers: readonly MemberResponse[], others: reado
   const list = answers.map(({ member }) => member)
   const { clusterId = '0', leader, quorum, members, outsiders, alarms, split } = etcdHealthOf([...reports, ...others], list)
   const own = answers.map((answer, at): MemberResponse => {
-    const foreign = outsiders.find((report) => report === reports[at])?.status
-    return foreign ? { member: answer.member, fault: `a separate cluster with the ID ${hexId(foreign.clusterId)} responds at its URL` } : answer
+    const foreign = outsiders.find(({ report }) => report === reports[at])?.report.status
+    return foreign
+      ? { member: answer.member, fault: `a separate cluster with the ID ${hexId(foreign.clusterId)} responds at its URL` }
+      : answer
   })
   const indexMax = Math.max(0, ...own.map(({ status }) => status?.raftIndex ?? 0))
   return {

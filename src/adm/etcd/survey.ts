@@ -1,7 +1,7 @@
 /**
  * Queries all etcd members concurrently, each with its own timeout, so that a failed member is identified and does not delay the others.
  */
-import type { EtcdReport } from '../../availability/etcd-report.js'
+import type { EtcdReport } from './health/report.js'
 import { QuorateError } from '../../base/errors.js'
 import type { Clock } from '../../base/clock.js'
 import { MemberClient, type MemberStatus, describeMemberError } from '../../storage/etcd/member-client.js'
@@ -58,7 +58,10 @@ export async function surveyCluster(options: SurveyOptions): Promise<EtcdCluster
   const answers = await surveyMembers(options)
   const unlisted = options.access.endpoints.filter((url) => !answers.some(({ member }) => member.clientUrls.includes(url)))
   const reports = await Promise.all(unlisted.map((url) => queryEndpoint(url, options)))
-  const others = reports.filter((report) => !answers.some(({ status }) => status?.memberId === report.status?.memberId && status?.clusterId === report.status?.clusterId))
+  const others = reports.filter(
+    (report) =>
+      !answers.some(({ status }) => status?.memberId === report.status?.memberId && status?.clusterId === report.status?.clusterId),
+  )
   return clusterStateOf(answers, others)
 }
 

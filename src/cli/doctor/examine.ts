@@ -1,7 +1,7 @@
 /** Decides what the doctor examines: a cluster with the hosts that it can see, or only hosts if there is no kubeconfig. */
 import { QuorateError } from '../../base/errors.js'
 import { escapeLine } from '../../base/terminal-text.js'
-import type { ContextAccess } from '../../client/kubeconfig/read-kubeconfig.js'
+import type { ClusterAccess, ContextAccess } from '../../client/kubeconfig/read-kubeconfig.js'
 import { readBundle, writeBundle } from '../../doctor/bundle/format.js'
 import { collectBundle } from '../../doctor/bundle/record.js'
 import { diagnoseBundle } from '../../doctor/bundle/replay.js'
@@ -13,9 +13,10 @@ import { destinationsOf } from '../../doctor/host/ssh.js'
 import { openCluster } from '../../local/clusters.js'
 import type { LocalContext } from '../../local/context.js'
 import type { TestAccess } from '../../test-pods/scratch.js'
+import { withFallback } from './fallback.js'
 import { withProgress } from './progress.js'
 import { isThisMachineANode, mergeHosts, thisMachine, withSshHosts } from './real-hosts.js'
-import { accessOf, kubectlTargetOf, patientOf, type TargetFlags } from './target.js'
+import { accessOf, clientOf, kubectlTargetOf, patientOf, type TargetFlags } from './target.js'
 import { withTestAccess } from './test-access.js'
 import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 
@@ -51,19 +52,22 @@ export async function examineTarget(context: LocalContext, given: ExamineFlags):
     const patient = await patientOf(context, access)
     try {
       const { name } = access
-      const examined = { ...patient, machines: withHosts(patient.machines, remote) }
+      const target = { ...patient, machines: withHosts(patient.machines, remote) }
       const aimed = {
         ...options(),
         showsValues: flags.showValues,
         isComplete: flags.complete,
         target: await kubectlTargetOf(context, flags, access),
       }
-      if (flags.bundle !== undefined) return { name, diagnosis: await collect(context, flags.bundle, name, examined, aimed) }
-      const examine = (probe?: TestAccess) =>
-        withProgress(context.clock, process.stderr, (onProgress) =>
-          examineCluster(examined, { ...aimed, probe, readsSecrets: flags.readSecrets, onProgress }),
-        )
-      return { name, diagnosis: await (flags.probe ? withTestAccess(context, access, flags.image, examine) : examine()) }
+      const connect = (route: ClusterAccess) => clientOf(context, { ...access, ...route }, 'quorate-doctor')
+      return await withFallback(target, connect, async (examined, route) => {
+        if (flags.bundle !== undefined) return { name, diagnosis: await collect(context, flags.bundle, name, examined, aimed) }
+        const examine = (probe?: TestAccess) =>
+          withProgress(context.clock, process.stderr, (onProgress) =>
+            examineCluster(examined, { ...aimed, probe, readsSecrets: flags.readSecrets, onProgress }),
+          )
+        return { name, diagnosis: await (flags.probe ? withTestAccess(context, { ...access, ...route }, flags.image, examine) : examine()) }
+      })
     } finally {
       await patient.client.close()
     }

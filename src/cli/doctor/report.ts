@@ -1,7 +1,9 @@
 /** Formats a diagnosis as text. */
 import { counted } from '../../base/counted.js'
+import { sh } from '../../base/shell-word.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import type { Cause, Diagnosis } from '../../doctor/diagnose.js'
+import type { Fallback } from '../../doctor/host/host.js'
 import { subjectText } from '../../doctor/subject.js'
 import { grouped } from '../../doctor/workloads.js'
 
@@ -16,7 +18,7 @@ interface ReportOptions {
 
 /** `name` is the display name of the cluster. */
 export function reportText(
-  { verdict, causes, observations, tooYoung, recentChanges, hidesValues, notChecked, checked, trafficTried }: Diagnosis,
+  { verdict, causes, observations, tooYoung, recentChanges, hidesValues, notChecked, checked, trafficTried, fallback }: Diagnosis,
   name: string,
   { isFromFiles = false, isVerbose = false }: ReportOptions = {},
 ): string {
@@ -32,6 +34,7 @@ export function reportText(
 
   return [
     `${escapeLine(name)}: ${summary[verdict]}${risks.length > 0 ? `, ${counted(risks.length, 'risk')}` : ''} (${counted(checked, 'check')})`,
+    ...(fallback ? [fallbackText(fallback)] : []),
     ...failures.map((cause, at) => causeText(cause, `${at + 1}. `)),
     ...risks.map((cause) => causeText(cause, 'Risk: ')),
     ...(observations.length > 0 ? [observationsText(observations)] : []),
@@ -42,6 +45,11 @@ export function reportText(
     ...(limits.length > 0 ? [limits.join('\n')] : []),
   ].join('\n\n')
 }
+
+const fallbackText = ({ node, server }: Fallback): string =>
+  escapeLine(
+    `The endpoint does not respond, so the doctor used the API server on ${node}. To do the same there, run kubectl with ${sh`--server=${server}`}.`,
+  )
 
 const retryText = 'After the fix, Kubernetes can take minutes to try again. To skip the wait, run:'
 const rollbackText = (scope: Cause['rollbackScope']): string =>

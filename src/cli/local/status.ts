@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { alarmText, splitText } from '../../availability/etcd-text.js'
+import { alarmText, splitText } from '../../adm/etcd/health/text.js'
 import { marginText } from '../../availability/margin-text.js'
 import { isAvailable, type Margin } from '../../availability/tolerance.js'
 import { table } from '../../base/table.js'
@@ -87,7 +87,13 @@ function statusText(status: ClusterStatus & DistributionStatus): string {
     parts.push(
       table([
         ['ETCD MEMBER', 'HEALTHY', 'LEADER', 'VERSION', 'MEMBERSHIP'],
-        ...store.members.map((member) => [member.name, member.healthy ? 'yes' : 'no', member.leader ? 'yes' : '', member.version ?? '', member.fenced ? 'fenced' : member.membership]),
+        ...store.members.map((member) => [
+          member.name,
+          member.healthy ? 'yes' : 'no',
+          member.leader ? 'yes' : '',
+          member.version ?? '',
+          member.replaced ? 'replaced' : member.membership,
+        ]),
       ]),
     )
   // Two clusters have no common margin.
@@ -98,7 +104,8 @@ function statusText(status: ClusterStatus & DistributionStatus): string {
 function storeWarnings({ name, store: { split, alarms, members } }: ClusterStatus): string[] {
   const outsiders = members.filter(({ membership }) => membership === 'none').map((member) => member.name)
   const problems = [
-    split.length > 0 && `${splitText(split)}. Writes to one are missing from the other.`,
+    split.length > 0 &&
+      `${splitText(split)}. ${split.some(({ isReplaced }) => isReplaced) ? 'The first one has replaced the other.' : 'Writes to one are missing from the other.'}`,
     split.length === 0 && outsiders.length > 0 && `The etcd cluster does not include ${outsiders.join(', ')}.`,
     alarms.length > 0 && `${alarmText(alarms)}.`,
   ]

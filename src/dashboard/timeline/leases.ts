@@ -13,7 +13,9 @@ const namingMs = 3_000
 
 /** Quorate's virtual IP does not follow its Lease, so virtual-ip.ts tracks it. */
 export const leaseFailovers: Detector = (before, now) =>
-  before.leases.filter((lease) => lease.name !== virtualIpLease.name && lease.holder !== '' && hasLostHolder(lease, before, now)).map((lease) => leaseTracker(lease, now))
+  before.leases
+    .filter((lease) => lease.name !== virtualIpLease.name && lease.holder !== '' && hasLostHolder(lease, before, now))
+    .map((lease) => leaseTracker(lease, now))
 
 function hasLostHolder(lease: LeaseView, before: Picture, now: Picture): boolean {
   const current = leaseIn(now, lease.name)

@@ -1,5 +1,5 @@
 /** The members of the store, from their own reports or from their mirror pods. */
-import { alarmText, splitText } from '../../availability/etcd-text.js'
+import { alarmText, splitText } from '../../adm/etcd/health/text.js'
 import { type StoreMember, storeStatusOf, votersOf } from '../../local/status/store-status.js'
 import type { ComponentView, MemberView, NodeView, StoreView } from '../model.js'
 import type { HostReadings } from '../observe/host-poller.js'
@@ -22,7 +22,10 @@ export function hostedStore(
     })
     return { store: { kind, members: members.map(member) }, isElecting: false }
   }
-  const status = storeStatusOf(kind, members.map((node) => reports.get(node) ?? { node, url: '', healthy: false }))
+  const status = storeStatusOf(
+    kind,
+    members.map((node) => reports.get(node) ?? { node, url: '', healthy: false }),
+  )
   const { quorum, clusterId, split, alarms } = status
   const voters = votersOf(status)
   const sideOf = ({ name }: StoreMember): number | undefined => nodes.get(name)?.partition
@@ -33,8 +36,8 @@ export function hostedStore(
   const leader = connected.length < quorum ? undefined : connected.find((member) => member.leader)
   const isElecting = leader === undefined && connected.length >= quorum
   const stateOf = (member: StoreMember): Omit<MemberView, 'name' | 'isVoter'> => {
-    const { healthy, membership, fenced, term, index = 0 } = member
-    if (fenced) return { role: 'fenced', isHealthy: false }
+    const { healthy, membership, replaced, term, index = 0 } = member
+    if (replaced) return { role: 'replaced', isHealthy: false }
     if (membership === 'none' || (member.clusterId ?? clusterId) !== clusterId) return { role: 'outsider', isHealthy: false }
     if (term === undefined) return { role: 'down', isHealthy: false }
     const lag = leader?.index === undefined ? undefined : Math.max(0, leader.index - index)

@@ -1,3 +1,4 @@
+import { compactNodeFlag } from '../../component-base/flags/own-flags.js'
 import { type Check, type Finding, withReason } from '../check.js'
 import { shownLines, errorLine } from '../log-lines.js'
 import { apiServiceSubject, componentSubject, etcdMemberSubject, machineSubject, processSubject, type Subject } from '../subject.js'
@@ -5,8 +6,10 @@ import { clipped } from '../text.js'
 import { componentUnit } from './component-unit.js'
 import { type FatalError, fatalErrorIn } from './fatal-error.js'
 import type { Host, HostComponent, Hosts, SharedPart } from './host.js'
-import { ifReadable } from './per-host.js'
+import { ifReadable, unlessPartial } from './per-host.js'
 import { lastLinesOn } from './pod-logs.js'
+import { failedRead } from './view.js'
+import { kubeletSetup } from './worker/kubelet-setup.js'
 
 export const certificatesSubject = ({ node }: Host): Subject => ({ kind: 'Certificates', namespace: '', name: node })
 
@@ -57,10 +60,14 @@ export const components: Check<Hosts> = {
     manually: 'On the host, list the containers and read the log of one that has exited.',
     commands: ['crictl ps -a', 'crictl logs CONTAINER'],
   },
-  run: async ({ hosts }) =>
-    Promise.all(
-      hosts.filter(({ isOn }) => isOn).flatMap((host) => host.components.filter(isReported).map((component) => findingOf(host, component))),
-    ),
+  async run({ hosts }) {
+    const running = hosts.filter(({ isOn }) => isOn)
+    const findings = running.flatMap((host) => host.components.filter(isReported).map((component) => findingOf(host, component)))
+    const gaps = running.flatMap(({ node, unknownComponents: names = [] }) =>
+      names.length > 0 ? failedRead(`the state of ${names.join(', ')} on ${node} is unknown: its kubelet or runtime did not respond`) : [],
+    )
+    return unlessPartial(await Promise.all(findings), gaps)
+  },
 }
 
 /** Leaves an etcd that runs but is not ready to the check of etcd's members, because it may only lack a quorum. */
@@ -75,7 +82,7 @@ const isOnlyExitCode = /^exited with code (?!137$)\d+$/
 /** Matches the exit message of both Quorate's and upstream's components. */
 const lostLease = /leader ?election lost/i
 
-async function findingOf(host: Host, { name, isRunning, message }: HostComponent): Promise<Finding> {
+async function findingOf(host: Host, { name, isRunning, isSilent, message }: HostComponent): Promise<Finding> {
   const log = (host.view && (await ifReadable(lastLinesOn(host.view, name)))) ?? []
   const unit = host.view && (await ifReadable(componentUnit(host.view, name)))
   const file = unit?.files[0] ?? `/etc/kubernetes/manifests/${name}.yaml`
@@ -84,7 +91,7 @@ async function findingOf(host: Host, { name, isRunning, message }: HostComponent
   const reported = fromLog ?? (isSymptom.test(message) ? undefined : clipped(message))
   const reason = hasLostLease ? 'it exited because it could not renew its leader Lease' : reported
   return {
-    ...withReason(`${name} on ${host.node} ${isRunning ? 'is not ready' : 'is not running'}`, reason),
+    ...withReason(`${name} on ${host.node} ${isRunning ? 'is not ready' : isSilent ? 'does not respond' : 'is not running'}`, reason),
     // Only an API server that runs can be the one that fails the doctor's own request for /readyz.
     about: [componentSubject(name, host.node), ...(name === 'kube-apiserver' && isRunning ? [apiServiceSubject] : [])],
     because: [
@@ -100,8 +107,17 @@ async function findingOf(host: Host, { name, isRunning, message }: HostComponent
       hasLostLease && !unit
         ? 'If the API accepts writes again, the kubelet restarts it after a back-off of up to five minutes.'
         : `Read its log, and check ${host.view?.shown(file) ?? file} for errors.`,
-    retry: host.view?.canRun && !isRunning && !unit ? [host.view.command(retryScript(host))] : [],
+    retry:
+      host.view?.canRun && !isRunning && !isSilent && !unit && !(await restartStopsEtcd(host))
+        ? [host.view.command(retryScript(host))]
+        : [],
   }
+}
+
+/** The kubelet of a compact node hosts etcd. Skipping a back-off is not worth restarting a member, which the quorum can depend on. */
+async function restartStopsEtcd({ view, components }: Host): Promise<boolean> {
+  if (!view || !components.some(({ name, isRunning, isServing }) => name === 'etcd' && (isRunning || isServing))) return false
+  return (await ifReadable(kubeletSetup(view)))?.flags.has(compactNodeFlag.name) === true
 }
 
 /**

@@ -20,6 +20,8 @@ export interface Host {
   readonly fileSystem?: FileSystem
   /** The static pods that the host should run. */
   readonly components: readonly HostComponent[]
+  /** The components that are left out of `components`, because their kubelet or runtime did not report their state. */
+  readonly unknownComponents?: readonly string[]
   /** The command that starts the host again, if there is one. */
   readonly startCommand?: string
 }
@@ -29,6 +31,8 @@ export interface HostComponent {
   readonly isServing: boolean
   /** True if the component is known to be running although it does not serve. */
   readonly isRunning?: boolean
+  /** Set if its probe timed out, which does not show whether it runs. */
+  readonly isSilent?: true
   /** The reason why the component does not serve. It may be empty. */
   readonly message: string
 }
@@ -55,4 +59,19 @@ export interface Hosts {
   readonly cluster?: string
   /** Queries each member of the store. Present only if the hosts cannot run programs to do that. */
   readonly storeAnswers?: () => Promise<readonly EtcdAnswer[]>
+  /** Connects to an HTTPS server on this machine. Present only if the API servers are its processes. */
+  readonly testLoopback?: (origin: string) => Promise<ConnectionFailure | undefined>
+  /** Set if `api` comes from one API server, because the endpoint does not respond. */
+  readonly fallback?: Fallback
 }
+
+export type ConnectionFailure = 'fails' | 'times out'
+
+export interface Fallback {
+  readonly node: string
+  /** The URL of the API server on that node. */
+  readonly server: string
+}
+
+/** Returns whether the API responds at the endpoint in the kubeconfig. */
+export const hasWorkingEndpoint = ({ api, fallback }: Hosts): boolean => api !== undefined && fallback === undefined

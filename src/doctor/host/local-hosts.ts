@@ -17,6 +17,7 @@ import { programTimeoutMs } from './run-program.js'
 import { shellView } from './shell-view.js'
 import { withSlowParts } from './slow-parts.js'
 import { surveyStaticPods } from './survey.js'
+import { testLoopback } from './test-loopback.js'
 import { failedRead, type HostRunner, type HostView } from './view.js'
 
 export async function localHosts(cluster: LocalCluster, clock: Clock): Promise<DoctorTarget['machines']> {
@@ -28,10 +29,14 @@ export async function localHosts(cluster: LocalCluster, clock: Clock): Promise<D
     // The user builds a --no-init cluster, so its plan does not say which etcd members should exist.
     shared: [...(cluster.isNoInit ? [] : [storePart(cluster, status)]), balancerPart(cluster, status)],
     ...(endpoints ? { storeAnswers: () => Promise.all(endpoints.map((endpoint) => queryStore(cluster, endpoint, clock))) } : {}),
+    ...(cluster.capabilities.hosts ? {} : { testLoopback: (origin: string) => testLoopback(origin, clock) }),
   })
 }
 
-function hostOf({ name, components }: ClusterStatus, { name: node, machine, role, paused, partition }: NodeStatus): Host {
+const isUnknown = ({ state }: ComponentStatus): boolean => state === 'Unknown'
+
+export function hostOf({ name, components }: ClusterStatus, { name: node, machine, role, paused, partition }: NodeStatus): Host {
+  const own = components.filter((each) => each.node === node)
   return {
     node,
     role,
@@ -39,7 +44,8 @@ function hostOf({ name, components }: ClusterStatus, { name: node, machine, role
     ...(partition === undefined ? {} : { isolation: { how: 'partitioned', undoCommand: commandOn(name, 'heal') } }),
     ...(paused ? { isolation: { how: 'paused', undoCommand: commandOn(name, `resume ${node}`) } } : {}),
     startCommand: commandOn(name, `start ${node}`),
-    components: components.filter((each) => each.node === node).map(componentOf),
+    components: own.filter((each) => !isUnknown(each)).map(componentOf),
+    unknownComponents: own.filter(isUnknown).map((each) => each.name),
   }
 }
 
@@ -47,7 +53,7 @@ async function withView(cluster: LocalCluster, host: Host, address: string): Pro
   if (!cluster.capabilities.hosts) return host.role === 'worker' ? host : withDirectory(host, cluster.node(host.node))
   const view = (await cluster.isOn(host.node)) ? viewOf(cluster, cluster.node(host.node)) : undefined
   if (!cluster.isNoInit) return { ...host, address, view }
-  return { ...host, address, view, components: view ? await surveyStaticPods(view) : [] }
+  return { ...host, address, view, components: view ? await surveyStaticPods(view) : [], unknownComponents: [] }
 }
 
 async function withDirectory(host: Host, node: LocalNode): Promise<Host> {
@@ -60,6 +66,9 @@ async function withDirectory(host: Host, node: LocalNode): Promise<Host> {
 /** A lab ends a program with SIGKILL at its time limit. Its empty output would otherwise look like a result. */
 const killedCode = 137
 
+/** Copies in both directions, and ends both copies when one ends. */
+const relayScript = 'exec 3<>"/dev/tcp/$0/$1" || exit; cat <&3 & cat <&0 >&3 & wait -n; kill $(jobs -p)'
+
 function viewOf({ name, driver }: LocalCluster, node: LocalNode): HostView {
   const run: HostRunner = async (argv) => {
     const result = await node.exec(argv, { timeoutMs: programTimeoutMs })
@@ -68,22 +77,23 @@ function viewOf({ name, driver }: LocalCluster, node: LocalNode): HostView {
   }
   // A container engine needs much CPU time to start a program. Dozens at once would starve the cluster that the doctor examines.
   const turns = new Turns()
-  return shellView(
+  const view = shellView(
     node.name,
     isEngine(driver) ? (argv) => turns.take(node.name, () => run(argv)) : run,
     (script) => `${commandOn(name, sh`ssh ${node.name}`)} -- ${quotedWord(script)}`,
   )
+  return { ...view, relay: (address, port) => node.command(['bash', '-c', relayScript, address, port]) }
 }
 
-function storePart({ name, paths }: LocalCluster, { store }: ClusterStatus): SharedPart {
-  const healthy = store.members.filter((member) => member.healthy).length
+function storePart({ name, paths }: LocalCluster, { store, tolerance }: ClusterStatus): SharedPart {
+  const { healthy, total } = tolerance.store
   return {
     name: 'store',
     isServing: healthy >= store.quorum,
     startCommand: store.kind === 'embedded' ? commandOn(name, 'start store') : sh`quorate up ${name}`,
     logFile: store.kind === 'embedded' ? paths.log('store') : undefined,
     fullDirectory: isDiskFull(paths.store) ? paths.store : undefined,
-    message: `${healthy} of ${store.members.length} members ${healthy === 1 ? 'is' : 'are'} healthy, ${store.quorum} needed`,
+    message: `${healthy} of ${total} members ${healthy === 1 ? 'is' : 'are'} healthy, ${store.quorum} needed`,
   }
 }
 
@@ -100,11 +110,11 @@ function balancerPart({ name, apiProcess }: LocalCluster, { processes }: Cluster
 /** etcd elects a leader within about two election timeouts of one second. */
 const electionMs = 2_500
 
-/** No member of etcd is healthy during an election, so a lost quorum counts only if it lasts. */
+/** No member of etcd is healthy during an election, so a lost quorum counts only if it lasts. A slow node also gets a second chance. */
 async function settledStatus(cluster: LocalCluster, clock: Clock): Promise<ClusterStatus> {
   const first = await cluster.status()
-  const { kind, members, quorum } = first.store
-  if (kind === 'embedded' || first.state === 'Down' || members.filter(({ healthy }) => healthy).length >= quorum) return first
+  const lacksQuorum = first.store.kind !== 'embedded' && first.tolerance.store.healthy < first.store.quorum
+  if (first.state === 'Down' || !(lacksQuorum || first.components.some(isUnknown))) return first
   await clock.sleep(electionMs)
   return cluster.status()
 }

@@ -1,6 +1,7 @@
 /** Queries the store of a `quorate up` cluster whose nodes are directories, and so cannot run programs for the doctor. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { statusAndPeers } from '../../adm/etcd/survey.js'
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { ChannelTls } from '../../base/node/grpc/channel.js'
@@ -27,8 +28,10 @@ async function query(clock: Clock, url: string, pki?: string): Promise<Omit<Etcd
     return { problem: messageOf(error), isUnknown: true }
   }
   try {
-    const [status, members] = await Promise.all([client.status(), client.members()])
-    return { status: { ...status, members } }
+    const [status, members] = await statusAndPeers(client)
+    const view = pki === undefined ? undefined : await client.view().catch(() => undefined)
+    const lineage = view && { kubernetesUid: view.kubernetesUid, recovery: view.recovery, replacement: view.replacement }
+    return { status: { ...status, members }, lineage }
   } catch (error) {
     const problem = describeMemberError(error)
     return { problem, isUnknown: pki === undefined || /certificate|tls|ssl/i.test(problem) }

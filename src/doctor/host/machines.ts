@@ -1,7 +1,9 @@
-import type { Check, Finding } from '../check.js'
+import { sh } from '../../base/shell-word.js'
+import type { Advice, Check, Finding } from '../check.js'
 import { PartlyChecked } from '../partly-checked.js'
-import { machineSubject } from '../subject.js'
+import { machineSubject, oldMemberSubject } from '../subject.js'
 import { grouped } from '../workloads.js'
+import { etcdRoster } from './control-plane/etcd/roster.js'
 import type { Host, Hosts } from './host.js'
 
 export const machines: Check<Hosts> = {
@@ -13,25 +15,45 @@ export const machines: Check<Hosts> = {
     manually: 'Check that every node is running.',
     commands: ['quorate status'],
   },
-  async run({ hosts }) {
+  async run(all) {
+    const { hosts } = all
     const isolated = grouped(
       hosts.filter(({ isOn, isolation }) => isOn && isolation),
       ({ isolation }) => isolation?.undoCommand ?? '',
     )
-    const findings = [...hosts.filter(({ isOn }) => !isOn).map(poweredOff), ...isolated.map(cutOff)]
+    const off = await Promise.all(hosts.filter(({ isOn }) => !isOn).map((host) => poweredOff(all, host)))
+    const findings = [...off, ...isolated.map(cutOff)]
     const errors = hosts.flatMap(({ accessError }) => accessError ?? [])
     if (errors.length > 0) throw new PartlyChecked(errors.join('; '), findings)
     return findings
   },
 }
 
-function poweredOff({ node, startCommand }: Host): Finding {
+async function poweredOff(all: Hosts, { node, startCommand }: Host): Promise<Finding> {
   return {
     cause: `host ${node} is powered off`,
     about: [machineSubject(node)],
+    because: [oldMemberSubject(node)],
     evidence: ['its process is not running'],
     remedy: 'Start the host.',
     commands: startCommand ? [startCommand] : [],
+    ...(await blindStart(all, node)),
+  }
+}
+
+/**
+ * While no member of a lab's etcd responds, any one may have been restored. If the others start before that one is reachable, they serve
+ * their old data.
+ */
+async function blindStart(all: Hosts, node: string): Promise<Advice | undefined> {
+  if (all.cluster === undefined || all.storeAnswers) return undefined
+  const { clusterId, members } = await etcdRoster(all)
+  if (clusterId !== undefined || members.length < 2 || !members.some(({ name }) => name === node)) return undefined
+  const undo = [...new Set(members.flatMap(({ host }) => host?.isolation?.undoCommand ?? []))]
+  if (undo.length > 0) return { remedy: 'Make the other etcd members reachable first, and run the doctor again.', commands: undo }
+  return {
+    remedy: 'Start the hosts together. If you have restored etcd on one host, get that member running first.',
+    commands: [sh`quorate up ${all.cluster}`],
   }
 }
 
@@ -42,6 +64,7 @@ function cutOff(group: readonly [Host, ...Host[]]): Finding {
   return {
     cause: `${names.length === 1 ? `host ${names[0]} is` : `hosts ${names.join(', ')} are`} ${isPaused ? 'paused' : 'partitioned from the other hosts'}`,
     about: names.map(machineSubject),
+    because: isPaused ? names.map(oldMemberSubject) : [],
     evidence: [isPaused ? 'quorate pause is in effect' : 'quorate partition is in effect'],
     remedy: isPaused ? 'Resume the host.' : 'Heal the partition.',
     commands: isolation ? [isolation.undoCommand] : [],

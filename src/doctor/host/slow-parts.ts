@@ -1,6 +1,6 @@
 /** The status of a lab comes from probes with short time limits. This module gives the parts that failed them more time. */
 import { joinHostPort } from '../../base/host-port.js'
-import { etcdAnswers } from './control-plane/etcd/survey.js'
+import { etcdRoster, workingMembers } from './control-plane/etcd/roster.js'
 import { instancesOn } from './control-plane/instances.js'
 import type { Host, HostComponent, Hosts } from './host.js'
 import { ifReadable } from './per-host.js'
@@ -15,18 +15,18 @@ export async function withSlowParts(machines: Machines): Promise<Machines> {
   const { hosts, shared, storeAnswers } = machines
   if (storeAnswers || (shared.every(({ isServing }) => isServing) && !hosts.some(({ components }) => components.some(mayBeSlow))))
     return machines
-  const [answers, servers] = await Promise.all([
-    etcdAnswers({ ...machines, nowMs: 0 }),
+  const [roster, servers] = await Promise.all([
+    etcdRoster({ ...machines, nowMs: 0 }),
     Promise.all(hosts.map((host) => ifReadable(hasSlowApiServer(host)))),
   ])
-  const members = answers.filter(({ isSlow, status }) => isSlow && status?.leaderId !== '0' && status?.alarms.length === 0)
+  const members = workingMembers(roster)
   return {
     ...machines,
     // A member has a leader only while there is a quorum.
     shared: shared.map((part) => (part.name === 'store' && members.length > 0 ? { ...part, isServing: true } : part)),
     hosts: hosts.map((host, at) => {
       const isSlow = (name: string) =>
-        name === 'etcd' ? members.some(({ node }) => node === host.node) : name === 'kube-apiserver' && servers[at]
+        name === 'etcd' ? members.some((member) => member.name === host.node) : name === 'kube-apiserver' && servers[at]
       return { ...host, components: host.components.map((each) => (isSlow(each.name) ? { ...each, isServing: true } : each)) }
     }),
   }

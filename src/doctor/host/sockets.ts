@@ -53,13 +53,15 @@ export async function runPatiently(
   return second ? { ...second, isSlow: true } : first
 }
 
+export const timeoutFailure = 'the connection times out'
+
 /** The meanings of the exit codes of curl and `timeout`. */
 const failures: Readonly<Record<number, string>> = {
   6: 'the name cannot be resolved',
   7: 'the connection fails',
-  28: 'the connection times out',
+  28: timeoutFailure,
   35: 'the TLS handshake fails',
-  124: 'the connection times out',
+  124: timeoutFailure,
 }
 
 /** Sends a GET request from the host. It does not verify the certificate, and sends no secret. Without curl, it only connects. */

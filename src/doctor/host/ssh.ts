@@ -1,5 +1,6 @@
 /** Reaches a host with the user's own `ssh` program and configuration. It never prompts, and copies nothing to the host. */
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { joinHostPort } from '../../base/host-port.js'
 import { quotedWord, sh, shellWord } from '../../base/shell-word.js'
 import { RequestSlots } from '../../client/retrying-transport.js'
 import { clipped } from '../text.js'
@@ -62,7 +63,10 @@ export function sshConnection(destination: string, controlPath: string | undefin
       const hasSudo = !isRoot && (await remote(['sudo', '-n', 'sh', '-c', 'true'])).code === 0
       const command = (script: string) =>
         isRoot ? `${sh`ssh ${destination}`} ${quotedWord(script)}` : `${sh`ssh -t ${destination}`} ${quotedWord(withSudo(script))}`
-      return shellView(destination, runner(hasSudo ? ['sudo', '-n'] : []), command)
+      return {
+        ...shellView(destination, runner(hasSudo ? ['sudo', '-n'] : []), command),
+        relay: async (address, port) => [...ssh, '-W', joinHostPort(address, port), '--', destination],
+      }
     },
     async close() {
       if (controlPath) await run([...ssh, '-O', 'exit', '--', destination])

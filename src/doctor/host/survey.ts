@@ -7,7 +7,7 @@ import { controlPlaneComponents } from '../../manifests/control-plane.js'
 import { componentUnit } from './component-unit.js'
 import type { Host, HostComponent } from './host.js'
 import { ifReadable } from './per-host.js'
-import { request } from './sockets.js'
+import { request, timeoutFailure } from './sockets.js'
 import { unitOn } from './systemd.js'
 import { type HostView, watchedView } from './view.js'
 import { certifiedName, registeredName } from './worker/kubeconfig.js'
@@ -74,6 +74,7 @@ type HttpGet = Pick<NonNullable<Probe['httpGet']>, 'host' | 'path' | 'scheme'> &
 async function probe(view: HostView, { host = '127.0.0.1', port, path = '/', scheme }: HttpGet): Promise<Omit<HostComponent, 'name'>> {
   const address = joinHostPort(host, port)
   const url = `${scheme === 'HTTPS' ? 'https' : 'http'}://${address}${path.replace(/^\/?/, '/')}`
-  const isServing = (await request(view, url)).failure === undefined
-  return { isServing, message: isServing ? '' : `no response from ${address}` }
+  const { failure } = await request(view, url)
+  if (failure === undefined) return { isServing: true, message: '' }
+  return { isServing: false, message: `no response from ${address}`, ...(failure === timeoutFailure ? { isSilent: true } : {}) }
 }

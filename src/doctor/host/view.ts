@@ -18,6 +18,8 @@ export interface HostView {
   shown(path: string): string
   /** Returns a command that runs a shell script on the host when the user pastes it where the doctor ran. */
   command(script: string): string
+  /** Returns a program that connects its standard input and output to a TCP port, as seen from the host. Absent for this machine. */
+  relay?(address: string, port: string): Promise<readonly string[]>
 }
 
 export interface HostEntry {

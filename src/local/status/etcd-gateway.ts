@@ -2,7 +2,9 @@
 import { readFileSync } from 'node:fs'
 import { type Agent, request } from 'node:https'
 import { join } from 'node:path'
-import type { EtcdStatus } from '../../availability/etcd-report.js'
+import type { EtcdReport, EtcdStatus, Lineage } from '../../adm/etcd/health/report.js'
+import { parseRecovery, parseReplacement, recordsPrefix, recoveryKey, replacementKey } from '../../storage/etcd/fence/records.js'
+import { rangeEnd } from '../../storage/etcd/keys.js'
 import { alarmsOf } from '../../storage/etcd/member-client.js'
 
 export interface MemberAccess {
@@ -16,14 +18,56 @@ export interface MemberAccess {
 /** A member responds to both without a quorum. */
 export const statusPaths: readonly string[] = ['/v3/maintenance/status', '/v3/cluster/member/list']
 
-/** Queries a member on this machine. Returns undefined if it does not respond. */
-export async function localMemberStatus({ clientPort, pki, agent }: MemberAccess, timeoutMs: number): Promise<EtcdStatus | undefined> {
-  const query = async (path: string): Promise<string> => post(clientPort, { ...tlsOf(pki), agent: agent ?? false }, path, timeoutMs)
-  return statusIn((await Promise.all(statusPaths.map((path) => query(path).catch(() => '{}')))).join('\n'))
+export const rangePath = '/v3/kv/range'
+/** The requests for a member's lineage, which need no quorum. They are not one transaction, which a full database can reject. */
+export const recordsRange = {
+  key: btoa(recordsPrefix),
+  range_end: Buffer.from(rangeEnd(recordsPrefix)).toString('base64'),
+  limit: 8,
+  serializable: true,
+}
+export const namespaceRange = { key: btoa('/registry/namespaces/kube-system'), serializable: true }
+
+/** The requests for a whole report, in the order in which `reportIn` expects the responses. */
+export const reportRequests: readonly (readonly [path: string, body: string])[] = [
+  ...statusPaths.map((path) => [path, '{}'] as const),
+  ...[recordsRange, namespaceRange].map((range) => [rangePath, JSON.stringify(range)] as const),
+]
+
+type Facts = Pick<EtcdReport, 'status' | 'lineage'>
+
+/** Queries a member on this machine. It never rejects. */
+export async function queryLocalMember({ clientPort, pki, agent }: MemberAccess, timeoutMs: number): Promise<Facts> {
+  const query = async (path: string, body: string): Promise<string> =>
+    post(clientPort, { ...tlsOf(pki), agent: agent ?? false }, { path, body }, timeoutMs)
+  return reportIn((await Promise.all(reportRequests.map(([path, body]) => query(path, body).catch(() => '{}')))).join('\n'))
 }
 
-interface GatewayResponse {
+export function reportIn(output: string): Facts {
+  const [records, namespace] = responsesIn(output).slice(statusPaths.length)
+  return { status: statusIn(output), lineage: records && namespace && lineageOf([records, namespace]) }
+}
+
+/** Returns undefined if one of the requests has failed, because a key that was not read must not look like one that is missing. */
+export function lineageOf(responses: readonly (GatewayResponse | undefined)[]): Lineage | undefined {
+  if (!responses.every((response) => response?.header)) return undefined
+  const pairs = responses.flatMap((response) => response?.kvs ?? [])
+  const valueOf = (key: string): string => pairs.find((pair) => pair.key === key)?.value ?? ''
+  return {
+    kubernetesUid: uidIn(valueOf(namespaceRange.key)),
+    recovery: parseRecovery(Buffer.from(valueOf(btoa(recoveryKey)), 'base64')),
+    replacement: parseReplacement(Buffer.from(valueOf(btoa(replacementKey)), 'base64')),
+  }
+}
+
+/** Returns the UID of a stored object, which precedes any other UID in JSON and in protobuf. */
+export function uidIn(base64: string): string | undefined {
+  return /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/.exec(Buffer.from(base64, 'base64').toString('latin1'))?.[0]
+}
+
+export interface GatewayResponse {
   readonly header?: { readonly cluster_id?: string; readonly member_id?: string; readonly revision?: string }
+  readonly kvs?: readonly { readonly key?: string; readonly value?: string }[]
   readonly count?: string
   readonly leader?: string
   readonly dbSize?: string
@@ -37,8 +81,11 @@ interface GatewayResponse {
 
 /** Parses the responses to `statusPaths`, each of which is on a line of its own. */
 export function statusIn(output: string): EtcdStatus | undefined {
-  const responses = output.split('\n').flatMap((line) => responseIn(line) ?? [])
-  const [{ header, leader = '0', dbSize = '0', dbSizeInUse = '0', errors = [], version, raftTerm = '0', raftIndex = '0' } = {}, { members = [] } = {}] = responses
+  const responses = responsesIn(output)
+  const [
+    { header, leader = '0', dbSize = '0', dbSizeInUse = '0', errors = [], version, raftTerm = '0', raftIndex = '0' } = {},
+    { members = [] } = {},
+  ] = responses
   if (header?.member_id === undefined) return undefined
   return {
     clusterId: header.cluster_id ?? '0',
@@ -61,6 +108,8 @@ export function statusIn(output: string): EtcdStatus | undefined {
   }
 }
 
+const responsesIn = (output: string): GatewayResponse[] => output.split('\n').flatMap((line) => responseIn(line) ?? [])
+
 export function responseIn(line: string): GatewayResponse | undefined {
   try {
     return line.startsWith('{') ? (JSON.parse(line) as GatewayResponse) : undefined
@@ -80,7 +129,12 @@ function tlsOf(pki: string): Tls {
   return { ca: read('ca.crt'), cert: read('healthcheck-client.crt'), key: read('healthcheck-client.key') }
 }
 
-function post(port: number, connection: Tls & { readonly agent: Agent | false }, path: string, timeoutMs: number): Promise<string> {
+function post(
+  port: number,
+  connection: Tls & { readonly agent: Agent | false },
+  { path, body }: { readonly path: string; readonly body: string },
+  timeoutMs: number,
+): Promise<string> {
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(timeoutMs)
     const asked = request({ host: '127.0.0.1', port, path, method: 'POST', ...connection, signal }, (response) => {
@@ -94,6 +148,6 @@ function post(port: number, connection: Tls & { readonly agent: Agent | false },
       response.once('error', reject)
     })
     asked.once('error', reject)
-    asked.end('{}')
+    asked.end(body)
   })
 }

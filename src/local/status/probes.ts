@@ -1,6 +1,6 @@
 /** The state of a local cluster as its hosts report it, without the API. `quorate status` and the dashboard both read it. */
 import type { Node } from '../../api/types/core-v1.js'
-import type { EtcdReport } from '../../availability/etcd-report.js'
+import type { EtcdReport } from '../../adm/etcd/health/report.js'
 import type { StoreKind } from '../home/cluster-state.js'
 
 /** `nodes` and `processes` are a snapshot from when this object was created. Each method sends its own request, and never rejects. */

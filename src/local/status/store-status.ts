@@ -1,6 +1,6 @@
 /** Presents the health of a local cluster's store for `quorate status`. Its keys are a public interface. */
-import { type EtcdAlarm, etcdHealthOf, type MemberHealth, type SplitSide } from '../../availability/etcd-health.js'
-import { hexId } from '../../availability/etcd-report.js'
+import { type EtcdAlarm, etcdHealthOf, type MemberHealth, type SplitSide } from '../../adm/etcd/health/health.js'
+import { hexId } from '../../adm/etcd/health/report.js'
 import type { StoreKind } from '../home/cluster-state.js'
 import type { MemberReport } from './probes.js'
 
@@ -25,7 +25,8 @@ export interface StoreMember {
   readonly leader: boolean
   /** Only voters count toward the quorum. */
   readonly membership: 'voter' | 'learner' | 'none'
-  readonly fenced?: true
+  /** Set if a recovery has replaced the cluster that the node runs. */
+  readonly replaced?: true
   readonly clusterId?: string
   readonly version?: string
   readonly sizeBytes?: number
@@ -37,10 +38,11 @@ export interface StoreMember {
 
 export function storeStatusOf(kind: StoreKind, reports: readonly MemberReport[]): StoreStatus {
   if (kind === 'embedded') return { kind, members: reports.map(embeddedMember), quorum: 1, alarms: [], split: [] }
-  const { members, quorum, clusterId, alarms, split } = etcdHealthOf(reports)
+  const { members, outsiders, quorum, clusterId, alarms, split } = etcdHealthOf(reports)
   const ofReport = (report: MemberReport): StoreMember => {
     const listed = members.find((each) => each.report === report)
-    return { ...(listed ? listedMember(listed) : outsider(report)), ...detailsOf(report) }
+    const isReplaced = outsiders.some((each) => each.report === report && each.standing === 'replaced')
+    return { ...(listed ? listedMember(listed) : outsider(report)), ...detailsOf(report), ...(isReplaced ? { replaced: true } : {}) }
   }
   const withoutNode = members.filter(({ report }) => !report).map(listedMember)
   return { kind, members: [...reports.map(ofReport), ...withoutNode], quorum: quorum.needed, clusterId, alarms, split }
@@ -61,9 +63,8 @@ function outsider({ node, url }: MemberReport): StoreMember {
   return { name: node, endpoint: url, healthy: false, leader: false, membership: 'none' }
 }
 
-function detailsOf({ status, isFenced }: MemberReport): Partial<StoreMember> {
-  const fence = isFenced ? { fenced: true as const } : {}
-  if (!status) return fence
+function detailsOf({ status }: MemberReport): Partial<StoreMember> {
+  if (!status) return {}
   const { clusterId, version, dbSizeBytes, raftTerm, raftIndex } = status
-  return { ...fence, clusterId: hexId(clusterId), version, sizeBytes: dbSizeBytes, term: raftTerm, index: raftIndex }
+  return { clusterId: hexId(clusterId), version, sizeBytes: dbSizeBytes, term: raftTerm, index: raftIndex }
 }

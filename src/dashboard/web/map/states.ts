@@ -43,6 +43,6 @@ export const memberStates: Readonly<Record<MemberView['role'], State>> = {
   isolated: { tone: 'bad', label: 'Isolated' },
   learner: { tone: 'warning', label: 'Learner' },
   outsider: { tone: 'bad', label: 'Not a member' },
-  fenced: { tone: 'bad', label: 'Fenced' },
+  replaced: { tone: 'bad', label: 'Replaced' },
   down: { tone: 'bad', label: 'Down' },
 }

@@ -1,4 +1,5 @@
 /** Redacts the reads of one run. Of the files and program outputs of a host, only the sources that this file lists stay whole. */
+import { namespaceRange, uidIn } from '../../../local/status/etcd-gateway.js'
 import type { Finding } from '../../check.js'
 import type { ReadObjects } from '../../cluster-view.js'
 import { componentNames, manifestsDirectory, parseManifest } from '../../host/control-plane/manifests.js'
@@ -108,13 +109,17 @@ function treatOutput(command: string, output: string, treatment: Treatment): str
   if (firewallCommand.test(command)) return output.replace(firewallText, (text) => treatment.text(text))
   if (command.startsWith('journalctl ') && !command.includes('--output=export')) return treatment.text(output)
   if (!/\/v3\/(?:cluster\/member\/list|kv\/range)$/.test(command)) return treatment.configuration(output)
+  // The annotations of a namespace can contain anything, and the checks need only its UID.
+  const needed = command.includes(namespaceRange.key)
+    ? output.replace(/(?<="value": *")[^"]*/g, (value) => btoa(uidIn(value) ?? ''))
+    : output
   // Keep the responses of etcd's gateway, which have IDs, sizes, counts and the addresses of members.
-  return output.replace(/.+/g, (line) => (line.startsWith('{"header":') ? treatment.name(line) : treatment.text(line)))
+  return needed.replace(/.+/g, (line) => (line.startsWith('{"header":') ? treatment.name(line) : treatment.text(line)))
 }
 
 /** The fields of `Hosts`, of an `EtcdAnswer` and of a finding that the doctor fills with its own words or with names. */
 const ownFields =
-  /^(?:check|area|confidence|kind|namespace|node|name|role|how|cluster|directory|root|sample|logFile|alarm|id|\w+Id|\w+Command)$/
+  /^(?:check|area|confidence|kind|namespace|node|name|role|how|cluster|directory|root|sample|logFile|alarm|id|kubernetesUid|replaced|unknownComponents|\w+Id|\w+Command)$/
 
 /** Treats what the doctor has found out without a view or a client: the state of hosts and of the store, and the findings about access. */
 function treatFacts(facts: unknown, treatment: Treatment): unknown {

@@ -7,6 +7,7 @@ import { etcdMembers } from './etcd/members.js'
 import { staticPodManifests } from './manifest-files.js'
 import { mergeAcrossNodes } from './same-mistake.js'
 import { componentServices } from './services.js'
+import { webhookUrls } from './webhook-urls.js'
 
 const merging = (check: Check<Hosts>): Check<Hosts> => ({ ...check, run: async (hosts) => mergeAcrossNodes(await check.run(hosts)) })
 
@@ -18,4 +19,5 @@ export const controlPlaneChecks: readonly Check<Hosts>[] = [
   apiEndpoint,
   etcdMembers,
   storeAlarms,
+  webhookUrls,
 ]

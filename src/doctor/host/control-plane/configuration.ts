@@ -5,7 +5,7 @@ import type { Check, Finding } from '../../check.js'
 import { staticPodOn } from '../../checks/control-plane/components.js'
 import { named } from '../../checks/lookups.js'
 import { shownLines } from '../../log-lines.js'
-import { componentSubject, flagsSubject } from '../../subject.js'
+import { componentSubject, flagsSubject, oldMemberSubject } from '../../subject.js'
 import { certificatesSubject } from '../components.js'
 import type { Hosts } from '../host.js'
 import { addressesSubject } from '../network/address.js'
@@ -145,7 +145,7 @@ function findingOf(site: Site, problem: Problem): Finding {
       ...about,
       ...(mayBeInFile ? [] : [flagsSubject(component, host.node)]),
     ],
-    because: [addressesSubject(component, host.node), ...(mayBeInFile ? [certificatesSubject(host)] : [])],
+    because: [oldMemberSubject(host.node), addressesSubject(component, host.node), ...(mayBeInFile ? [certificatesSubject(host)] : [])],
     evidence: [...evidence, ...shownLines(log)],
     remedy,
     commands: [...editCommands(site, edits), ...scripts.map(view.command)],

@@ -2,7 +2,7 @@
 import { sh } from '../../../base/shell-word.js'
 import type { Check, Finding } from '../../check.js'
 import { componentSubject, machineSubject, processSubject } from '../../subject.js'
-import type { Hosts } from '../host.js'
+import { hasWorkingEndpoint, type Hosts } from '../host.js'
 import { coversName, readPem } from '../pki/pem-files.js'
 import { pkiDirectory } from '../pki/roles.js'
 import { cannotReach } from '../sockets.js'
@@ -13,56 +13,64 @@ import { allInstances, type Instance, mostFrequent } from './instances.js'
 import { type Manifest, manifestFiles, manifestPathOf } from './manifests.js'
 import { movedManifest } from './moved-manifest.js'
 import { type Address, addressOf } from './urls.js'
-
-const virtualIpPods = ['quorate-virtual-ip', 'kube-vip']
+import { assignsVirtualIp, duplicateHolders, holdersOf, virtualIpPods } from './virtual-ip.js'
 
 export const apiEndpoint: Check<Hosts> = {
   id: 'api-endpoint',
   area: 'control-plane',
-  title: 'a virtual IP or load balancer that does not lead to the API servers',
+  title: 'a virtual IP or load balancer that does not lead to the API servers, and a virtual IP on several hosts',
   explanation: {
-    reads: "The cluster's endpoint, and the manifests of the API servers and of the load balancer.",
+    reads: "The cluster's endpoint, the hosts' addresses, and the manifests of the API servers and of the load balancer.",
     manually: 'Request the health of each API server directly, then through the endpoint.',
     commands: ['curl -k https://SERVER:PORT/livez'],
   },
   async run(hosts) {
     const servers = (await allInstances(hosts)).filter(({ component, view }) => component === 'kube-apiserver' && view.canRun)
-    const ready = servers.filter(({ host }) => host.components.some(({ name, isServing }) => name === 'kube-apiserver' && isServing))
-    const [first] = ready
-    if (hosts.api || !first) return []
     const kubeconfigs = await Promise.all(servers.map(({ view }) => view.file('/etc/kubernetes/admin.conf')))
     const endpoint = addressOf(mostFrequent(kubeconfigs.map(serverIn)) ?? '')
     if (!endpoint || servers.some(({ flags }) => flags.get('advertise-address') === endpoint.host)) return []
-    // An address that the API server's certificate lacks is a mistake in the kubeconfig.
-    const [certificate] = (await readPem(first.view, `${pkiDirectory}/apiserver.crt`)).certificates
-    if (certificate && !coversName(certificate, endpoint.host)) return []
-    const reachable = await Promise.all(ready.map(async ({ view }) => !(await cannotReach(view, endpoint.host, endpoint.port || '443'))))
-    if (reachable.includes(true)) return []
-    const reasons = (await Promise.all(ready.map((server) => reasonOn(server, endpoint)))).filter((reason) => reason !== undefined)
-    const symptom = `the control plane endpoint ${endpoint.host}:${endpoint.port} does not respond`
-    const nodes = ready.map(({ host }) => host.node)
-    return [
-      {
-        cause:
-          reasons.length > 0
-            ? `${symptom}: ${reasons.map(({ cause }) => cause).join('; ')}`
-            : `${symptom}, although the API servers behind it do`,
-        about: [processSubject('load balancer')],
-        // A virtual IP follows a Lease, which cannot be renewed while the store rejects writes.
-        because:
-          reasons.length > 0
-            ? []
-            : [
-                processSubject('store'),
-                ...nodes.flatMap((node) => [machineSubject(node), ...virtualIpPods.map((name) => componentSubject(name, node))]),
-              ],
-        evidence: [`kube-apiserver responds on ${nodes.join(', ')}`],
-        remedy: reasons[0]?.remedy ?? 'Check the load balancer and its backends, or the program that assigns the virtual IP.',
-        commands: reasons.flatMap(({ commands = [] }) => commands),
-        isClusterWide: true,
-      },
-    ]
+    const holders = await holdersOf(servers, endpoint.host)
+    if (holders && holders.length > 1) return [duplicateHolders(holders, endpoint.host)]
+    const lacksHolder = holders?.length === 0 && (hosts.cluster !== undefined || (await assignsVirtualIp(servers)))
+    // The doctor can reach the API without the virtual IP, as through the gateway of a lab.
+    return hasWorkingEndpoint(hosts) && !lacksHolder ? [] : deadEndpoint(hosts, servers, endpoint, lacksHolder)
   },
+}
+
+async function deadEndpoint(hosts: Hosts, servers: readonly Instance[], endpoint: Address, lacksHolder: boolean): Promise<Finding[]> {
+  const ready = servers.filter(({ host }) => host.components.some(({ name, isServing }) => name === 'kube-apiserver' && isServing))
+  const [first] = ready
+  if (!first) return []
+  // An address that the API server's certificate lacks is a mistake in the kubeconfig.
+  const [certificate] = (await readPem(first.view, `${pkiDirectory}/apiserver.crt`)).certificates
+  if (certificate && !coversName(certificate, endpoint.host)) return []
+  const reachable = await Promise.all(ready.map(async ({ view }) => !(await cannotReach(view, endpoint.host, endpoint.port || '443'))))
+  if (reachable.includes(true)) return []
+  const reasons = (await Promise.all(ready.map((server) => reasonOn(server, endpoint)))).filter((reason) => reason !== undefined)
+  const nodes = ready.map(({ host }) => host.node)
+  // The doctor may see only some of the hosts, so it names those that it has read.
+  const missing = lacksHolder ? [`no host holds the virtual IP among ${servers.map(({ host }) => host.node).join(', ')}`] : []
+  const why = reasons.length > 0 ? reasons.map(({ cause }) => cause).join('; ') : missing[0]
+  const suspects = [
+    // kube-vip and earlier releases follow a Lease, which cannot be renewed while the store rejects writes.
+    processSubject('store'),
+    ...hosts.hosts.flatMap(({ node, role, isolation }) => (isolation && role === 'control-plane' ? machineSubject(node) : [])),
+    ...nodes.flatMap((node) => [machineSubject(node), ...virtualIpPods.map((name) => componentSubject(name, node))]),
+  ]
+  const remedy = lacksHolder
+    ? 'Read the log of the static pod that assigns the virtual IP, under /var/log/pods on a control plane node.'
+    : 'Check the load balancer and its backends, or the program that assigns the virtual IP.'
+  return [
+    {
+      cause: `the control plane endpoint ${endpoint.host}:${endpoint.port} does not respond${why ? `: ${why}` : ', although the API servers behind it do'}`,
+      about: [processSubject('load balancer')],
+      because: reasons.length > 0 ? [] : suspects,
+      evidence: [`kube-apiserver responds on ${nodes.join(', ')}`, ...(reasons.length > 0 ? missing : [])],
+      remedy: reasons[0]?.remedy ?? remedy,
+      commands: reasons.flatMap(({ commands = [] }) => commands),
+      isClusterWide: true,
+    },
+  ]
 }
 
 type Reason = Pick<Finding, 'cause' | 'remedy' | 'commands'>

@@ -5,7 +5,7 @@ import { type Check, type Finding, withReason } from '../../check.js'
 import { visible } from '../../read-object.js'
 import { componentSubject, machineSubject, networkSubject, processSubject, type Subject } from '../../subject.js'
 import { certificatesSubject } from '../components.js'
-import type { Hosts } from '../host.js'
+import { hasWorkingEndpoint, type Hosts } from '../host.js'
 import { replaceText } from '../scripts.js'
 import type { HostProblem } from '../service-problem.js'
 import { request } from '../sockets.js'
@@ -44,7 +44,7 @@ export const kubeletConnection: Check<Hosts> = {
         },
       ]
     // Other checks report an API server that is down for every client.
-    if (!all.api && !all.lacksKubeconfig) return []
+    if (!hasWorkingEndpoint(all) && !all.lacksKubeconfig) return []
     return [
       {
         cause: `the kubelet on ${node} cannot reach the API server at ${server}: ${failure}`,

@@ -1,12 +1,12 @@
 /** Implements `ClusterProbes` for a lab. It queries each host directly, so that it also reports hosts that the API cannot reach. */
-import { hasLeader } from '../../../availability/etcd-report.js'
+import { hasLeader } from '../../../adm/etcd/health/report.js'
 import { joinHostPort } from '../../../base/host-port.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import type { CriClient } from '../../../kubelet/runtimes/cri/api/client.js'
 import { type CriContainer, containerState } from '../../../kubelet/runtimes/cri/api/types.js'
 import { zoneOf } from '../../config/layout/zones.js'
 import type { RunResult } from '../../run-child.js'
-import { statusIn, statusPaths } from '../../status/etcd-gateway.js'
+import { reportIn, reportRequests } from '../../status/etcd-gateway.js'
 import { hostedComponents } from '../../status/hosted-components.js'
 import type { ClusterProbes, HostedComponent, MemberReport, NodeStatus } from '../../status/probes.js'
 import { componentNames } from '../targets.js'
@@ -22,7 +22,6 @@ import { isGatewayOn } from './network.js'
 import { runsAsService } from './targets.js'
 
 const timeoutMs = 3_000
-const curl = ['curl', '--silent', '--fail', '--fail-early', '--noproxy', '*']
 
 export async function labProbes(lab: Lab): Promise<ClusterProbes> {
   const { store } = lab.state
@@ -70,15 +69,16 @@ async function nodeStatus(lab: Lab, planned: LabHost): Promise<NodeStatus> {
   }
 }
 
-/** Returns undefined if the host cannot run curl. */
-function request(host: Host, args: readonly string[], limitMs = timeoutMs): Promise<RunResult | undefined> {
-  const argv = [...curl, '--max-time', String(scaled(limitMs) / 1000), ...args]
+/** Sends the requests in turn from one process, until one fails. Returns undefined if the host cannot run curl. */
+function request(host: Host, requests: readonly (readonly string[])[], limitMs = timeoutMs): Promise<RunResult | undefined> {
+  const options = ['--fail', '--noproxy', '*', '--max-time', String(scaled(limitMs) / 1000)]
+  const argv = ['curl', '--silent', '--fail-early', ...requests.flatMap((args) => ['--next', ...options, ...args]).slice(1)]
   return host.exec(argv, { timeoutMs: 2 * limitMs }).catch(() => undefined)
 }
 
 async function isServing(lab: Lab, host: Host): Promise<boolean> {
   const url = `https://${joinHostPort(lab.addressOf(host), 6443)}/readyz`
-  return (await request(host, ['--cacert', '/etc/kubernetes/pki/ca.crt', url]))?.code === 0
+  return (await request(host, [['--cacert', '/etc/kubernetes/pki/ca.crt', url]]))?.code === 0
 }
 
 async function hasVirtualIp({ state }: Lab, host: Host): Promise<boolean> {
@@ -90,10 +90,10 @@ export async function hostMemberHealth(lab: Lab, host: Host, limitMs = timeoutMs
   const url = `https://${joinHostPort(lab.addressOf(host), 2379)}`
   const pki = '/etc/kubernetes/pki/etcd'
   const tls = ['--cacert', `${pki}/ca.crt`, '--cert', `${pki}/healthcheck-client.crt`, '--key', `${pki}/healthcheck-client.key`]
-  const result = await request(host, [...tls, '--write-out', '\\n', '--data', '{}', ...statusPaths.map((path) => url + path)], limitMs)
+  const requests = reportRequests.map(([path, body]) => [...tls, '--write-out', '\\n', '--data', body, url + path])
   // The exit code does not count, because a learner rejects the second request.
-  const status = statusIn(result?.stdout ?? '')
-  return { node: host.name, url, status, healthy: hasLeader({ status }) }
+  const facts = reportIn((await request(host, requests, limitMs))?.stdout ?? '')
+  return { node: host.name, url, ...facts, healthy: hasLeader(facts) }
 }
 
 /** `health` has the results of the components that were probed. The others are ready if they run. */

@@ -2,14 +2,14 @@
 import { readFileSync } from 'node:fs'
 import { Agent } from 'node:https'
 import { join } from 'node:path'
-import { hasLeader } from '../../../availability/etcd-report.js'
+import { hasLeader } from '../../../adm/etcd/health/report.js'
 import { socketUrl } from '../../../base/local-socket.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import { type ReadyzCheck, readyzCheck } from '../../../lb/readyz.js'
 import type { NodeSettings, WithSettings } from '../../config/layout/settings.js'
 import { zoneOf } from '../../config/layout/zones.js'
 import type { LocalContext } from '../../context.js'
-import { localMemberStatus } from '../../status/etcd-gateway.js'
+import { queryLocalMember } from '../../status/etcd-gateway.js'
 import { hostedComponents } from '../../status/hosted-components.js'
 import type { ClusterProbes, HostedComponent, MemberReport, NodeStatus, ProcessStatus } from '../../status/probes.js'
 import { componentNames } from '../targets.js'
@@ -94,8 +94,8 @@ async function storeMember(
     0
   const pki = join(paths.node(state.controlPlanes[0]?.name ?? ''), 'etc/kubernetes/pki')
   // A request to a paused member would only wait for its timeout.
-  const status = process.paused ? undefined : await localMemberStatus({ clientPort, pki, agent: kept?.etcd }, scaled(timeoutMs))
-  return { node: name, url: `https://127.0.0.1:${clientPort}`, status, healthy: hasLeader({ status }) }
+  const facts = process.paused ? {} : await queryLocalMember({ clientPort, pki, agent: kept?.etcd }, scaled(timeoutMs))
+  return { node: name, url: `https://127.0.0.1:${clientPort}`, ...facts, healthy: hasLeader(facts) }
 }
 
 type PlannedNode = WithSettings<NodeSettings> & Pick<NodeStatus, 'name' | 'address'>

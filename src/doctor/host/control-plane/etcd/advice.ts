@@ -3,7 +3,8 @@ import { sh } from '../../../../base/shell-word.js'
 import type { Hosts } from '../../host.js'
 import { saveState } from '../../scripts.js'
 import { allInstances, type Instance } from '../instances.js'
-import { clientFilesOf, etcdAnswers, ownUrl } from './survey.js'
+import { etcdRoster, workingMembers } from './roster.js'
+import { clientFilesOf, ownUrl } from './survey.js'
 
 /** The arguments of one operation for each tool. `quorate` is absent if only etcdctl can do it, and empty if it does not need the step. */
 export interface Operation {
@@ -32,14 +33,13 @@ export async function etcdctlOn(client: Instance | undefined, endpoint: string |
   return sh`ETCDCTL_API=3 etcdctl --endpoints ${endpoint}` + tls
 }
 
-/** Returns the commands for the operations, to be run through a member that has a leader. */
+/** Returns the commands for the operations, to be run through a member of the current cluster that has a leader. */
 export async function etcdCommands(hosts: Hosts, ...operations: readonly Operation[]): Promise<readonly string[]> {
-  const [instances, answers] = await Promise.all([allInstances(hosts), etcdAnswers(hosts)])
-  const working = answers.filter(({ status }) => status && status.leaderId !== '0')
-  const member = instances.find(({ component, host }) => component === 'etcd' && working.some(({ node }) => node === host.node))
+  const [instances, working] = await Promise.all([allInstances(hosts), etcdRoster(hosts).then(workingMembers)])
+  const member = working.find(({ instance }) => instance)?.instance
   const client = member ?? instances.find(({ component }) => component === 'kube-apiserver')
   const isLocal = hosts.storeAnswers !== undefined
-  const etcdctl = await etcdctlOn(client, member ? ownUrl(member) : working[0]?.url)
+  const etcdctl = await etcdctlOn(client, member ? ownUrl(member) : working[0]?.answer?.url)
   return operations.flatMap(({ quorate, etcdctl: words, needsSnapshot }) => {
     const onHost = (tool: string, args: string) => {
       const script = `${tool} ${args}`
@@ -51,4 +51,11 @@ export async function etcdCommands(hosts: Hosts, ...operations: readonly Operati
     const steps = [...(needsSnapshot ? ['snapshot save "$(mktemp backup-etcd.db.XXXXXX)"'] : []), quorate]
     return steps.map((step) => ['quorate etcd', step, sh`-c ${hosts.cluster}`].join(' ')).join(' && ')
   })
+}
+
+/** The last step for a lost quorum. It is never among the commands, because only the user knows that a host cannot return. */
+export function recoveryAdvice({ cluster }: Hosts): string {
+  const how =
+    cluster === undefined ? '`quorate etcd recover` on the host of a surviving member' : `\`${sh`quorate etcd recover -c ${cluster}`}\``
+  return `Only if too few members can return, run ${how}, which can lose the latest writes (docs/hosts/etcd.md).`
 }

@@ -1,3 +1,4 @@
+import type { EtcdStatus } from '../../../../adm/etcd/health/report.js'
 import { sh } from '../../../../base/shell-word.js'
 import type { Check, Finding } from '../../../check.js'
 import { processSubject } from '../../../subject.js'
@@ -5,8 +6,7 @@ import type { Hosts } from '../../host.js'
 import { setFlag } from '../edits.js'
 import { allInstances, editCommands, type Instance, listFlag } from '../instances.js'
 import { etcdCommands, type Operation } from './advice.js'
-import type { EtcdStatus } from './answer.js'
-import { hexId, requireAnswer } from './roster.js'
+import { etcdRoster, requireAnswer } from './roster.js'
 import { etcdAnswers } from './survey.js'
 
 const quotaFlag = 'quota-backend-bytes'
@@ -26,13 +26,11 @@ export const storeAlarms: Check<Hosts> = {
     commands: ['quorate etcd status'],
   },
   async run(hosts) {
-    const answers = await etcdAnswers(hosts)
-    requireAnswer(answers)
-    const statuses = answers.flatMap(({ status }) => status ?? [])
-    const nameOf = (id: string) => statuses.flatMap(({ members }) => members).find((member) => member.id === id)?.name || hexId(id)
-    const alarms = statuses.flatMap((status) => status.alarms)
+    requireAnswer(await etcdAnswers(hosts))
+    const { alarms, members } = await etcdRoster(hosts)
+    const statuses = members.flatMap(({ answer, standing }) => (standing ? [] : (answer?.status ?? [])))
     const findings = [...new Set(alarms.map(({ alarm }) => alarm))].map(async (kind) => {
-      const names = [...new Set(alarms.filter(({ alarm }) => alarm === kind).map(({ memberId }) => nameOf(memberId)))]
+      const names = alarms.filter(({ alarm }) => alarm === kind).map(({ member }) => member)
       const explanation = kind === 'NOSPACE' ? await noSpace(hosts, statuses) : await corrupt(hosts, kind, names)
       const evidence = [...names.map((name) => `member ${name} has the alarm ${kind}`), ...explanation.evidence]
       return { ...explanation, evidence, about: [processSubject('store')], isClusterWide: true as const }

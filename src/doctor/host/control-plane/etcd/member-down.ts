@@ -1,25 +1,27 @@
 /** Explains an etcd member that does not respond. */
+import { hexId } from '../../../../adm/etcd/health/report.js'
 import { sh } from '../../../../base/shell-word.js'
 import { resources } from '../../../../client/resources.js'
 import { type Finding, withReason } from '../../../check.js'
 import { shownLines, errorLine } from '../../../log-lines.js'
-import { componentSubject, etcdMemberSubject, machineSubject, nodeSubject, processSubject } from '../../../subject.js'
+import { componentSubject, etcdMemberSubject, machineSubject, nodeSubject, oldMemberSubject, processSubject } from '../../../subject.js'
 import type { Hosts } from '../../host.js'
 import { ifReadable } from '../../per-host.js'
 import { unitOn } from '../../systemd.js'
 import { logOf } from '../instances.js'
 import { listIfAllowed } from '../rules/rule.js'
-import { etcdCommands } from './advice.js'
-import { hexId, type MemberState } from './roster.js'
+import { etcdCommands, recoveryAdvice } from './advice.js'
+import type { MemberState } from './roster.js'
 
 type Explanation = Pick<Finding, 'cause' | 'remedy'> & Partial<Finding>
 
 export async function memberDown(hosts: Hosts, state: MemberState, states: readonly MemberState[], hasQuorum: boolean): Promise<Finding> {
   const { name, answer, host } = state
-  const { evidence = [], ...explanation } = (hasQuorum ? await leftOver(hosts, state, states) : undefined) ?? (await notServing(state))
+  const { evidence = [], ...explanation } =
+    (hasQuorum ? await leftOver(hosts, state, states) : undefined) ?? (await notServing(hosts, state))
   return {
     about: [etcdMemberSubject(name), ...(states.length === 1 ? [processSubject('store')] : [])],
-    because: [componentSubject('etcd', name), machineSubject(name), ...(host ? [] : [nodeSubject(name)])],
+    because: [componentSubject('etcd', name), machineSubject(name), oldMemberSubject(name), ...(host ? [] : [nodeSubject(name)])],
     evidence: [...(answer?.problem ? [`${answer.url}: ${answer.problem}`] : []), ...evidence],
     ...explanation,
   }
@@ -60,7 +62,7 @@ async function leftOver(
   }
 }
 
-async function notServing({ name, answer, instance }: MemberState): Promise<Explanation> {
+async function notServing(hosts: Hosts, { name, answer, instance }: MemberState): Promise<Explanation> {
   if (answer?.startCommand) return { cause: `etcd member ${name} is stopped`, remedy: 'Start the member.', commands: [answer.startCommand] }
   if (!instance)
     return {
@@ -84,7 +86,7 @@ async function notServing({ name, answer, instance }: MemberState): Promise<Expl
     return {
       ...shared,
       cause: `etcd member ${name} has no quorum, because it cannot reach the members at ${peers.join(', ')}`,
-      remedy: 'Start those members. If they cannot return, restore a snapshot (docs/hosts/etcd.md).',
+      remedy: `Start those members. ${recoveryAdvice(hosts)}`,
       confidence: 'likely',
     }
   const isSlow = log.some((line) => /slow fdatasync|took too long/.test(line))

@@ -1,5 +1,5 @@
 /** Reports etcd members that are down, stale, wrongly registered or part of another cluster, and the loss of quorum. */
-import { quorumOf } from '../../../../base/quorum.js'
+import { hexId } from '../../../../adm/etcd/health/report.js'
 import { sh } from '../../../../base/shell-word.js'
 import type { Check, Finding } from '../../../check.js'
 import { componentSubject, etcdMemberSubject, machineSubject, processSubject, type Subject } from '../../../subject.js'
@@ -7,45 +7,52 @@ import type { Hosts } from '../../host.js'
 import { unlessPartial } from '../../per-host.js'
 import { failedRead } from '../../view.js'
 import { listFlag } from '../instances.js'
-import { etcdCommands } from './advice.js'
+import { etcdCommands, recoveryAdvice } from './advice.js'
 import { memberDown } from './member-down.js'
-import { rejoinAdvice } from './rejoin.js'
-import { hexId, requireAnswer, memberStates, type MemberState } from './roster.js'
+import { outsiderFindings } from './outsiders.js'
+import { etcdRoster, type MemberState, requireAnswer } from './roster.js'
 import { etcdAnswers } from './survey.js'
 
 export const etcdMembers: Check<Hosts> = {
   id: 'etcd-members',
   area: 'control-plane',
-  title: 'an etcd cluster without quorum, and members that are down, stale or part of another cluster',
+  title: 'an etcd cluster that is split or without quorum, and members that are down, stale or left out by a recovery',
   explanation: {
     reads: 'The etcd manifests and the status of each member.',
     manually: 'Check that all members respond, and that they report the same cluster ID and leader.',
     commands: ['etcdctl endpoint status --cluster -w table'],
   },
   async run(hosts) {
-    const states = await memberStates(hosts)
+    const roster = await etcdRoster(hosts)
+    const { members: states, quorum } = roster
     // The shared-parts check covers the embedded store.
     if (states.some(({ name }) => name === 'store')) return []
     if (!states.some(isKnownToFail)) requireAnswer(await etcdAnswers(hosts))
-    const voters = states.filter(({ member, isInOtherCluster }) => (member ? !member.isLearner : !isInOtherCluster))
+    const voters = states.filter(({ member }) => !member?.isLearner)
+    // A leader proves a quorum, even if the doctor cannot reach a majority.
     const hasQuorum =
-      voters.some(hasLeader) ||
+      roster.leader !== undefined ||
       (hosts.api !== undefined && !voters.some(({ answer }) => answer?.status)) ||
       voters.some((state) => state.answer?.isUnknown && !isKnownToFail(state))
     const down = states.filter((state) => !state.answer?.status && (!state.answer?.isUnknown || isKnownToFail(state)))
     // Without a quorum, a member that has restarted does not respond although nothing is wrong with it.
     const stopped = down.filter((state) => !componentOf(state)?.isRunning)
-    const isExplained = !hasQuorum && voters.length - stopped.length < quorumOf(voters.length)
+    const isExplained = !hasQuorum && voters.length - stopped.length < quorum.needed
     const failed = isExplained ? stopped : down
     const findings = await Promise.all(
       states.map((state) =>
         failed.includes(state) ? memberDown(hosts, state, states, hasQuorum) : memberProblem(hosts, state, hasQuorum),
       ),
     )
-    const lost = hasQuorum || voters.length < 2 ? [] : [quorumLost(voters, failed)]
+    const lost = hasQuorum || voters.length < 2 ? [] : [quorumLost(hosts, voters, failed, quorum.needed)]
     const unknown = states.filter((state) => state.answer?.isUnknown && !isKnownToFail(state))
     return unlessPartial(
-      [...findings.flat(), ...lost, ...states.filter(({ answer }) => answer?.isSlow).map(slowMember)],
+      [
+        ...(await outsiderFindings(hosts, roster)),
+        ...findings.flat(),
+        ...lost,
+        ...states.filter(({ answer }) => answer?.isSlow).map(slowMember),
+      ],
       unknown.map(({ name, answer }) => failedRead(`cannot query etcd member ${name}: ${answer?.problem}`)),
     )
   },
@@ -53,7 +60,6 @@ export const etcdMembers: Check<Hosts> = {
 
 const componentOf = ({ host }: MemberState) => host?.components.find(({ name }) => name === 'etcd')
 const isKnownToFail = (state: MemberState): boolean => componentOf(state)?.isServing === false
-const hasLeader = ({ answer, isInOtherCluster }: MemberState): boolean => !isInOtherCluster && (answer?.status?.leaderId ?? '0') !== '0'
 
 const isolationOf = ({ name, host }: MemberState): readonly Subject[] => (host?.isolation ? [machineSubject(name)] : [])
 
@@ -67,10 +73,9 @@ function slowMember({ name }: MemberState): Finding {
   }
 }
 
-function quorumLost(voters: readonly MemberState[], failed: readonly MemberState[]): Finding {
-  const down = voters.filter((state) => failed.includes(state) || state.isInOtherCluster)
+function quorumLost(hosts: Hosts, voters: readonly MemberState[], failed: readonly MemberState[], needed: number): Finding {
+  const down = voters.filter((state) => failed.includes(state) || state.standing)
   const up = voters.filter((state) => !down.includes(state))
-  const needed = quorumOf(voters.length)
   const shared = {
     about: [processSubject('store')],
     isClusterWide: true as const,
@@ -87,20 +92,15 @@ function quorumLost(voters: readonly MemberState[], failed: readonly MemberState
     ...shared,
     cause: `etcd has lost quorum, with ${up.length} of ${voters.length} members up and ${needed} needed`,
     because: down.map(({ name }) => etcdMemberSubject(name)),
-    remedy: 'If too few members can return, restore a snapshot (docs/hosts/etcd.md).',
+    remedy: recoveryAdvice(hosts),
     isJoint: true,
   }
 }
 
 async function memberProblem(hosts: Hosts, state: MemberState, hasQuorum: boolean): Promise<Finding[]> {
   const { name, member, answer, instance } = state
-  if (!answer?.status) return []
+  if (!answer?.status || state.standing) return []
   const shared = { about: [etcdMemberSubject(name)], because: [componentSubject('etcd', name), ...isolationOf(state)], evidence: [] }
-  if (state.isInOtherCluster) {
-    const { remedy, scripts = [] } = await rejoinAdvice(hosts, instance)
-    const cause = `etcd on ${name} runs a separate cluster with the cluster ID ${hexId(answer.status.clusterId)}, because its data directory was emptied or replaced`
-    return [{ ...shared, cause, remedy, commands: scripts.flatMap((script) => instance?.view.command(script) ?? []) }]
-  }
   if (!member || !hasQuorum) return []
   const id = hexId(member.id)
   const advertised = instance ? listFlag(instance, 'initial-advertise-peer-urls') : []
@@ -115,7 +115,7 @@ async function memberProblem(hosts: Hosts, state: MemberState, hasQuorum: boolea
         ...(answer.status.members.length === 1 ? { isRisk: true as const } : {}),
       },
     ]
-  if (!hasLeader(state))
+  if (!state.healthy)
     return [
       {
         ...shared,

@@ -1,32 +1,46 @@
 /** Advises how to replace an etcd member whose data cannot be used. */
 import { posix } from 'node:path'
+import { hexId } from '../../../../adm/etcd/health/report.js'
 import { sh } from '../../../../base/shell-word.js'
 import type { EtcdMember } from '../../../../storage/etcd/members.js'
 import type { Hosts } from '../../host.js'
 import { editScript, setFlag } from '../edits.js'
 import { type Instance, listFlag, pathOnHost } from '../instances.js'
 import { etcdctlOn, isQuorates, withSnapshot } from './advice.js'
-import { hexId } from './roster.js'
-import { etcdAnswers } from './survey.js'
+import { etcdRoster, type MemberState, workingMembers } from './roster.js'
 
 /** The kubelet does not read this directory, so etcd stays down while its manifest is here. */
 const stoppedManifest = '/etc/kubernetes/etcd.yaml.stopped'
 
+export const rejoinUrl = (members: readonly MemberState[]): string | undefined =>
+  members.flatMap(({ member }) => member?.clientUrls ?? [])[0]
+
+export const rejoinScript = (url: string): string =>
+  withSnapshot(sh`quorate etcd snapshot save --endpoints ${url}`, sh`quorate etcd rejoin --endpoints ${url}`)
+
 /** Returns the advice. Its scripts run on the member's host. */
 export async function rejoinAdvice(hosts: Hosts, etcd: Instance | undefined): Promise<{ remedy: string; scripts?: readonly string[] }> {
-  const others = (await etcdAnswers(hosts)).flatMap(({ node, status }) =>
-    node !== etcd?.host.node && status && status.leaderId !== '0' ? [status] : [],
-  )
-  const [url] = others.flatMap(({ members, memberId }) => members.find(({ id }) => id === memberId)?.clientUrls ?? [])
-  if (url === undefined) return { remedy: 'No other member is known to work, so restore a snapshot of etcd (docs/hosts/etcd.md).' }
+  const roster = await etcdRoster(hosts)
+  if (roster.outsiders.some(({ standing }) => standing === 'rival')) return { remedy: 'Resolve the split of etcd first.' }
+  const others = workingMembers(roster).filter(({ name }) => name !== etcd?.host.node)
+  const url = rejoinUrl(others)
+  if (url === undefined)
+    return { remedy: 'No other member is known to work. Start the other members, or else restore a snapshot of etcd (docs/hosts/etcd.md).' }
   if (!etcd?.view.canRun) return { remedy: 'Save a snapshot from a working member, and restore it to all members (docs/hosts/etcd.md).' }
   if (isQuorates(etcd))
     return {
       remedy: 'Add the member again, so that it copies the data of the others.',
-      scripts: [withSnapshot(sh`quorate etcd snapshot save --endpoints ${url}`, sh`quorate etcd rejoin --endpoints ${url}`)],
+      scripts: [rejoinScript(url)],
     }
   // A new member counts toward the quorum before it starts, so a single other member would stop serving.
-  const scripts = others.length > 1 ? etcdctlSteps(etcd, await etcdctlOn(etcd, url), others[0]?.members ?? []) : []
+  const scripts =
+    others.length > 1
+      ? etcdctlSteps(
+          etcd,
+          await etcdctlOn(etcd, url),
+          roster.members.flatMap(({ member }) => member ?? []),
+        )
+      : []
   return {
     remedy: 'Remove the member with etcdctl, move its data directory away, and add it again with --initial-cluster-state=existing.',
     scripts,

@@ -1,25 +1,70 @@
-/** Matches the members of the etcd cluster with their answers and their hosts. */
+/** Matches the health of etcd with the hosts of its members. */
+import type { Standing } from '../../../../adm/etcd/health/clusters.js'
+import { type EtcdHealth, etcdHealthOf } from '../../../../adm/etcd/health/health.js'
+import { reportName } from '../../../../adm/etcd/health/report.js'
 import { QuorateError } from '../../../../base/errors.js'
 import type { EtcdMember } from '../../../../storage/etcd/members.js'
+import { perRun } from '../../../reads/per-run.js'
 import type { Host, Hosts } from '../../host.js'
-import { allInstances, type Instance } from '../instances.js'
-import type { EtcdAnswer, EtcdStatus } from './answer.js'
+import { allInstances, type Instance, listFlag } from '../instances.js'
+import type { EtcdAnswer } from './answer.js'
 import { etcdAnswers } from './survey.js'
 
-export interface MemberState {
-  /** The name of the member's host if that is known. */
+/** A place where a member runs or should run. */
+export interface Place {
+  /** The name of the host if that is known. */
   readonly name: string
-  /** Absent if no member responds, so that the list of members is unknown. */
-  readonly member?: EtcdMember
-  readonly answer?: EtcdAnswer
-  readonly host?: Host
-  readonly instance?: Instance
-  /** Set if the member responds as part of another cluster. */
-  readonly isInOtherCluster: boolean
+  readonly answer?: EtcdAnswer | undefined
+  readonly host?: Host | undefined
+  readonly instance?: Instance | undefined
+  /** Set if another cluster than the current one responds there. */
+  readonly standing?: Standing | undefined
 }
 
-/** Returns an ID as etcdctl prints it. */
-export const hexId = (decimal: string): string => (/^\d+$/.test(decimal) ? BigInt(decimal).toString(16) : decimal)
+export interface MemberState extends Place {
+  /** Absent if no member responds, so that the list of members is unknown. */
+  readonly member?: EtcdMember | undefined
+  readonly healthy: boolean
+}
+
+export interface Roster extends Omit<EtcdHealth, 'members' | 'outsiders'> {
+  readonly members: readonly MemberState[]
+  readonly outsiders: readonly Place[]
+}
+
+export const etcdRoster = perRun(async (hosts: Hosts): Promise<Roster> => {
+  const [answers, instances] = await Promise.all([etcdAnswers(hosts), allInstances(hosts)])
+  const instanceOn = (node?: string): Instance | undefined =>
+    instances.find(({ component, host }) => component === 'etcd' && host.node === node)
+  const silent = hosts.hosts.filter((host) => shouldRunEtcd(host) && !answers.some(({ node }) => node === host.node))
+  const health = etcdHealthOf<EtcdAnswer>([
+    ...answers.map((answer) => ({ ...answer, aliases: aliasesOf(instanceOn(answer.node)) })),
+    ...silent.map(({ node }) => ({ node, url: '' })),
+  ])
+  const placeOf = (name: string, answer: EtcdAnswer | undefined): Place => ({
+    name,
+    answer,
+    host: hosts.hosts.find(({ node }) => node === name),
+    instance: instanceOn(name),
+    standing: health.outsiders.find(({ report }) => report === answer)?.standing,
+  })
+  const members = health.members.map(({ name, report, member, healthy }) => ({ ...placeOf(name, report), member, healthy }))
+  const outsiders = health.outsiders.map(
+    ({ report }) => members.find(({ answer }) => answer === report) ?? placeOf(reportName(report), report),
+  )
+  // A member whose manifest is missing is queried from another host, so its own host has a second, silent report.
+  return {
+    ...health,
+    members,
+    outsiders: outsiders.filter(({ name, standing }) => standing || !members.some((each) => each.name === name)),
+  }
+})
+
+const shouldRunEtcd = ({ role, components }: Host): boolean => role === 'etcd' || components.some(({ name }) => name === 'etcd')
+
+function aliasesOf(etcd: Instance | undefined): readonly string[] {
+  return etcd ? ['name', 'advertise-client-urls', 'initial-advertise-peer-urls'].flatMap((flag) => listFlag(etcd, flag)) : []
+}
 
 /** Throws EtcdUnreachable if no member responds and the reason does not show that they are down. */
 export function requireAnswer(answers: readonly EtcdAnswer[]): void {
@@ -28,39 +73,6 @@ export function requireAnswer(answers: readonly EtcdAnswer[]): void {
     throw new QuorateError('EtcdUnreachable', `cannot query etcd at ${unknown.url}: ${unknown.problem}`)
 }
 
-/** Two members agree if they have the same cluster ID and list each other. A first member that restarts without data keeps both IDs. */
-const agree = (a: EtcdStatus, b: EtcdStatus): boolean =>
-  a.clusterId === b.clusterId &&
-  [
-    [a, b],
-    [b, a],
-  ].every(([one, other]) => one?.members.length === 0 || one?.members.some(({ id }) => id === other?.memberId))
-
-/** Returns the members of the cluster to which most answers belong, and each host that runs etcd without being one of them. */
-export async function memberStates(hosts: Hosts): Promise<readonly MemberState[]> {
-  const [answers, instances] = await Promise.all([etcdAnswers(hosts), allInstances(hosts)])
-  const statuses = answers.flatMap(({ status }) => status ?? [])
-  const support = (status: EtcdStatus) => statuses.filter((other) => agree(status, other)).length
-  const [main] = statuses.toSorted((a, b) => support(b) - support(a) || b.members.length - a.members.length)
-  const etcds = instances.filter(({ component }) => component === 'etcd')
-  const stateOf = (given: string, member?: EtcdMember, found?: EtcdAnswer): MemberState => {
-    const name = found?.node ?? etcds.find(({ flags }) => flags.get('name') === given)?.host.node ?? given
-    const answer = found ?? answers.find(({ node }) => node === name)
-    const isInOtherCluster = main !== undefined && answer?.status !== undefined && !agree(main, answer.status)
-    const instance = etcds.find(({ host }) => host.node === name)
-    return { name, member, answer, host: hosts.hosts.find(({ node }) => node === name), instance, isInOtherCluster }
-  }
-  const listed = (main?.members ?? []).map((member) => {
-    const answer = answers.find(({ url, status }) => status?.memberId === member.id || member.clientUrls.includes(url))
-    return stateOf(member.name || hexId(member.id), member, answer)
-  })
-  const unlisted = answers
-    .filter((answer) => !listed.some((each) => each.answer === answer))
-    .map((answer) => stateOf(answer.url, undefined, answer))
-  if (listed.length > 0) return [...listed, ...unlisted.filter(({ isInOtherCluster }) => isInOtherCluster)]
-  const silent = hosts.hosts.filter(
-    ({ node, role, components }) =>
-      (role === 'etcd' || components.some(({ name }) => name === 'etcd')) && !unlisted.some(({ name }) => name === node),
-  )
-  return [...unlisted, ...silent.map(({ node }) => stateOf(node))]
-}
+/** Returns the voting members of the current cluster that have a leader. Commands that change etcd must go only to these. */
+export const workingMembers = ({ members }: Roster): readonly MemberState[] =>
+  members.filter(({ healthy, member }) => healthy && !member?.isLearner)

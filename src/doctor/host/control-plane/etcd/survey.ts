@@ -1,6 +1,15 @@
 /** Queries every etcd member separately, through the JSON gateway on its client port. A member that fails does not fail the survey. */
 import { posix } from 'node:path'
-import { responseIn, statusIn, statusPaths } from '../../../../local/status/etcd-gateway.js'
+import {
+  type GatewayResponse,
+  lineageOf,
+  namespaceRange,
+  rangePath,
+  recordsRange,
+  responseIn,
+  statusIn,
+  statusPaths,
+} from '../../../../local/status/etcd-gateway.js'
 import type { EtcdMember } from '../../../../storage/etcd/members.js'
 import { perRun } from '../../../reads/per-run.js'
 import { clipped } from '../../../text.js'
@@ -74,19 +83,30 @@ async function* post(client: Instance, url: string, paths: readonly string[], bo
     yield ifReadable(runPatiently(client.view, (seconds) => [...curl, '--max-time', seconds, ...data, ...login, ...urls]))
 }
 
+/** Every cluster that `init` or kubeadm created has this object, and an API server on an empty store does not create it. */
+export const kubeadmConfigKey = '/registry/configmaps/kube-system/kubeadm-config'
+
 /** Returns whether the member reports that it has the key. It does not read the value. */
 export async function hasKey(etcd: Instance, key: string): Promise<boolean> {
-  for await (const result of post(etcd, ownUrl(etcd), ['/v3/kv/range'], { key: btoa(key), count_only: true })) {
-    if (responseIn(result?.stdout ?? '')?.count === '1') return true
+  return (await range(etcd, ownUrl(etcd), { key: btoa(key), count_only: true }))?.count === '1'
+}
+
+async function range(client: Instance, url: string, body: object): Promise<GatewayResponse | undefined> {
+  for await (const result of post(client, url, [rangePath], body)) {
+    const response = responseIn(result?.stdout ?? '')
+    if (response?.header) return response
   }
-  return false
+  return undefined
 }
 
 async function query(client: Instance, url: string): Promise<EtcdAnswer> {
   let problem = ''
   for await (const result of post(client, url, statusPaths, {})) {
     const status = statusIn(result?.stdout ?? '')
-    if (status) return { url, status, isSlow: result?.isSlow }
+    if (status) {
+      const lineage = lineageOf(await Promise.all([recordsRange, namespaceRange].map((body) => range(client, url, body))))
+      return { url, status, lineage, isSlow: result?.isSlow }
+    }
     problem = result?.code === 127 ? 'curl is not installed' : clipped(result?.stderr || result?.stdout || 'no response')
     if (result && isUnreachable(result.code)) return { url, problem }
   }

@@ -2,6 +2,7 @@
 import type { Probe } from '../../../../api/types/core-v1.js'
 import { sh } from '../../../../base/shell-word.js'
 import { parseIp } from '../../../../api/ip.js'
+import { hasWorkingEndpoint } from '../../host.js'
 import { cannotReach } from '../../sockets.js'
 import { serverIn } from '../../worker/kubeconfig.js'
 import { lineOf, replaceField } from '../edits.js'
@@ -134,7 +135,7 @@ export const wrongAdvertiseAddress: Rule = async (site) => {
   if (!isForeign(advertised, addresses) || !(await cannotReach(site.view, advertised, recorded.port))) return undefined
   if (advertised !== recorded.host) return wrong
   // Accept a working API server, because many NAT gateways do not forward a host's connections to its own public address.
-  if (!site.isFailing && site.hosts.api) return undefined
+  if (!site.isFailing && hasWorkingEndpoint(site.hosts)) return undefined
   return {
     ...wrong,
     remedy: `Assign the address ${advertised} to ${site.host.node} again. Its certificates and kubeconfig files also contain that address.`,

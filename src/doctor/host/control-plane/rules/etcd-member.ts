@@ -6,7 +6,7 @@ import { ifReadable } from '../../per-host.js'
 import type { HostView } from '../../view.js'
 import { lineOf, replaceField } from '../edits.js'
 import { rejoinAdvice } from '../etcd/rejoin.js'
-import { etcdAnswers, hasKey } from '../etcd/survey.js'
+import { etcdAnswers, hasKey, kubeadmConfigKey } from '../etcd/survey.js'
 import { defaultDataDirectory } from '../expected.js'
 import { containerOf, listFlag, pathOnHost } from '../instances.js'
 import { mountOf } from '../manifests.js'
@@ -139,9 +139,6 @@ export const unusableData: Rule = async (site) => {
   }
   return emptyStore(site)
 }
-
-/** etcd can show this object when the doctor cannot reach the API. */
-const kubeadmConfigKey = '/registry/configmaps/kube-system/kubeadm-config'
 
 /** Detects lost data by a directory that is newer than the kubelet's first certificate, which came from the running cluster. */
 async function emptyStore(site: Site): Promise<Problem | undefined> {

@@ -3,6 +3,7 @@ import { joinHostPort } from '../../../../base/host-port.js'
 import { probeTargets } from '../../../checks/network/container-ports.js'
 import { componentSubject, etcdMemberSubject, machineSubject, networkSubject, processSubject } from '../../../subject.js'
 import { etcdAnswers } from '../../control-plane/etcd/survey.js'
+import { hasWorkingEndpoint } from '../../host.js'
 import { type Instance, listFlag } from '../../control-plane/instances.js'
 import { ifReadable } from '../../per-host.js'
 import { kubeletServer, serverIn } from '../../worker/kubeconfig.js'
@@ -86,7 +87,7 @@ export const nodesToApi: PathSource = (layout) =>
     const { here, hosts } = layout
     const name = 'connections to the API server'
     const about = [machineSubject(node), networkSubject('ApiPath', node), networkSubject('Traffic', node)]
-    if (!hosts.api && instanceOn(here, 'kube-apiserver')) about.push(processSubject('load balancer'))
+    if (!hasWorkingEndpoint(hosts) && instanceOn(here, 'kube-apiserver')) about.push(processSubject('load balancer'))
     const servers = await Promise.all([
       view && kubelet && ifReadable(kubeletServer(view, kubelet)),
       ...station.instances.map(async ({ flags, view }) => {
@@ -106,7 +107,7 @@ export const nodesToApi: PathSource = (layout) =>
 /** Load balancers and users have unknown addresses. Their path matters if the doctor cannot reach an API server that runs. */
 export const clientsToApiServer: PathSource = (layout) => {
   const { here, hosts } = layout
-  if (hosts.api || !here.components.some(({ name, isServing }) => name === 'kube-apiserver' && isServing)) return []
+  if (hasWorkingEndpoint(hosts) || !here.components.some(({ name, isServing }) => name === 'kube-apiserver' && isServing)) return []
   const about = [processSubject('load balancer'), machineSubject(here.node)]
   return toUrls(layout, remoteStation(undefined), serverUrls(here), { name: 'connections to the API server', about, need: 'doubtful' })
 }

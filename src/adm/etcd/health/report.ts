@@ -1,6 +1,7 @@
-/** The facts that one etcd process reports about itself, from which etcd-health.ts derives the health of the cluster. */
-import type { MemberAlarm } from '../storage/etcd/member-client.js'
-import type { EtcdMember } from '../storage/etcd/members.js'
+/** The facts that one etcd process reports about itself, from which health.ts derives the health of the cluster. */
+import type { MemberView } from '../../../storage/etcd/fence/member-view.js'
+import type { MemberAlarm } from '../../../storage/etcd/member-client.js'
+import type { EtcdMember } from '../../../storage/etcd/members.js'
 
 /** The result of querying one place where a member is expected. It is plain data, so that a bundle of the doctor can hold it. */
 export interface EtcdReport {
@@ -11,11 +12,12 @@ export interface EtcdReport {
   readonly aliases?: readonly string[]
   /** Absent if the member did not respond. */
   readonly status?: EtcdStatus | undefined
-  /** True if the host knows that a recovery has replaced the cluster of its data. */
-  readonly isFenced?: boolean
-  /** Whether the member has the objects of a Kubernetes cluster, unlike one that started empty. Absent if that is unknown. */
-  readonly hasObjects?: boolean | undefined
+  /** Absent if it was not read. */
+  readonly lineage?: Lineage | undefined
 }
+
+/** The stored facts that show where a member's data came from. */
+export type Lineage = Pick<MemberView, 'kubernetesUid' | 'recovery' | 'replacement'>
 
 /** IDs are decimal, as in etcd's API. */
 export interface EtcdStatus {

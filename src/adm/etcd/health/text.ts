@@ -1,5 +1,5 @@
 /** The clauses with which `status`, `etcd status`, the doctor and the dashboard describe a split or an alarm. */
-import type { EtcdAlarm, SplitSide } from './etcd-health.js'
+import type { EtcdAlarm, SplitSide } from './health.js'
 
 export function splitText(split: readonly SplitSide[]): string {
   return `etcd is split into ${split.length} clusters, ${split.map(({ nodes }) => `one on ${nodes.join(', ')}`).join(' and ')}`

@@ -2,11 +2,11 @@
  * The health of etcd, for `status`, `etcd status`, the doctor and the dashboard. The members are those of etcd's own list. The places
  * that were queried stand in for that list only if no member returns it. A cluster that does not respond cannot be seen.
  */
-import { quorumOf, remainingLosses } from '../base/quorum.js'
-import type { MemberAlarm } from '../storage/etcd/member-client.js'
-import type { EtcdMember } from '../storage/etcd/members.js'
-import { type EtcdCluster, etcdClustersOf } from './etcd-clusters.js'
-import { type EtcdReport, hasLeader, hexId, isAtPlaceOf, reportName } from './etcd-report.js'
+import { quorumOf, remainingLosses } from '../../../base/quorum.js'
+import type { MemberAlarm } from '../../../storage/etcd/member-client.js'
+import type { EtcdMember } from '../../../storage/etcd/members.js'
+import { type EtcdCluster, etcdClustersOf, type Standing } from './clusters.js'
+import { type EtcdReport, hasLeader, hexId, isAtPlaceOf, reportName } from './report.js'
 
 export interface EtcdHealth<Report extends EtcdReport = EtcdReport> {
   /** The hexadecimal ID of the current cluster, if one of its members responds. */
@@ -15,8 +15,8 @@ export interface EtcdHealth<Report extends EtcdReport = EtcdReport> {
   readonly leader: string | undefined
   readonly quorum: EtcdQuorum
   readonly members: readonly MemberHealth<Report>[]
-  /** The places that are fenced, run another cluster, or are missing from the member list. */
-  readonly outsiders: readonly Report[]
+  /** The places that run another cluster, with its standing, and the silent ones that the member list lacks. */
+  readonly outsiders: readonly { readonly report: Report; readonly standing: Standing | undefined }[]
   readonly alarms: readonly EtcdAlarm[]
   /** The clusters that run at the same time, the current one first. It is empty unless there are several. */
   readonly split: readonly SplitSide[]
@@ -54,14 +54,16 @@ export interface SplitSide {
   readonly nodes: readonly string[]
   /** A cluster with a leader accepts writes. */
   readonly hasLeader: boolean
+  /** True if a recovery is known to have replaced it. */
+  readonly isReplaced: boolean
 }
 
 /** `selected` is the member list of the cluster to describe, for a command that acts on the cluster of a given endpoint. */
 export function etcdHealthOf<Report extends EtcdReport>(reports: readonly Report[], selected?: readonly EtcdMember[]): EtcdHealth<Report> {
   const clusters = etcdClustersOf(reports)
-  const current = clusters.find((cluster) => !selected || hasMemberOf(cluster, selected))
+  const current = clusters.find((cluster) => (selected ? hasMemberOf(cluster, selected) : cluster.standing !== 'replaced'))
   const own = reports.filter((report) => current?.reports.includes(report))
-  const isForeign = (report: Report): boolean => !own.includes(report) && (report.status !== undefined || report.isFenced === true)
+  const isForeign = (report: Report): boolean => !own.includes(report) && report.status !== undefined
   const list = selected ?? current?.members ?? []
   const reportOf = (member: EtcdMember): Report | undefined =>
     own.find(({ status }) => status?.memberId === member.id) ?? reports.find((each) => !own.includes(each) && isAtPlaceOf(member, each))
@@ -76,7 +78,9 @@ export function etcdHealthOf<Report extends EtcdReport>(reports: readonly Report
     leader: current && own.some(hasLeader) ? nameOf(current.latest.leaderId) : undefined,
     quorum: quorumAmong(members),
     members,
-    outsiders: reports.filter((each) => isForeign(each) || !(own.includes(each) || members.some(({ report }) => report === each))),
+    outsiders: reports
+      .filter((each) => isForeign(each) || !(own.includes(each) || members.some(({ report }) => report === each)))
+      .map((report) => ({ report, standing: clusters.find((cluster) => cluster.reports.includes(report))?.standing })),
     alarms: activeAlarms(own).map(({ memberId, alarm }) => ({ member: nameOf(memberId), alarm })),
     split: current ? splitOf(current, clusters) : [],
   }
@@ -111,13 +115,11 @@ function quorumAmong(members: readonly MemberHealth[]): EtcdQuorum {
 }
 
 function splitOf(current: EtcdCluster, clusters: readonly EtcdCluster[]): readonly SplitSide[] {
-  // A member that was removed while it was cut off keeps the cluster ID, but is no second cluster without a leader among its own.
-  const isSeparate = ({ latest, reports }: EtcdCluster): boolean =>
-    latest.clusterId !== current.latest.clusterId || reports.some(({ status }) => status?.memberId === latest.leaderId)
-  const others = clusters.filter((cluster) => cluster !== current && isSeparate(cluster))
-  return (others.length > 0 ? [current, ...others] : []).map(({ latest, reports }) => ({
+  const others = clusters.filter((cluster) => cluster !== current && cluster.standing !== 'removed')
+  return (others.length > 0 ? [current, ...others] : []).map(({ latest, reports, standing }) => ({
     clusterId: hexId(latest.clusterId),
     nodes: reports.map(reportName).sort(),
     hasLeader: reports.some(hasLeader),
+    isReplaced: standing === 'replaced',
   }))
 }

@@ -1,0 +1,91 @@
+/** Sorts the etcd processes that respond into clusters, and decides which cluster is the current one. */
+import { replacementOf } from '../../../storage/etcd/fence/succession.js'
+import type { EtcdMember } from '../../../storage/etcd/members.js'
+import { type EtcdReport, type EtcdStatus, hasLeader, isAtPlaceOf } from './report.js'
+
+/** The responding processes of one Raft cluster. */
+interface Group {
+  readonly reports: readonly EtcdReport[]
+  /** The status of the member with the latest knowledge of the leader. */
+  readonly latest: EtcdStatus
+  /** Empty if no process returned its list. */
+  readonly members: readonly EtcdMember[]
+}
+
+/**
+ * - replaced: a recovery has replaced the cluster. Quorate's API servers fence themselves by the same rule.
+ * - stray: a member of another cluster has started it without that cluster's data.
+ * - removed: its members were removed from another cluster while they were cut off.
+ * - rival: nothing shows that it is not the right one.
+ */
+export type Standing = 'replaced' | 'stray' | 'removed' | 'rival'
+
+export interface EtcdCluster extends Group {
+  readonly standing: Standing
+}
+
+type Responding = EtcdReport & { readonly status: EtcdStatus }
+
+/** Returns the clusters with the best claim to be the current one first. */
+export function etcdClustersOf(reports: readonly EtcdReport[]): readonly EtcdCluster[] {
+  let groups: Responding[][] = []
+  const responding = reports.filter((each): each is Responding => each.status !== undefined)
+  for (const report of responding) {
+    const related = groups.filter((group) => group.some(({ status }) => agree(status, report.status)))
+    groups = [...groups.filter((group) => !related.includes(group)), [...related.flat(), report]]
+  }
+  const views = responding.flatMap(({ url, status, lineage }) => (lineage ? { ...lineage, ...status, url } : []))
+  const clusters = groups.map(groupOf).map((group, _, all): EtcdCluster => {
+    if (replacementOf(group.latest.clusterId, views)) return { ...group, standing: 'replaced' }
+    const others = all.filter((other) => other !== group && !replacementOf(other.latest.clusterId, views))
+    if (others.some((other) => hasStrayedFrom(group, other))) return { ...group, standing: 'stray' }
+    return { ...group, standing: others.some((other) => wasRemovedFrom(group, other)) ? 'removed' : 'rival' }
+  })
+  // Size comes last: after a restore, the old members are usually the majority.
+  return highestFirst(clusters, (each) => [
+    each.standing === 'rival',
+    each.reports.some(hasLeader),
+    each.reports.length,
+    each.members.length,
+  ])
+}
+
+const uidOf = ({ reports }: Group): string | undefined => reports.map(({ lineage }) => lineage?.kubernetesUid).find(Boolean)
+
+function listsHostOf({ members }: Group, { reports }: Group): boolean {
+  return members.some((member) => reports.some((report) => isAtPlaceOf(member, report)))
+}
+
+function hasStrayedFrom(group: Group, origin: Group): boolean {
+  const hasOtherData = group.reports.some(({ lineage }) => lineage) && uidOf(origin) !== undefined && uidOf(group) !== uidOf(origin)
+  return hasOtherData && listsHostOf(origin, group) && !listsHostOf(group, origin)
+}
+
+function wasRemovedFrom(group: Group, origin: Group): boolean {
+  const hasSameData = uidOf(group) !== undefined && uidOf(group) === uidOf(origin) && group.latest.clusterId === origin.latest.clusterId
+  return hasSameData && !group.reports.some(hasLeader) && origin.reports.some(hasLeader)
+}
+
+/** The cluster ID alone is not enough: a first member that restarts without data, or with --force-new-cluster, keeps it. */
+function agree(a: EtcdStatus, b: EtcdStatus): boolean {
+  const lists = ({ members }: EtcdStatus, { memberId }: EtcdStatus): boolean =>
+    members.length === 0 || members.some(({ id }) => id === memberId)
+  return a.clusterId === b.clusterId && lists(a, b) && lists(b, a)
+}
+
+function groupOf(reports: readonly Responding[]): Group {
+  // A deposed leader claims its role until it learns of the new term, and a member that lags has an outdated list.
+  const statuses = highestFirst(
+    reports.map(({ status }) => status),
+    ({ leaderId, raftTerm = 0, raftIndex = 0 }) => [leaderId !== '0', raftTerm, raftIndex],
+  )
+  return { reports, latest: statuses[0] as EtcdStatus, members: statuses.find(({ members }) => members.length > 0)?.members ?? [] }
+}
+
+/** Sorts by several criteria, of which the first is the most important. */
+function highestFirst<T>(items: readonly T[], rankOf: (item: T) => readonly (number | boolean)[]): T[] {
+  return items.toSorted((a, b) => {
+    const [first, second] = [rankOf(a), rankOf(b)]
+    return second.map((value, at) => Number(value) - Number(first[at])).find(Boolean) ?? 0
+  })
+}
