@@ -19,10 +19,12 @@ export interface FenceOptions extends MemberViewsOptions {
 }
 
 const checkEveryMs = 5_000
-const idleTickMs = 1_000
-/** A member that does not respond may be the one that is being recovered, so it is queried more often. */
-const silentTickMs = 250
-/** A longer gap between two ticks means that the process or its host was suspended. */
+/** A member that does not respond may be the one that is being recovered, so each tick queries it. */
+const tickMs = 1_000
+/** After a power failure, the recovered member can be a moment later than this server. */
+const startupTickMs = 250
+const startupMs = 60_000
+/** A longer time without a tick or request means that the process or its host was suspended. */
 const suspendedMs = 3_000
 /** How long a check waits for members that hang. It allows for one retransmission. A later response still counts. */
 const patienceMs = 2_000
@@ -41,6 +43,7 @@ export class Fence {
   #reason: string | undefined
   #checking: Promise<void> | undefined
   #resuming: Promise<void> | undefined
+  #startedAtMs = 0
   #checkedAtMs = 0
   #awakeAt = { monotonic: 0, wall: 0 }
   #cancelTick: Cancel | undefined
@@ -62,7 +65,8 @@ export class Fence {
 
   start(): void {
     this.#markAwake()
-    this.#scheduleTick(idleTickMs)
+    this.#startedAtMs = this.#options.clock.monotonic()
+    this.#scheduleTick(startupTickMs)
     void this.#check()
   }
 
@@ -83,10 +87,11 @@ export class Fence {
     const { clock } = this.#options
     // The monotonic clock stops while a host sleeps.
     const gapMs = Math.max(clock.monotonic() - this.#awakeAt.monotonic, clock.now() - this.#awakeAt.wall)
+    this.#markAwake()
     if (gapMs > scaled(suspendedMs)) {
-      this.#markAwake()
       this.#views.reconnect()
       const resuming: Promise<void> = this.#queryAndChoose().then(() => {
+        // A check that was suspended itself proves nothing.
         const latest = this.pending()
         if (latest !== resuming) return latest
         this.#resuming = undefined
@@ -127,11 +132,11 @@ export class Fence {
     const { clock } = this.#options
     this.#cancelTick = clock.timer(clock.roughly(delayMs), () => {
       void this.pending()
-      this.#markAwake()
       if (clock.monotonic() - this.#checkedAtMs >= checkEveryMs) void this.#check()
       const silent = this.#reason === undefined ? this.#silentMembers() : []
       for (const url of silent) void this.#views.read(url)
-      this.#scheduleTick(silent.length > 0 ? silentTickMs : idleTickMs)
+      const isStarting = clock.monotonic() - this.#startedAtMs < startupMs
+      this.#scheduleTick(isStarting && silent.length > 0 ? startupTickMs : tickMs)
     })
   }
 
