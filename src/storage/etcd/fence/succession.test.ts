@@ -52,6 +52,12 @@ it('names the last of several successors', () => {
   expect(replacementOf('1', [...original, ...second])).toEqual({ clusterId: '1', successorId: '3', endpoint: urlOf('d') })
 })
 
+it('never lets a fenced recovery replace its successor or another recovery', () => {
+  const fencedBy = (id: string) => cluster('2', 'c', { recovered: { at: 99 }, fencedBy: { id, host: 'd' } })
+  expect(replacementOf('1', [...original, ...fencedBy('1')])).toBeUndefined()
+  expect(replacementOf('1', [...cluster('1', 'a', { recovered: { at: 9 } }), ...fencedBy('3')])).toBeUndefined()
+})
+
 it('takes only a witness as proof', () => {
   expect(replacementOf('1', [...original, ...cluster('2', 'c')], original)).toBeUndefined()
 })
