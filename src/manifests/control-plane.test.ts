@@ -75,7 +75,7 @@ describe('beside those of kubeadm', () => {
     expect(controlPlanePod(name, options)).toEqual(theirs(name))
   })
 
-  it('etcd is the same pod but for its image', () => {
+  it('etcd is the same pod but for its image and the path of its startup probe', () => {
     const pod = etcdPod({
       name: 'cp-1',
       clientUrl: 'https://192.168.50.11:2379',
@@ -87,7 +87,7 @@ describe('beside those of kubeadm', () => {
       dataDir: '/var/lib/etcd',
       version: { text: '3.6.8', major: 3, minor: 6, patch: 8 },
     })
-    const expected = theirs('etcd') as Command
+    const expected = JSON.parse(JSON.stringify(theirs('etcd')).replace(/("startupProbe":.*?)\/readyz/, '$1/livez')) as Command
     // The order of the mounts does not matter.
     const comparable = ({ volumeMounts, ...rest }: Command['spec']['containers'][0]) => ({
       ...rest,

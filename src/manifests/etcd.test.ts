@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { etcdPod, etcdVersionOf } from './etcd.js'
+import { etcdPod, etcdVersionOf, withCurrentProbes } from './etcd.js'
 import { manifestText } from './static-pod.js'
 
 describe('the static pod of an etcd member', () => {
@@ -43,6 +43,24 @@ describe('the static pod of an etcd member', () => {
     expect(of(4, 23)).not.toContain('--feature-gates')
     expect(of(4, 23)).toContain('path: /health')
     expect(of(5, 21)).toContain('path: /readyz')
+  })
+
+  it.each([
+    [4, 28, '/metrics', '/health', '/health?serializable=true'],
+    [4, 29, '/livez', '/readyz', '/livez'],
+    [5, 10, '/metrics', '/health', '/health?serializable=true'],
+    [5, 11, '/livez', '/readyz', '/livez'],
+    [7, 0, '/livez', '/readyz', '/livez'],
+  ])('restarts etcd 3.%i.%i only if %s fails, also with the manifest of an earlier release', (minor, patch, live, ready, earlierLive) => {
+    const paths = /(?<=path: )\/(metrics|health|livez|readyz)$/gm
+    const text = of(minor, patch)
+    expect(text.match(paths)).toEqual([live, ready, live])
+    const earlierPaths = [earlierLive, ready, ready]
+    const earlier = text.replace(paths, () => earlierPaths.shift() ?? '')
+    expect(withCurrentProbes(earlier)).toBe(text)
+    expect(withCurrentProbes(text)).toBe(text)
+    const ofKubeadm = earlier.replace('quorate/etcd-host', 'registry.k8s.io/etcd')
+    expect(withCurrentProbes(ofKubeadm)).toBe(ofKubeadm)
   })
 
   it('enables pre-vote on versions where it is not the default', () => {

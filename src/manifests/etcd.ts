@@ -102,3 +102,13 @@ export function etcdPod(options: EtcdMemberOptions): StaticPod {
     ],
   })
 }
+
+/** Replaces the probe paths that Quorate 0.4.0 and earlier wrote. It edits the text, so that a user's changes and comments stay. */
+export function withCurrentProbes(manifest: string): string {
+  if (!manifest.includes('image: quorate/etcd-host:')) return manifest
+  const pathIn = (probe: string, path: string): RegExp => new RegExp(`^(( +)${probe}:\\n(?:\\2 .*\\n)*?\\2 +path: )${path}$`, 'm')
+  return manifest
+    .replace(pathIn('livenessProbe', '/health\\?serializable=true'), '$1/metrics')
+    .replace(pathIn('startupProbe', '/health'), '$1/metrics')
+    .replace(pathIn('startupProbe', '/readyz'), '$1/livez')
+}

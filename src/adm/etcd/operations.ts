@@ -143,7 +143,7 @@ export async function moveLeader(target: string | undefined, options: SurveyOpti
 
 function noLeader(margin: number): QuorateError {
   return new QuorateError('NoQuorum', `etcd has no leader${margin < 0 ? ' because it has lost quorum' : ' at the moment'}`, {
-    remedy: 'Run "quorate etcd status" to check the members. To recover from a loss of quorum, see docs/hosts/etcd.md.',
+    remedy: 'Run "quorate etcd status" to check the members. If most of them are lost for good, see "quorate etcd recover --help".',
   })
 }
 

@@ -10,6 +10,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
+import { etcdEnvironment } from '../../base/etcd-environment.js'
 import { spawnBound } from '../../base/node/bound-child.js'
 import { makeDirectory, remove, writeFileAtomically } from '../../base/node/files.js'
 import { pollUntil } from '../../base/poll.js'
@@ -109,7 +110,7 @@ function startCopy({ workDir, program }: ReplayOptions, url: string): { assertRu
   ]
   // A variable such as ETCD_WAL_DIR or ETCD_CONFIG_FILE would point the copy at real data.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('ETCD_')))
-  const child = spawnBound(program, args, { env: { ...env, ...(process.arch === 'arm64' ? { ETCD_UNSUPPORTED_ARCH: 'arm64' } : {}) } })
+  const child = spawnBound(program, args, { env: { ...env, ...etcdEnvironment() } })
   let reason: string | undefined
   let hasExited = false
   child.stdout.resume()

@@ -1,5 +1,4 @@
 /** Restores a snapshot to a running cluster that has lost a member. The other members stop, and later writes are discarded. */
-import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,17 +6,14 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { silentLogger } from '../../base/logger.js'
 import { realClock } from '../../base/real-clock.js'
 import { openEtcdStore } from '../../storage/etcd/etcd.js'
-import { type EtcdCluster, etcdMissing, startEtcd } from '../../storage/etcd/testdata/etcd-process.js'
-import { nodeFiles } from '../machine/node-files.js'
-import type { MachineService } from '../service/machine-service.js'
+import { type EtcdCluster, startEtcd } from '../../storage/etcd/testdata/etcd-process.js'
 import { clusterStateOf } from './cluster-state.js'
-import type { MemberMachine } from './member-machine.js'
 import { saveSnapshot } from './operations.js'
 import { restoreCluster } from './restore.js'
-import { findMembers, surveyMembers, type SurveyOptions } from './survey.js'
+import { surveyMembers, type SurveyOptions } from './survey.js'
+import { memberHost, restoreToolsMissing as missing } from './testdata/member-host.js'
 
 const clock = realClock()
-const missing = etcdMissing ?? (spawnSync('etcdctl', ['version']).error ? 'etcdctl is not installed' : undefined)
 
 describe.skipIf(missing !== undefined)(`restoring a snapshot${missing ? ` (${missing})` : ''}`, () => {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-restore-'))
@@ -47,7 +43,7 @@ describe.skipIf(missing !== undefined)(`restoring a snapshot${missing ? ` (${mis
     await put('/r/after')
     await cluster.signal(2, 'SIGKILL')
     await vi.waitFor(async () => expect(await healthy()).toBe(2), { timeout: 20_000 })
-    const machine = machineOf(survey, (await findMembers(survey))[0]?.peerUrls[0] ?? '')
+    const machine = await memberHost(cluster, 0, survey)
     await expect(restoreCluster(machine, { file, force: false, checkDigest: true })).rejects.toMatchObject({ code: 'ClusterAlive' })
     // The first run never gets past its last step.
     await new Promise<void>((reached, failed) => {
@@ -60,27 +56,8 @@ describe.skipIf(missing !== undefined)(`restoring a snapshot${missing ? ` (${mis
     const state = clusterStateOf(await surveyMembers(machine.survey))
     expect(state).toMatchObject({ leader: 'm0', quorum: { voters: 1, healthy: 1 } })
     const store = openEtcdStore({ endpoints: cluster.endpoints.slice(0, 1), clock, logger: silentLogger })
+    expect((await store.range('/r/')).revision).toBeGreaterThan(1_000_000_000)
     expect((await store.range('/r/')).entries.map(({ key }) => key)).toEqual(['/r/before', '/r/meanwhile'])
     await store.close()
   })
-
-  /** Returns the host of the first member. */
-  function machineOf(survey: SurveyOptions, peerUrl: string): MemberMachine {
-    const [clientUrl = ''] = cluster.endpoints
-    const flags: Readonly<Record<string, string>> = {
-      name: 'm0',
-      'initial-advertise-peer-urls': peerUrl,
-      'advertise-client-urls': clientUrl,
-      'data-dir': cluster.dataDir(0),
-    }
-    const service = { logs: '', start: async () => cluster.start(0), stop: () => cluster.signal(0, 'SIGKILL') }
-    return {
-      files: nodeFiles(),
-      clock,
-      survey: { ...survey, access: { endpoints: [clientUrl] } },
-      print: () => undefined,
-      member: { runsAs: 'service', flag: (name) => flags[name] },
-      service: service as unknown as MachineService,
-    }
-  }
 })

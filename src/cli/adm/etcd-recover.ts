@@ -56,9 +56,9 @@ async function onThisHost(options: RecoverOptions, out: NodeJS.WriteStream): Pro
     print: (line: string): void => void out.write(`${escapeLine(line)}\n`),
   }
   const recovery = await withHostLock(machine, () => recoverCluster(machine, options, () => waitForControlPlane(machine)))
-  const { name, clientUrl } = memberSettings(machine.member)
+  const { name } = memberSettings(machine.member)
   const others = recovery.toRejoin.map((url) => new URL(url).hostname)
-  return { recovery, nextSteps: `${name} is now the only etcd member.${others.length > 0 ? `\n${rejoinAdvice(others, clientUrl)}` : ''}` }
+  return { recovery, nextSteps: `${name} is now the only etcd member.${others.length > 0 ? `\n${rejoinAdvice(others, machine)}` : ''}` }
 }
 
 async function onLocalCluster(name: string, options: RecoverOptions, out: NodeJS.WriteStream): Promise<Outcome> {

@@ -72,18 +72,21 @@ async function runRestore(file: string, flags: { force?: true; skipHashCheck?: t
   if (flags.cluster !== undefined) return restoreLocalCluster(flags.cluster, options)
   if (flags.dataDir !== undefined) return restoreDataDirectory(flags.dataDir, options)
   const machine = thisMember({}, `${useMemberHost} To restore a local cluster, pass -c NAME. "quorate list" shows the names.`)
-  const { name, clientUrl } = memberSettings(machine.member)
+  const { name } = memberSettings(machine.member)
   const { members, revision } = await withHostLock(machine, () => restoreCluster(machine, options, () => waitForControlPlane(machine)))
   const others = members.filter((each) => each.name !== name).map((each) => each.name)
   console.log(`\nRestored the cluster to revision ${revision}. ${name} is now the only etcd member.`)
-  if (others.length > 0) console.log(rejoinAdvice(others, clientUrl))
+  if (others.length > 0) console.log(rejoinAdvice(others, machine))
 }
 
 /** Returns the steps that make a one-member cluster whole again. */
-export function rejoinAdvice(others: readonly string[], clientUrl: string): string {
-  return `Next, run this command on the host of each other member (${others.join(', ')}) that still exists:
+export function rejoinAdvice(others: readonly string[], { member }: MemberMachine): string {
+  const rejoin = `Next, run this command on the host of each other member (${others.join(', ')}) that still exists:
 
-  quorate etcd rejoin --endpoints ${clientUrl}
+  quorate etcd rejoin --endpoints ${memberSettings(member).clientUrl}`
+  if (member.runsAs === 'service')
+    return `${rejoin}\n\nTo replace a host that is lost, see "Replacing an etcd member" in docs/hosts/external-etcd.md.`
+  return `${rejoin}
 
 To replace a host that is lost, remove its member, upload the certificates to get a key, and print the join command for the new host:
 

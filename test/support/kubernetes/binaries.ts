@@ -15,6 +15,7 @@ const packages = {
   'e2e.test': 'k8s.io/kubernetes/test/e2e',
   encode: './encode',
   etcd: 'go.etcd.io/etcd/server/v3',
+  etcdutl: 'go.etcd.io/etcd/etcdutl/v3',
   ginkgo: 'github.com/onsi/ginkgo/v2/ginkgo',
   'kube-apiserver': 'k8s.io/kubernetes/cmd/kube-apiserver',
   'kube-controller-manager': 'k8s.io/kubernetes/cmd/kube-controller-manager',

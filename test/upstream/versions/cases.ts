@@ -86,22 +86,22 @@ function kubectl(release: Release): VersionCase {
 }
 
 /** A case for a binary of the Kubernetes release that Quorate serves. */
-function upstream(name: string, binary: UpstreamBinary, tests: readonly string[]): VersionCase {
+function upstream(name: string, binaries: readonly UpstreamBinary[], tests: readonly string[]): VersionCase {
   return {
     name,
     tests,
     async prepare(directory) {
-      buildBinaries([binary])
-      symlinkSync(binaryPath(binary), join(directory, binary))
+      buildBinaries(binaries)
+      for (const binary of binaries) symlinkSync(binaryPath(binary), join(directory, binary))
       return firstOnPath(directory)
     },
   }
 }
 
 export const versionCases: readonly VersionCase[] = [
-  upstream('etcd-3.7', 'etcd', ['src/storage/etcd/']),
+  upstream('etcd-3.7', ['etcd', 'etcdutl'], ['src/storage/etcd/', 'src/adm/etcd/', 'test/lab/faults/etcd-survivors.test.ts']),
   kubectl(previous),
-  upstream(`kubectl-1.${current.minor}`, 'kubectl', kubectlTests),
+  upstream(`kubectl-1.${current.minor}`, ['kubectl'], kubectlTests),
   kubectl(next),
   ...[previous, current, next].map(clientGo),
 ]

@@ -1,6 +1,6 @@
 /**
- * `make suite NAME=versions`: runs the client tests with each supported version of kubectl and client-go, and the etcd driver's tests with
- * the etcd of the Kubernetes release. VERSIONS selects cases by name.
+ * `make suite NAME=versions`: runs the client tests with each supported version of kubectl and client-go, and the etcd driver's and
+ * recovery tests with the etcd of the Kubernetes release. VERSIONS selects cases by name.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -13,7 +13,8 @@ async function passes({ name, tests, prepare }: VersionCase): Promise<boolean> {
   console.log(`# ${name}`)
   const directory = mkdtempSync(join(tmpdir(), 'quorate-versions-'))
   try {
-    const env = { ...process.env, ...(await prepare(directory)) }
+    // The recovery tests belong to a long suite, which runs only if it is named.
+    const env = { ...process.env, QUORATE_SUITE: 'faults', ...(await prepare(directory)) }
     return spawnSync(process.execPath, ['scripts/test.mjs', ...tests], { env, stdio: 'inherit' }).status === 0
   } catch (error) {
     console.error(`cannot build ${name}: ${(error as Error).message}`)

@@ -1,5 +1,7 @@
-/** Runs `quorate etcd` commands on the hosts of a lab's etcd members. */
+/** Finds the hosts of a lab's etcd members, and runs maintenance commands on them. */
+import { memberManifestPath } from '../../../adm/etcd/own-member.js'
 import { QuorateError } from '../../../base/errors.js'
+import { withCurrentProbes } from '../../../manifests/etcd.js'
 import type { Progress } from '../../config/options.js'
 import { type Host, withPower } from './driver.js'
 import { inTurn, type Lab } from './lab.js'
@@ -29,4 +31,13 @@ export function runEtcd(host: Host, ...args: readonly string[]): Promise<string>
 /** Reports the command's tagged lines, which say where the old data is. The others give next steps that the caller takes itself. */
 export async function runStep(host: Host, progress: Progress, ...args: readonly string[]): Promise<void> {
   for (const line of (await runEtcd(host, ...args)).split('\n')) if (line.startsWith('[')) progress.done(`${host.name}: ${line}`)
+}
+
+/** Updates the etcd probes of an earlier release. That restarts the member, so pass only hosts that have just booted. */
+export async function updateEtcdProbes(lab: Lab, booted: readonly string[]): Promise<void> {
+  for (const host of lab.hosts('control-plane').filter(({ name }) => booted.includes(name))) {
+    const { code, stdout } = await host.exec(['cat', memberManifestPath])
+    const current = withCurrentProbes(stdout)
+    if (code === 0 && current !== stdout) await host.write(memberManifestPath, current, 0o600)
+  }
 }

@@ -98,20 +98,31 @@ export async function rejoinPending(lab: Lab, progress: Progress): Promise<reado
   for (const host of await runningMembers(lab)) {
     if (!left.includes(host.name) || host.partition !== undefined) continue
     progress.working(`Letting ${host.name} rejoin etcd`)
-    try {
-      const polling = { clock: lab.context.clock, timeoutMs: survivorWaitMs, intervalMs: 1_000 }
-      const { members } = JSON.parse(await retry(polling, () => runEtcd(survivor, 'status', '--output=json'))) as EtcdClusterState
-      if (!members.some(({ endpoints, role }) => role !== 'learner' && endpoints.includes(urlOf(host))))
-        await runStep(host, progress, 'rejoin', `--endpoints=${urlOf(survivor)}`)
-    } catch (cause) {
-      throw new QuorateError('RestoreFailed', `${host.name} cannot rejoin the etcd cluster on ${survivor.name}: ${messageOf(cause)}`, {
-        remedy: `If the recovery was interrupted, run \`${lab.command('etcd recover')}\` again. Otherwise, run \`${lab.command('doctor')}\`, and then \`quorate up ${lab.state.name}\`.`,
-        cause,
-      })
+    const voters = await voterUrls(lab, survivor)
+    if (!voters) {
+      progress.done(
+        `Warning: ${host.name} cannot rejoin etcd yet, because ${survivor.name} has no quorum. If a recovery was interrupted, run \`${lab.command('etcd recover')}\` again`,
+      )
+      break
     }
+    if (!voters.includes(urlOf(host)))
+      await runStep(host, progress, 'rejoin', `--endpoints=${urlOf(survivor)}`).catch((cause: unknown) => {
+        throw new QuorateError('RestoreFailed', `${host.name} cannot rejoin the etcd cluster on ${survivor.name}: ${messageOf(cause)}`, {
+          remedy: `Run \`${lab.command('doctor')}\` to find the cause. After you fix it, run \`quorate up ${lab.state.name}\`.`,
+          cause,
+        })
+      })
     left = left.filter((name) => name !== host.name)
     writeFileAtomically(pendingFile(lab), JSON.stringify({ ...pending, hosts: left }))
   }
   if (left.length === 0) remove(pendingFile(lab))
   return left
+}
+
+/** Returns the client URLs of the voting members, or undefined without quorum. It waits, because the host may have just booted. */
+async function voterUrls(lab: Lab, host: Host): Promise<string[] | undefined> {
+  const polling = { clock: lab.context.clock, timeoutMs: survivorWaitMs, intervalMs: 1_000 }
+  const status = await retry(polling, () => runEtcd(host, 'status', '--output=json')).catch(() => undefined)
+  if (status === undefined) return undefined
+  return (JSON.parse(status) as EtcdClusterState).members.filter(({ role }) => role !== 'learner').flatMap(({ endpoints }) => endpoints)
 }

@@ -18,6 +18,7 @@ import { installServices } from './control-plane-services/install.js'
 import { createLab, defersInotifyCheck } from './create.js'
 import { withPower } from './driver.js'
 import { checkMachine } from './drivers/namespaces/driver.js'
+import { updateEtcdProbes } from './etcd-commands.js'
 import { gatewayProcess } from './gateway/config.js'
 import { connectToLab, refreshKubeconfig } from './kubeconfig.js'
 import { driverOf, isLab, withRole } from './lab-state.js'
@@ -117,6 +118,7 @@ async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport
   progress.done(booted.length === 0 ? 'All hosts are already running' : `Started hosts: ${booted.join(', ')}`)
   for (const host of lab.hosts()) for (const warning of await mountWarnings(lab, host)) progress.done(`Warning: ${warning}`)
   signal.throwIfAborted()
+  if (!lab.isNew) await updateEtcdProbes(lab, booted)
   await rejoinPending(lab, progress)
   forgetInterruptedAdditions(lab.paths, lab.context.platform)
   if (lab.state.init && lab.state.hosts.some(({ setup }) => setup !== 'done')) lab.save({ needsAddOns: true })

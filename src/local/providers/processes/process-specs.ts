@@ -5,10 +5,10 @@
 import { join } from 'node:path'
 import { permissiveSimulation } from '../../../api/simulation.js'
 import { socketUrl } from '../../../base/local-socket.js'
-import { makeDirectory, writeFileAtomically } from '../../../base/node/files.js'
+import { makeDirectory, readIfPresent, writeFileAtomically } from '../../../base/node/files.js'
 import { fewArenas } from '../../../component-base/small-memory.js'
 import { type ProfileName, v8Flags } from '../../../component-base/v8-tuning.js'
-import { etcdFlags, type EtcdVersion } from '../../../manifests/etcd.js'
+import { etcdFlags, type EtcdVersion, withCurrentProbes } from '../../../manifests/etcd.js'
 import { loadBalancerCidr } from '../../config/layout/components.js'
 import { controlPlaneTaint, kubeletFlagsOf } from '../../config/layout/settings.js'
 import { fleetKubeletFlags } from '../../config/layout/simulated-kubelet.js'
@@ -173,7 +173,14 @@ export function prepareProcess(context: LocalContext, cluster: ProcessCluster, n
   if (name === cluster.state.realNode?.name)
     writeRealNode(context, cluster, { node: cluster.state.realNode, file: machineConfigFile(cluster.paths.node(name)) })
   if (controlPlane) writeMachineConfig(context, cluster, controlPlane)
+  if (controlPlane) updateEtcdProbes(join(cluster.paths.node(name), 'etc/kubernetes/manifests/etcd.yaml'))
   if (cluster.state.etcdMembers.some((member) => member.name === name)) makeDirectory(join(cluster.paths.store, name))
+}
+
+function updateEtcdProbes(path: string): void {
+  const manifest = readIfPresent(path) ?? ''
+  const current = withCurrentProbes(manifest)
+  if (current !== manifest) writeFileAtomically(path, current)
 }
 
 function upstreamNodeConfig(context: LocalContext, { state, paths }: ProcessCluster, node: string): UpstreamNodeConfig | undefined {

@@ -12,13 +12,13 @@ import type { Progress } from '../../../config/options.js'
 import { type LocalContext, withClusterLock } from '../../../context.js'
 import { nothingToRecover } from '../../provider.js'
 import { openProcessCluster, type ProcessCluster } from '../process-cluster.js'
-import { releaseEtcd } from '../upstream.js'
+import { ownEtcd } from './cluster-etcd.js'
 import { finishRestore, membersOf, restoreMembers, stagingPrefix } from './restore.js'
 
 /** Returns all members as survivors, the running ones first. */
 export function processSurvivors(context: LocalContext, cluster: ProcessCluster, survey: SurveyOptions): Survivors {
   const rank = ({ name }: { name: string }): number => (cluster.processes.running(name) ? 0 : 1)
-  const program = releaseEtcd(context, cluster.state.settings) ?? process.env.QUORATE_ETCD ?? 'etcd'
+  const program = ownEtcd(context, cluster.state) ?? process.env.QUORATE_ETCD ?? 'etcd'
   return { survey, program, directories: membersOf(cluster).toSorted((a, b) => rank(a) - rank(b)) }
 }
 

@@ -14,7 +14,7 @@ import { type LocalContext, withClusterLock } from '../../../context.js'
 import { entriesOf } from '../../../home/entries.js'
 import { stopCluster } from '../down.js'
 import { type ProcessCluster, openProcessCluster } from '../process-cluster.js'
-import { binariesOf } from '../upstream.js'
+import { etcdDirectory } from './cluster-etcd.js'
 
 export interface SnapshotToRestore {
   /** A verified snapshot of the cluster's kind of store. */
@@ -95,7 +95,7 @@ export async function restoreMembers(
   snapshot: Omit<SnapshotToRestore, 'checkDigest'>,
   confirm?: () => Promise<unknown>,
 ): Promise<RestoreReport> {
-  const program = restoreTool(binariesOf(context, cluster.state.settings))
+  const program = restoreTool(etcdDirectory(context, cluster.state))
   const members = membersOf(cluster)
   const nowMs = context.clock.now()
   const revision = restoredRevision(snapshot.lastRevision, nowMs)

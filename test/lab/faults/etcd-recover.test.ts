@@ -1,0 +1,43 @@
+/** `quorate etcd recover -c` on clusters of local processes and on a lab. */
+import { join } from 'node:path'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { restoreToolsMissing } from '../../../src/adm/etcd/testdata/member-host.js'
+import { type TestCluster, upCluster } from '../../support/cluster.js'
+import { missingForHosts } from '../../support/hosts/hosts.js'
+
+const noLab = missingForHosts('kubectl', 'nft', 'conntrack', 'etcd', 'etcdctl', 'systemctl', 'curl')
+const limit = { timeout: 900_000 }
+const recover = ['etcd', 'recover', '-c', 'lost', '-o', 'json']
+
+/** Creates a cluster with a ConfigMap, and kills its first two members. */
+async function withoutQuorum(prefix: string, ...flags: string[]): Promise<TestCluster> {
+  const cluster = await upCluster('lost', '--control-planes=3', '--workers=0', ...flags)
+  onTestFinished(() => cluster.remove(), limit.timeout)
+  await cluster.kubectl('create', 'configmap', 'kept')
+  await cluster.quorate('kill', `${prefix}-1`)
+  expect(await cluster.tryQuorate(...recover)).toMatchObject({ code: 1, stderr: expect.stringContaining('"code":"ClusterAlive"') })
+  await cluster.quorate('kill', `${prefix}-2`)
+  return cluster
+}
+
+it.skipIf(restoreToolsMissing !== undefined).for([
+  ['stacked', 'cp'],
+  ['external', 'etcd'],
+] as const)(`saves and recovers local %s etcd (skipped: ${restoreToolsMissing ?? 'no'})`, limit, async ([store, prefix]) => {
+  const cluster = await withoutQuorum(prefix, `--etcd=${store}`)
+  await cluster.quorate('kill', `etcd${store === 'stacked' ? '/cp' : ''}-3`)
+  await cluster.quorate('etcd', 'snapshot', 'save', join(cluster.home, 'now.db'))
+  expect(JSON.parse(await cluster.quorate(...recover))).toMatchObject({ toRejoin: [] })
+  await cluster.kubectl('label', 'configmap', 'kept', 'written=yes')
+  await vi.waitFor(async () => expect(await cluster.quorate('etcd', 'status')).toContain('3 of 3'), { timeout: 60_000 })
+})
+
+it.skipIf(noLab !== undefined)(`recovers a lab, whose lost hosts rejoin as they start (skipped: ${noLab ?? 'no'})`, limit, async () => {
+  const lab = await withoutQuorum('cp', '--driver=namespaces', '--offline', '--control-plane=compact')
+  expect(JSON.parse(await lab.quorate(...recover))).toMatchObject({ member: 'cp-3', toRejoin: ['cp-1', 'cp-2'] })
+  await lab.kubectl('label', 'configmap', 'kept', 'written=yes')
+  expect(await lab.quorate('start', 'cp-1')).toContain('cp-1 has rejoined')
+  await lab.quorate('up', 'lost')
+  expect(await lab.quorate('ssh', 'cp-2', '--', 'quorate etcd status')).toContain('3 of 3')
+  expect(await lab.kubectl('get', 'configmaps', '-l', 'written=yes', '-o', 'name')).toContain('kept')
+})
