@@ -13,9 +13,10 @@ async function passes({ name, tests, prepare }: VersionCase): Promise<boolean> {
   console.log(`# ${name}`)
   const directory = mkdtempSync(join(tmpdir(), 'quorate-versions-'))
   try {
-    // The recovery tests belong to a long suite, which runs only if it is named.
+    // The recovery tests belong to a long suite, which runs only if it is named. Vitest cannot mix it with others in one run.
     const env = { ...process.env, QUORATE_SUITE: 'faults', ...(await prepare(directory)) }
-    return spawnSync(process.execPath, ['scripts/test.mjs', ...tests], { env, stdio: 'inherit' }).status === 0
+    const runs = tests.map((filter) => spawnSync(process.execPath, ['scripts/test.mjs', filter], { env, stdio: 'inherit' }))
+    return runs.every(({ status }) => status === 0)
   } catch (error) {
     console.error(`cannot build ${name}: ${(error as Error).message}`)
     return false
