@@ -1,8 +1,8 @@
 /** `quorate etcd` manages an etcd cluster. Without a subcommand, it runs the embedded store as a server. */
 import type { Command } from 'commander'
-import { clusterStateOf, type EtcdClusterState, type MemberState, quorumText } from '../../adm/etcd/cluster-state.js'
+import { type EtcdClusterState, type MemberState, quorumText } from '../../adm/etcd/cluster-state.js'
 import { defragment, disarm, moveLeader } from '../../adm/etcd/operations.js'
-import { findMembers, memberClient, type SurveyOptions, surveyMembers } from '../../adm/etcd/survey.js'
+import { findMembers, memberClient, type SurveyOptions, surveyCluster, surveyMembers } from '../../adm/etcd/survey.js'
 import { table } from '../../base/table.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
@@ -85,11 +85,11 @@ async function serve(command: Command): Promise<void> {
 
 async function showStatus(flags: OutputFlags): Promise<void> {
   const survey = surveyOf(flags)
-  const state = clusterStateOf(await surveyMembers(survey))
+  const state = await surveyCluster(survey)
   console.log(flags.output === 'json' ? JSON.stringify(state) : statusText(state))
   const own = survey.localError?.()
   if (own !== undefined && !usesEmbeddedStore(flags)) console.error(own)
-  if (state.quorum.margin < 0) process.exitCode = 1
+  if (state.quorum.margin < 0 || state.split) process.exitCode = 1
 }
 
 function statusText(state: EtcdClusterState): string {
@@ -112,7 +112,7 @@ function statusText(state: EtcdClusterState): string {
     ...state.alarms.map(
       ({ member, alarm }) => `ALARM ${alarm} on ${escapeLine(member)}: ${alarmAdvice[alarm] ?? 'See docs/hosts/etcd.md.'}`,
     ),
-    quorumText(state),
+    escapeLine(quorumText(state)),
   ].join('\n')
 }
 
