@@ -1,8 +1,16 @@
 /** Queries every etcd member separately, through the JSON gateway on its client port. A member that fails does not fail the survey. */
 import { posix } from 'node:path'
-import { alarmsOf } from '../../../../storage/etcd/member-client.js'
+import {
+  type GatewayResponse,
+  lineageOf,
+  namespaceRange,
+  rangePath,
+  recordsRange,
+  responseIn,
+  statusIn,
+  statusPaths,
+} from '../../../../local/status/etcd-gateway.js'
 import type { EtcdMember } from '../../../../storage/etcd/members.js'
-import { jsonIn } from '../../../parsing.js'
 import { perRun } from '../../../reads/per-run.js'
 import { clipped } from '../../../text.js'
 import type { Hosts } from '../../host.js'
@@ -11,7 +19,7 @@ import { pkiDirectory } from '../../pki/roles.js'
 import { isUnreachable, runPatiently, type TimedResult } from '../../sockets.js'
 import { allInstances, type Instance, listFlag, pathOnHost } from '../instances.js'
 import { addressesOf, isLoopback, isWildcard, urlOf } from '../urls.js'
-import type { EtcdAnswer, EtcdStatus } from './answer.js'
+import type { EtcdAnswer } from './answer.js'
 
 /** Returns the answers of all known members. The members are queried once for all checks. */
 export const etcdAnswers = perRun((hosts: Hosts): Promise<readonly EtcdAnswer[]> => hosts.storeAnswers?.() ?? survey(hosts))
@@ -75,55 +83,32 @@ async function* post(client: Instance, url: string, paths: readonly string[], bo
     yield ifReadable(runPatiently(client.view, (seconds) => [...curl, '--max-time', seconds, ...data, ...login, ...urls]))
 }
 
+/** Every cluster that `init` or kubeadm created has this object, and an API server on an empty store does not create it. */
+export const kubeadmConfigKey = '/registry/configmaps/kube-system/kubeadm-config'
+
 /** Returns whether the member reports that it has the key. It does not read the value. */
 export async function hasKey(etcd: Instance, key: string): Promise<boolean> {
-  for await (const result of post(etcd, ownUrl(etcd), ['/v3/kv/range'], { key: btoa(key), count_only: true })) {
-    if (responseIn(result?.stdout ?? '')?.count === '1') return true
+  return (await range(etcd, ownUrl(etcd), { key: btoa(key), count_only: true }))?.count === '1'
+}
+
+async function range(client: Instance, url: string, body: object): Promise<GatewayResponse | undefined> {
+  for await (const result of post(client, url, [rangePath], body)) {
+    const response = responseIn(result?.stdout ?? '')
+    if (response?.header) return response
   }
-  return false
+  return undefined
 }
 
 async function query(client: Instance, url: string): Promise<EtcdAnswer> {
   let problem = ''
-  for await (const result of post(client, url, ['/v3/maintenance/status', '/v3/cluster/member/list'], {})) {
+  for await (const result of post(client, url, statusPaths, {})) {
     const status = statusIn(result?.stdout ?? '')
-    if (status) return { url, status, isSlow: result?.isSlow }
+    if (status) {
+      const lineage = lineageOf(await Promise.all([recordsRange, namespaceRange].map((body) => range(client, url, body))))
+      return { url, status, lineage, isSlow: result?.isSlow }
+    }
     problem = result?.code === 127 ? 'curl is not installed' : clipped(result?.stderr || result?.stdout || 'no response')
     if (result && isUnreachable(result.code)) return { url, problem }
   }
   return { url, problem, isUnknown: true }
 }
-
-interface GatewayResponse {
-  readonly header?: { readonly cluster_id?: string; readonly member_id?: string; readonly revision?: string }
-  readonly count?: string
-  readonly leader?: string
-  readonly dbSize?: string
-  readonly dbSizeInUse?: string
-  readonly errors?: readonly string[]
-  readonly members?: readonly { ID: string; name?: string; peerURLs?: string[]; clientURLs?: string[]; isLearner?: boolean }[]
-}
-
-function statusIn(output: string): EtcdStatus | undefined {
-  const responses = output.split('\n').flatMap((line) => responseIn(line) ?? [])
-  const [{ header, leader = '0', dbSize = '0', dbSizeInUse = '0', errors = [] } = {}, { members = [] } = {}] = responses
-  if (header?.member_id === undefined) return undefined
-  return {
-    clusterId: header.cluster_id ?? '0',
-    memberId: header.member_id,
-    leaderId: leader,
-    revision: Number(header.revision ?? 0),
-    dbSizeBytes: Number(dbSize),
-    dbSizeInUseBytes: Number(dbSizeInUse),
-    alarms: alarmsOf(errors),
-    members: members.map(({ ID, name = '', peerURLs = [], clientURLs = [], isLearner = false }) => ({
-      id: ID,
-      name,
-      peerUrls: peerURLs,
-      clientUrls: clientURLs,
-      isLearner,
-    })),
-  }
-}
-
-const responseIn = (line: string): GatewayResponse | undefined => (line.startsWith('{') ? (jsonIn(line) as GatewayResponse) : undefined)
