@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { promisify } from 'node:util'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { createCa, createLeaf, type KeyPair } from '../pki/certificates.js'
-import { isAnyReady, readyzCheck } from './readyz.js'
+import { readyzCheck } from './readyz.js'
 
 const signal = () => AbortSignal.timeout(5_000)
 /** No test binds this port, whereas a port that was just freed could be reused. */
@@ -75,13 +75,6 @@ describe('the health check of an API server', () => {
     ending.abort()
     await expect(underWay).rejects.toThrow()
     await vi.waitFor(async () => expect(await promisify(server.getConnections.bind(server))()).toBe(0), { interval: 2 })
-  })
-
-  it('finds the one that is ready among others that are not', async () => {
-    const check = readyzCheck(ca.cert)
-    expect(await isAnyReady([refusing, backend()], check, 5_000)).toBe(true)
-    answer = { status: 500, body: '[-]etcd failed: reason withheld\n' }
-    expect(await isAnyReady([refusing, backend()], check, 5_000)).toBe(false)
   })
 
   it('rejects for an untrusted certificate, a refused connection and a hung server', async () => {

@@ -64,12 +64,6 @@ function opened(socket: TLSSocket, signal: AbortSignal): Promise<TLSSocket> {
   })
 }
 
-/** Returns whether at least one server is ready. */
-export async function isAnyReady(servers: readonly Backend[], check: ReadyzCheck, timeoutMs: number): Promise<boolean> {
-  const answers = await Promise.allSettled(servers.map((server) => check(server, AbortSignal.timeout(timeoutMs))))
-  return answers.some((answer) => answer.status === 'fulfilled' && answer.value === 'ready')
-}
-
 const lengthPattern = /\r\ncontent-length: *(\d+)\r\n/i
 
 async function ask(socket: TLSSocket, address: string, signal: AbortSignal): Promise<BackendHealth> {

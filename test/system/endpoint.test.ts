@@ -82,7 +82,6 @@ skipPhases: [addon]
     const [first] = hosts as [Host]
     expect(await install()).toContain(`The API server is reachable at https://${address}:6443`)
     for (const host of hosts) expect(await serverOf(host), host.name).toBe('https://127.0.0.1:6444')
-    // On a busy machine, the first node can lose the Lease to another one during the installation.
     await vi.waitFor(async () => expect(await holders()).toEqual([expect.stringMatching(/^cp-/)]), patient)
     expect((await kubectl(first, 'get', 'nodes', '-o', 'name')).trim().split('\n')).toHaveLength(4)
     expect(readFileSync(join(dir, 'kubeconfig'), 'utf8')).toContain(`server: https://${address}:6443`)
@@ -95,6 +94,28 @@ skipPhases: [addon]
     const known = () => (JSON.parse(worker.read('/var/lib/quorate/api-servers.json')) as { host: string }[]).map(({ host }) => host)
     const words = await Promise.all(hosts.map(logTail))
     await vi.waitFor(() => expect(known(), words.join('\n')).toEqual(hosts.slice(0, 3).map(({ ip }) => ip)), patient)
+  })
+
+  const otherHolder = (earlier: Host) =>
+    vi.waitFor(async () => {
+      const found = await holders()
+      expect(found).toHaveLength(1)
+      expect(found).not.toContain(earlier.name)
+    }, patient)
+
+  it('leaves a holder that no longer receives from its peers, although the Lease cannot be written', { timeout: 120_000 }, async () => {
+    const [first, , , worker] = hosts as [Host, Host, Host, Host]
+    await kubectl(first, 'delete', 'rolebinding', '-n', 'kube-system', 'quorate:virtual-ip')
+    const [holderName] = await holders()
+    const holder = hosts.find(({ name }) => name === holderName) as Host
+    const peers = hosts.slice(0, 3).filter((host) => host !== holder)
+    const rule = `ip saddr { ${peers.map(({ ip }) => ip).join(', ')} } drop`
+    await holder.must(['nft', `table ip deaf { chain input { type filter hook input priority 0; ${rule}; }; }`])
+    await otherHolder(holder)
+    await vi.waitFor(() => worker.must(['curl', '-skf', '-m', '2', `https://${address}:6443/readyz`]), patient)
+    await holder.must(['nft', 'delete table ip deaf'])
+    for (const server of [holder.ip, address])
+      await vi.waitFor(() => holder.must(['curl', '-skf', '-m', '2', `https://${server}:6443/readyz`]), patient)
   })
 
   it('fails over to another control plane node when its holder loses power', { timeout: 120_000 }, async () => {
@@ -111,7 +132,7 @@ skipPhases: [addon]
       await sleep(50)
     }
     console.log(`clients waited ${Date.now() - startedAtMs} ms`)
-    expect(await holders()).toHaveLength(1)
+    await otherHolder(holder)
     // The worker's own load balancer does not depend on the virtual IP.
     await kubectl(others[0] as Host, 'wait', '--for=condition=Ready', 'node/worker-1', '--timeout=5s').catch(() => undefined)
     const local = client.map((word) => word.replace(`${address}:6443`, '127.0.0.1:6444'))

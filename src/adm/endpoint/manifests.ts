@@ -48,17 +48,10 @@ interface VirtualIpPodOptions {
   readonly nodeName: string
   /** Defaults to the built-in image, which only Quorate's kubelet runs. */
   readonly image?: string
-  readonly slowWhenAlone?: boolean
 }
 
-export function virtualIpPod({
-  address,
-  caFile,
-  nodeName,
-  image = nativeImage('virtual-ip'),
-  slowWhenAlone,
-}: VirtualIpPodOptions): StaticPod {
-  // This kubeconfig can update the Lease and points to the local API server. A node whose API server is down must not hold the virtual IP.
+export function virtualIpPod({ address, caFile, nodeName, image = nativeImage('virtual-ip') }: VirtualIpPodOptions): StaticPod {
+  // This kubeconfig can update the Lease and points to the local API server.
   const kubeconfig = kubeconfigPath('controller-manager')
   const pod = staticPod({
     name: 'quorate-virtual-ip',
@@ -69,7 +62,6 @@ export function virtualIpPod({
       'ca-file': caFile,
       'hostname-override': nodeName,
       kubeconfig,
-      ...(slowWhenAlone ? { 'slow-when-alone': 'true' } : {}),
     },
     probes: {},
     capabilities: ['NET_ADMIN'],

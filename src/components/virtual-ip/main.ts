@@ -1,10 +1,8 @@
 /** `quorate virtual-ip` keeps the API servers' virtual IP on one control plane node at a time. It runs as root in the host network. */
 import { hostname } from 'node:os'
 import { parseIp } from '../../api/ip.js'
-import { scaled } from '../../base/timeout-scale.js'
 import { followApiServers } from '../../lb/api-servers/follow.js'
 import type { Backend } from '../../lb/balancer.js'
-import { isAnyReady, readyzCheck } from '../../lb/readyz.js'
 import { linkAddress, linkFor } from '../../lb/virtual-ip/address.js'
 import { holdVirtualIp } from '../../lb/virtual-ip/virtual-ip.js'
 import { localHost } from '../../network/host/local-host.js'
@@ -22,6 +20,7 @@ import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { readFlagPath } from '../../component-base/flags/flag-files.js'
 import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js'
 import { scaledElection } from '../candidate.js'
+import { healthChecks } from './checks.js'
 
 const name = 'virtual-ip'
 
@@ -50,27 +49,27 @@ const definitions: readonly FlagDefinition[] = [
     type: 'duration',
     default: '3s',
     section: 'virtual IP',
-    help: 'Time that other nodes wait after the last renewal of the Lease before they take over the address.',
+    help: 'Time that other nodes wait for a sign of life from the holder before they take over. They wait half as long if its host is down.',
   },
   {
     name: 'leader-elect-renew-deadline',
     type: 'duration',
     default: '2s',
     section: 'virtual IP',
-    help: 'Time without a successful renewal after which the holder releases the address.',
+    help: 'Timeout of a request for the Lease. The holder keeps the address if a request fails.',
   },
   {
     name: 'leader-elect-retry-period',
     type: 'duration',
     default: '500ms',
     section: 'virtual IP',
-    help: 'Time between attempts to acquire or renew the Lease.',
+    help: 'Time between checks of the holder, and between renewals of the Lease.',
   },
   {
     name: 'slow-when-alone',
     type: 'bool',
     section: 'virtual IP',
-    help: 'Multiply the leader election times by five while the cluster has only one API server, to save CPU time.',
+    help: 'Has no effect. The only control plane node of a cluster always checks less often.',
   },
   verbosityFlag,
   loggingFormatFlag,
@@ -79,12 +78,11 @@ const definitions: readonly FlagDefinition[] = [
 const table: DocumentedFlags = {
   component: name,
   description:
-    'Keep a virtual IP for the API servers on one control plane node at a time. Run it as root on each control plane node. The node that holds a Lease has the address.',
+    'Keep a virtual IP for the API servers on one control plane node at a time. Run it as root on each control plane node. The address moves to a node whose API server responds, even while the API accepts no writes.',
   example: '--address=192.0.2.100 --kubeconfig=/etc/kubernetes/controller-manager.conf --ca-file=/etc/kubernetes/pki/ca.crt',
   definitions,
   implemented: new Set(definitions.map((definition) => definition.name)),
 }
-const readyTimeoutMs = 1_000
 
 export const virtualIp: ComponentMain = {
   name,
@@ -100,6 +98,9 @@ export const virtualIp: ComponentMain = {
       )
     if (flags.string('kubeconfig') === '')
       throw new FlagError('--kubeconfig is required', "Specify a kubeconfig file that points to this node's API server.")
+    const retryPeriodMs = flags.durationMs('leader-elect-retry-period')
+    if (retryPeriodMs <= 0 || flags.durationMs('leader-elect-lease-duration') <= retryPeriodMs)
+      throw new FlagError('invalid --leader-elect-retry-period: must be positive and less than --leader-elect-lease-duration')
     return running(() => start(address, flags, deps))
   },
 }
@@ -113,27 +114,28 @@ async function start(address: string, flags: Flags, deps: HostedDeps): Promise<{
   const ending = new AbortController()
   let servers: readonly Backend[] = []
   void followApiServers({ connect, clock, logger, signal: ending.signal, onServers: (found) => (servers = found) })
-  const check = readyzCheck(readFlagPath('ca-file', resolvePath(flags.string('ca-file'))))
+  const ca = readFlagPath('ca-file', resolvePath(flags.string('ca-file'))).toString()
+  const checks = healthChecks({ address, ca, kubeconfig: flags.string('kubeconfig'), servers: () => servers }, deps)
   const held = holdVirtualIp({
     clock,
     random,
     logger,
     client,
-    address: linkAddress(address, link, machine.run),
+    address: linkAddress(address, link, machine.run, clock),
+    checks,
     identity: flags.string('hostname-override') || (deps.hostname ?? hostname()).toLowerCase(),
     ...scaledElection({
       leaseDurationMs: flags.durationMs('leader-elect-lease-duration'),
       renewDeadlineMs: flags.durationMs('leader-elect-renew-deadline'),
       retryPeriodMs: flags.durationMs('leader-elect-retry-period'),
     }),
-    isAlone: () => flags.bool('slow-when-alone') && servers.length === 1,
-    isAnyReady: () => isAnyReady(servers, check, scaled(readyTimeoutMs)),
+    isAlone: () => servers.length === 1,
   })
   return {
     async stop(how) {
       ending.abort(new Error('stopped'))
       await held.stop(how)
-      await client.close()
+      await Promise.all([client.close(), checks.close()])
     },
   }
 }

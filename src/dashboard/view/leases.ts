@@ -1,6 +1,6 @@
 import { holderHostname } from '../../api/lease-holder.js'
 import type { Lease } from '../../api/types/coordination-v1.js'
-import { virtualIpLease } from '../../lb/virtual-ip/virtual-ip.js'
+import { virtualIpLease } from '../../lb/virtual-ip/lease.js'
 import type { LeaseView, NodeView } from '../model.js'
 import type { ApiCache } from '../observe/api-cache.js'
 

@@ -2,157 +2,238 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
-import { restClient } from '../../client/rest-client.js'
+import { electLeader } from '../../client/leader-election/leader-election.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
-import { FaultyTransport } from '../../client/testdata/faulty-transport.js'
-import { linkAddress, linkFor } from './address.js'
-import { holdVirtualIp, type VirtualIp } from './virtual-ip.js'
+import { virtualIpLease } from './lease.js'
+import { defaultTimes, type SimulatedHost, SimulatedLink } from './testdata/simulated-link.js'
 
-describe('a virtual IP', () => {
-  let clock: VirtualClock
-  let api: TestApiServer
-  /** Simulates the kernel: the time at which the address expires on each host. */
-  let links: Map<string, number>
-  let machines: VirtualIp[]
-  let anyReady: boolean
-  let announcedAtMs: number
+let clock: VirtualClock
+let api: TestApiServer
+let link: SimulatedLink
+
+beforeEach(async () => {
+  clock = new VirtualClock()
+  api = await testApiServer(clock)
+  link = new SimulatedLink(clock, api.transport, Number(process.env.S ?? 1))
+})
+afterEach(async () => {
+  for (const host of link.hosts) await link.kill(host)
+  await clock.advance(10_000)
+  await api.stop()
+})
+
+/** Returns the virtual time until the condition holds. */
+async function until(condition: () => boolean) {
+  const fromMs = clock.monotonic()
+  while (!condition()) {
+    expect(clock.monotonic() - fromMs, 'the condition never held').toBeLessThan(30_000)
+    await clock.advance(100)
+  }
+  return clock.monotonic() - fromMs
+}
+const leaves = (host: SimulatedHost) => until(() => ![undefined, host].includes(link.reached()))
+const settles = () => until(() => link.holders().length === 1 && link.reached() !== undefined)
+
+/** Checks that one host keeps the address without a gap or a rival. */
+async function stays(host = link.reached(), forMs = 20_000) {
+  const { moves } = link
+  for (let ms = 0; ms < forMs; ms += 250) {
+    expect(link.holders().map(({ name }) => name)).toEqual([host?.name])
+    await clock.advance(250)
+  }
+  expect(link.reached()).toBe(host)
+  expect(link.moves).toBe(moves)
+}
+
+// The names stand for MAC addresses, so the first holder loses every tie or wins it.
+const cases = [
+  { writes: 'working', name: 'z' },
+  { writes: 'rejected', name: 'z' },
+  { writes: 'slow', name: 'a' },
+] as const
+
+describe.each(cases)('with $writes writes, the virtual IP of host $name', ({ writes, name }) => {
+  let first: SimulatedHost
+  let second: SimulatedHost
+  let third: SimulatedHost
+  const slackMs = writes === 'working' ? 0 : 1_500
   beforeEach(async () => {
-    clock = new VirtualClock()
-    api = await testApiServer(clock)
-    links = new Map()
-    machines = []
-    anyReady = true
-  })
-  afterEach(async () => {
-    for (const machine of machines) await machine.stop({ crash: true })
-    await clock.advance(10_000)
-    await api.stop()
+    first = link.start(link.add(name))
+    await settles()
+    second = link.start(link.add('m'))
+    third = link.start(link.add('n'))
+    await stays(first, 3_000)
+    link.writes = writes
+    await stays(first, 10_000)
   })
 
-  const machine = (identity: string, isAlone = () => false) => {
-    const transport = new FaultyTransport(api.transport)
-    const held = holdVirtualIp({
-      clock,
-      random: seededRandom(1),
-      logger: silentLogger,
-      client: restClient(transport),
-      identity,
-      leaseDurationMs: 3_000,
-      renewDeadlineMs: 2_000,
-      retryPeriodMs: 500,
-      isAlone,
-      isAnyReady: async () => anyReady,
-      address: {
-        hold: async (seconds) => void links.set(identity, clock.monotonic() + seconds * 1000),
-        drop: async () => void links.delete(identity),
-        announce: async () => void (announcedAtMs = clock.monotonic()),
-      },
-    })
-    machines.push(held)
-    return { held, transport }
-  }
-  const holders = () => [...links].filter(([, untilMs]) => untilMs > clock.monotonic()).map(([name]) => name)
-  const until = async (holder: string) => {
-    const fromMs = clock.monotonic()
-    while (holders().join() !== holder && clock.monotonic() - fromMs < 30_000) await clock.advance(100)
-    return clock.monotonic() - fromMs
-  }
-
-  it('is on one host, and moves within four seconds when that host dies', async () => {
-    const first = machine('a')
-    await until('a')
-    machine('b')
-    await clock.advance(20_000)
-    expect(holders()).toEqual(['a'])
-    await first.held.stop({ crash: true })
-    expect(await until('b')).toBeLessThanOrEqual(4_100)
+  it('stays on a busy host', async () => {
+    link.latencyMs = 2_000
+    await stays(first)
   })
 
-  it('lasts longer on a sole host, without a gap, and moves as fast as ever once another has joined', async () => {
-    const first = machine('a', () => machines.length === 1)
-    await until('a')
-    const longestLifetimeMs = async (steps: number) => {
-      let longest = 0
-      for (let step = 0; step < steps; step++) {
-        await clock.advance(250)
-        expect(holders()).toEqual(['a'])
-        longest = Math.max(longest, (links.get('a') ?? 0) - clock.monotonic())
-      }
-      return longest
-    }
-    expect(await longestLifetimeMs(80)).toBeGreaterThan(7_000)
-    machine('b')
-    await longestLifetimeMs(8)
-    await first.held.stop({ crash: true })
-    expect(await until('b')).toBeLessThanOrEqual(4_100)
+  it('moves when the host dies, and does not return with it', async () => {
+    await link.kill(first)
+    expect(await leaves(first)).toBeLessThanOrEqual(2_500 + slackMs)
+    await settles()
+    first.health = 'ready'
+    link.start(first)
+    await stays()
   })
 
-  it('is announced for as long as it is held, in case a neighbor was partitioned', async () => {
-    machine('a')
-    await until('a')
-    await clock.advance(60_000)
-    expect(clock.monotonic() - announcedAtMs).toBeLessThanOrEqual(5_000)
+  it('moves when the host freezes', async () => {
+    await link.freeze(first)
+    expect(await leaves(first)).toBeLessThanOrEqual(4_000 + slackMs)
+    await settles()
+    await stays()
   })
 
-  it('moves within a second after a graceful stop', async () => {
-    const first = machine('a')
-    await until('a')
-    machine('b')
-    await clock.advance(5_000)
-    const stopped = first.held.stop()
-    expect(await until('b')).toBeLessThanOrEqual(1_200)
+  it('moves sooner after a graceful stop', async () => {
+    const stopped = first.process?.stop()
+    expect(await leaves(first)).toBeLessThanOrEqual(1_200 + 2 * slackMs)
     await stopped
   })
 
-  it('leaves a host whose API server has failed while another is ready', async () => {
-    const first = machine('a')
-    await until('a')
-    machine('b')
-    await clock.advance(5_000)
-    first.transport.down = true
-    expect(await until('b')).toBeLessThanOrEqual(4_500)
-    expect(first.held.isHeld).toBe(false)
+  it.each(['down', 'silent', 'unready', 'fenced'] as const)('moves when its API server is %s', async (health) => {
+    first.health = health
+    expect(await leaves(first)).toBeLessThanOrEqual(4_000 + slackMs)
+    await settles()
+    await stays()
   })
 
-  it('stays in place while no API server is ready, so that clients get an error', async () => {
-    const first = machine('a')
-    await until('a')
-    const second = machine('b')
+  it('is given up when the host loses its peers but still reaches clients', async () => {
+    Object.assign(first, { cut: 'ip', health: 'unready' })
+    expect(await leaves(first)).toBeLessThanOrEqual(4_000 + slackMs)
+    await settles()
+    await stays(link.reached(), 70_000)
+  })
+
+  it('attracts no clients while the host receives nothing, and is given up when that ends', async () => {
+    Object.assign(first, { cut: 'arp', health: 'unready' })
+    await leaves(first)
     await clock.advance(5_000)
-    anyReady = false
-    for (const { transport } of [first, second]) transport.down = true
-    await clock.advance(60_000)
-    expect(holders()).toEqual(['a'])
-    for (const { transport } of [first, second]) transport.down = false
-    await clock.advance(10_000)
-    expect(holders()).toHaveLength(1)
+    const { moves } = link
+    await clock.advance(20_000)
+    first.cut = undefined
+    await settles()
+    expect(link.moves).toBe(moves)
+    expect(link.reached()).not.toBe(first)
+  })
+
+  it('is not taken by a standby that loses its peers', async () => {
+    Object.assign(second, { cut: 'ip', health: 'unready' })
+    await stays(first)
+  })
+
+  it('settles when ready nodes cannot reach each other, as with external etcd', async () => {
+    first.cut = 'ip'
+    await clock.advance(25_000)
+    await stays(writes === 'working' ? first : link.reached())
+  })
+
+  it('stays while etcd loses and regains its quorum', async () => {
+    for (const host of link.hosts) host.health = 'unready'
+    await stays(first)
+    for (const host of link.hosts) host.health = 'ready'
+    await stays(first)
+  })
+
+  it('stays while every API server is down', async () => {
+    for (const host of link.hosts) host.health = 'down'
+    await stays(first)
+  })
+
+  it.each(['host', 'API server'])('moves to the last survivor when its %s is lost with the quorum', async (lost) => {
+    if (lost === 'host') await link.kill(first)
+    else first.health = 'down'
+    await link.kill(second)
+    third.health = 'unready'
+    await leaves(first)
+    await stays(third)
+  })
+
+  it('ends up on one node after a partition, even without a quorum', async () => {
+    for (const host of link.hosts) Object.assign(host, { cut: 'arp', health: 'unready' })
+    await until(() => link.holders().length === 3)
+    for (const host of link.hosts) host.cut = undefined
+    await settles()
+    await stays()
+  })
+
+  it('never moves to a fenced node', async () => {
+    await link.kill(first)
+    for (const host of [second, third]) host.health = 'fenced'
+    await clock.advance(30_000)
+    expect(link.moves).toBe(1)
+  })
+
+  it('stays when its process crashes and restarts', async () => {
+    await first.process?.stop({ crash: true })
+    await stays(first, 4_000)
+    link.start(first)
+    await stays(first)
   })
 })
 
-describe('its network interface', () => {
-  const links = JSON.stringify([
-    { ifname: 'lo', addr_info: [{ local: '127.0.0.1', prefixlen: 8 }] },
-    { ifname: 'eth1', addr_info: [{ local: '10.0.0.11', prefixlen: 24 }] },
-  ])
+it.each(['working', 'rejected'] as const)('nodes that start together agree on a holder with %s writes', async (writes) => {
+  link.writes = writes
+  for (const name of ['a', 'b', 'c', 'd', 'e']) link.start(link.add(name))
+  await clock.advance(5_000)
+  await stays()
+})
 
-  it('is found by subnet, and a missing one is an error', async () => {
-    expect(await linkFor('10.0.0.5', async () => links)).toMatchObject({ device: 'eth1', subnet: { prefix: 24 } })
-    await expect(linkFor('10.0.1.5', async () => links)).rejects.toMatchObject({ code: 'LinkUnknown' })
+it('the address lasts longer on the only node, and moves as fast as ever once another has joined', async () => {
+  const first = link.start(link.add('a'))
+  await settles()
+  await stays(first, 60_000)
+  expect(first.expiresAtMs - clock.monotonic()).toBeGreaterThan(20_000)
+  link.start(link.add('b'))
+  await stays(first, 5_000)
+  await link.freeze(first)
+  expect(await leaves(first)).toBeLessThanOrEqual(4_000)
+})
+
+describe('with a node of an earlier release, which follows only the Lease,', () => {
+  const startEarlier = () => {
+    const host = link.add('earlier')
+    const address = link.addressOf(host)
+    const election = electLeader({
+      ...defaultTimes,
+      ...virtualIpLease,
+      clock,
+      random: seededRandom(1),
+      logger: silentLogger,
+      client: link.clientOf(host),
+      identity: host.name,
+      onLeading(signal) {
+        void address.hold(3_600)
+        void address.announce()
+        signal.addEventListener('abort', () => void address.drop())
+      },
+    })
+    host.process = { stop: () => election.stop({ release: false }) }
+    return host
+  }
+
+  it.each(['dies', 'loses its Lease to rejected writes'])('the address stays there until that node %s', async (how) => {
+    const earlier = startEarlier()
+    await settles()
+    const current = link.start(link.add('a'))
+    await stays(earlier)
+    if (how === 'dies') await link.kill(earlier)
+    else link.writes = 'rejected'
+    expect(await leaves(earlier)).toBeLessThanOrEqual(how === 'dies' ? 2_500 : 5_500)
+    await stays(current)
   })
 
-  it('gets the address with a limited lifetime, until it is dropped', async () => {
-    const commands: string[] = []
-    const link = await linkFor('10.0.0.5', async () => links)
-    const address = linkAddress('10.0.0.5', link, async (program, argv) => {
-      commands.push([program, ...argv].join(' '))
-      return argv.includes('-j') ? '[{"addr_info":[{"local":"10.0.0.5"}]}]' : ''
-    })
-    await address.hold(4)
-    await address.drop()
-    expect(commands).toEqual([
-      'ip address replace 10.0.0.5/32 dev eth1 valid_lft 4 preferred_lft 4',
-      'ip -j address show dev eth1 to 10.0.0.5/32',
-      'ip address del 10.0.0.5/32 dev eth1',
-    ])
+  it('that node takes over only when the holder fails', async () => {
+    const current = link.start(link.add('z'))
+    await settles()
+    const earlier = startEarlier()
+    await stays(current)
+    current.health = 'unready'
+    expect(await leaves(current)).toBeLessThanOrEqual(4_000)
+    await settles()
+    await stays(earlier)
   })
 })

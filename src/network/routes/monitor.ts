@@ -7,7 +7,7 @@ export function monitorRoutes(host: Pick<NetworkHost, 'follow'>, bridge: string,
   let previous = ''
   const onLine = (line: string): void => {
     if (ofPods.test(line)) return
-    // The holder of a virtual IP renews its lifetime every second, which changes no route.
+    // The holder of a virtual IP renews its lifetime regularly, which changes no route.
     const isRenewal = line === previous && line.includes('valid_lft')
     previous = line
     if (!isRenewal) onChange()

@@ -1,7 +1,7 @@
 /** `quorate e2e` and `quorate doctor --probe` on real hosts. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { beforeEach, expect, it, vi } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { resources } from '../../../src/client/resources.js'
 import type { Diagnosis } from '../../../src/doctor/diagnose.js'
 import type { DrillContext, Fault } from '../../../src/drills/drill.js'
@@ -12,7 +12,6 @@ import { command } from '../../support/cluster.js'
 import { run } from '../../support/programs.js'
 import type { TestLab } from './lab.js'
 import { describeLab, soon } from './matrix.js'
-import { lengthenVirtualIpLease } from './steady-address.js'
 
 type Patched = typeof resources.daemonSets | typeof resources.deployments
 
@@ -93,8 +92,6 @@ const e2e = (lab: TestLab, ...flags: string[]) => resultOf<E2eReport<Diagnosis>>
 const probe = (lab: TestLab, ...flags: string[]) => resultOf<Diagnosis>(lab, ['doctor', '--probe', ...flags])
 
 describeLab('tests with real traffic', ['--control-planes=3', '--workers=1'], (lab) => {
-  beforeEach(() => lengthenVirtualIpLease(lab(), ['cp-1', 'cp-2', 'cp-3']))
-
   it('passes on a healthy cluster', async () => {
     const report = await e2e(lab())
     expect(having(report, 'failed')).toEqual([])

@@ -1,5 +1,5 @@
 /** Faults of one node that no specific check knows. The doctor finds them with test traffic, or by comparing the node with its peers. */
-import { beforeEach, expect, it, vi } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { isReady } from '../../../src/api/conditions.js'
 import type { Container } from '../../../src/api/types/core-v1.js'
 import { resources } from '../../../src/client/resources.js'
@@ -9,7 +9,6 @@ import { startServers } from '../../../src/drills/hosts/network/traffic.js'
 import { demoImage } from '../../../src/manifests/images.js'
 import { failuresOf } from './lab.js'
 import { describeLab, soon, testDiagnoses, testFaults } from './matrix.js'
-import { lengthenVirtualIpLease } from './steady-address.js'
 
 const node = 'worker-1'
 /** Open connections would keep their old destination. */
@@ -83,8 +82,6 @@ const smallMtu: Fault = {
 }
 
 describeLab('faults of one node', ['--control-planes=1', '--workers=2'], (lab) => {
-  beforeEach(() => lengthenVirtualIpLease(lab(), ['cp-1']))
-
   it('tries every path of a healthy cluster', async () => {
     expect(await lab().diagnosis('--probe')).toMatchObject({ verdict: 'healthy', trafficTried: true, notChecked: [] })
   })

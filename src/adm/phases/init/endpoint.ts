@@ -14,7 +14,6 @@ import { ensureObjects } from '../../objects/ensure.js'
 import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext } from './context.js'
 import { hostedIfCompact } from '../../compact/node.js'
-import { hasCompactNodes } from '../../config/feature-gates.js'
 
 const pollMs = 200
 
@@ -45,7 +44,6 @@ export const endpointPhase: Phase<InitContext> = {
           address,
           caFile: `${cluster.certificatesDir}/ca.crt`,
           nodeName: init.nodeRegistration.name,
-          slowWhenAlone: hasCompactNodes(cluster),
         })
         writePod(files, hostedIfCompact(pod, cluster))
       },

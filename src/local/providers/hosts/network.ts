@@ -77,11 +77,13 @@ async function startGateway(lab: Lab): Promise<void> {
 
 function innerSettings(state: LabState): InnerSettings {
   const role = 'control-plane'
-  // A user who runs `init` may not use the virtual IP, and can add control plane nodes later.
-  const nodes = state.init ? [] : Array.from({ length: roles[role].max }, (_, at) => hostAddresses(state, { role, index: at + 1 }).ip)
+  // Control plane nodes can be added later.
+  const nodes = Array.from({ length: roles[role].max }, (_, at) => hostAddresses(state, { role, index: at + 1 }).ip)
   return {
     address: gatewayAddresses(state).ip,
-    apiAddresses: [virtualIpOf(state), ...nodes],
+    // A user who runs `init` may not use the virtual IP.
+    apiAddresses: [virtualIpOf(state), ...(state.init ? [] : nodes)],
+    fallbackAddresses: state.init ? nodes : [],
     offline: state.offline,
     registries: registryRelays(state.settings),
   }

@@ -56,6 +56,8 @@ export interface InnerSettings {
   readonly address: string
   /** The addresses at which the API may be. A request uses the first one that accepts the connection. */
   readonly apiAddresses: readonly string[]
+  /** The addresses of the control plane nodes, for the times when none of `apiAddresses` accepts a connection. */
+  readonly fallbackAddresses?: readonly string[]
   readonly offline: boolean
   readonly registries: readonly RegistryRelay[]
 }

@@ -1,17 +1,15 @@
 /** The half of the gateway that runs in the lab's network. */
-import { connect, type Socket } from 'node:net'
+import { connect } from 'node:net'
 import type { RunningComponent } from '../../../../base/component.js'
 import { running } from '../../../../component-base/components/component.js'
 import { join, type Relay, serveConnections } from '../../../relay.js'
 import { serveTunnel } from '../../../linux/container-host/tunnel.js'
+import { forwardToApi } from './api-route.js'
 import { apiServerPort, type InnerGatewayConfig, proxyPort, sockets } from './config.js'
 import { demultiplex, Multiplexer } from './multiplex.js'
 
-const connectTimeoutMs = 5_000
-/** Without probes, a watch on a host that lost power would stay open and silent. */
-const keepAliveMs = 5_000
-
-export function startInnerGateway({ dir, address, apiAddresses, offline, registries, isContainer }: InnerGatewayConfig): RunningComponent {
+export function startInnerGateway(config: InnerGatewayConfig): RunningComponent {
+  const { dir, address, offline, registries, isContainer } = config
   return running(async () => {
     process.chdir(dir)
     const outbound = [...(offline ? [] : [{ port: proxyPort, socket: sockets.proxy }]), ...registries]
@@ -19,7 +17,7 @@ export function startInnerGateway({ dir, address, apiAddresses, offline, registr
     for (const { port, socket } of outbound) relays.push(await relayForHosts(address, port, socket))
     // The engine publishes a container's port on the loopback address of this machine.
     const api = isContainer ? { host: '0.0.0.0', port: apiServerPort } : { path: sockets.api }
-    relays.push(await serveConnections(api, (client) => void forwardToApi(client, apiAddresses)))
+    relays.push(await serveConnections(api, (client) => void forwardToApi(client, config, apiServerPort)))
     if (isContainer) relays.push(...(await serveOuterHalf(outbound.map(({ socket }) => socket))))
     return {
       async stop() {
@@ -53,22 +51,4 @@ async function serveOuterHalf(outbound: readonly string[]): Promise<Relay[]> {
     serveConnections({ path: sockets.outbound }, (transport) => multiplexer.attach(transport)),
     serveConnections({ path: sockets.inbound }, (transport) => demultiplex(transport, reachable)),
   ])
-}
-
-async function forwardToApi(client: Socket, addresses: readonly string[]): Promise<void> {
-  const attempts = addresses.map((host) =>
-    connect({ host, port: apiServerPort, allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs }),
-  )
-  const upstream = await Promise.any(attempts.map(whenConnected)).catch(() => undefined)
-  for (const attempt of attempts) if (attempt !== upstream || client.destroyed) attempt.destroy()
-  if (upstream) join(client, upstream)
-  else client.destroy()
-}
-
-function whenConnected(socket: Socket): Promise<Socket> {
-  return new Promise((resolve, reject) => {
-    socket.setTimeout(connectTimeoutMs, () => socket.destroy(new Error('timed out')))
-    socket.on('error', reject)
-    socket.once('connect', () => resolve(socket.setTimeout(0)))
-  })
 }

@@ -15,8 +15,8 @@ const takeoverTimeoutMs = 120_000
 const pollMs = 500
 
 /**
- * Runs `init` while the host has the virtual IP, and then hands the address to the static pod. The pod cannot start earlier: it needs a
- * Lease, and kubeadm connects through the address to create the first permissions.
+ * Runs `init` while the host has the virtual IP, and then hands the address to the static pod. kubeadm connects through the address
+ * before any API server is ready, and the pod would not take it until then.
  */
 export async function withInitialAddress<T>(lab: DistributionLab, host: Host, init: () => Promise<T>, signal: AbortSignal): Promise<T> {
   const virtualIp = virtualIpOf(lab.state)

@@ -1,0 +1,91 @@
+/** The role of the node that holds the virtual IP. While it renews the Lease, it needs no other check of its API server. */
+import { type ElectionNode, steadiness } from './node.js'
+import { type HolderView, mayAnnounce, reasonToYield, type Rival } from './rules.js'
+import { type Times, timesOf } from './times.js'
+
+/** The only control plane node has no successor, so it saves CPU time, and its address outlasts a longer stall. */
+const aloneSlowdown = 5
+
+export interface Yielded {
+  readonly reason: string
+  /** Whether another host is known to have the address. */
+  readonly hasSuccessor: boolean
+}
+
+export class Holder {
+  readonly #node: ElectionNode
+  readonly #displaced: string | undefined
+  readonly #steadyMs: (value: string) => number
+  readonly #sinceMs: number
+  #renewedAtMs = 0
+  #lifetimeMs = 0
+  #heard: { readonly firstAtMs: number; readonly lastAtMs: number } | undefined
+
+  /** `displaced` is the MAC address of the previous holder, if that host still has the address. */
+  constructor(node: ElectionNode, displaced: string | undefined) {
+    this.#node = node
+    this.#displaced = displaced
+    this.#steadyMs = steadiness(node)
+    this.#sinceMs = node.clock.monotonic()
+  }
+
+  /** Holds the address. The caller removes it afterward. An `inherited` address was left on this host by an earlier process. */
+  async untilYielded({ inherited }: { inherited: boolean }): Promise<Yielded> {
+    const { address, clock, logger, signal } = this.#node
+    await this.#renew(this.#node.times)
+    if (!inherited) await address.announce()
+    await address.listen()
+    logger.info('Acquired the virtual IP')
+    for (;;) {
+      const times = this.#times()
+      const nextAtMs = clock.monotonic() + clock.roughly(times.retryPeriodMs)
+      const view = await this.#observe(times)
+      if (clock.monotonic() - this.#renewedAtMs >= this.#lifetimeMs)
+        return { reason: 'the address expired while this node was stalled', hasSuccessor: false }
+      const reason = reasonToYield(view, this.#node.times)
+      if (reason) return { reason, hasSuccessor: view.rival !== undefined }
+      const isDue = clock.monotonic() - this.#renewedAtMs >= times.refreshMs || times.lifetimeMs !== this.#lifetimeMs
+      if (isDue) await this.#renew(times)
+      // Clients follow the latest announcement, so a contested holder repeats it without delay.
+      if ((isDue || this.#isNew() || view.rival) && mayAnnounce(view)) await address.announce()
+      await clock.sleep(Math.max(0, nextAtMs - clock.monotonic()), signal)
+    }
+  }
+
+  #isNew(): boolean {
+    return this.#node.clock.monotonic() - this.#sinceMs < this.#node.times.lifetimeMs
+  }
+
+  #times(): Times {
+    const { times } = this.#node
+    return this.#node.isAlone() && !this.#isNew() && !this.#heard ? timesOf(times, aloneSlowdown) : times
+  }
+
+  async #renew({ lifetimeMs }: Times): Promise<void> {
+    const { address, clock, signal } = this.#node
+    signal.throwIfAborted()
+    await address.hold(Math.ceil(lifetimeMs / 1000))
+    this.#renewedAtMs = clock.monotonic()
+    this.#lifetimeMs = lifetimeMs
+  }
+
+  async #observe(times: Times): Promise<HolderView> {
+    const { lease } = this.#node
+    await lease.claim(times)
+    const hasLease = lease.isOwn(times)
+    const own = hasLease ? 'ready' : await this.#node.own.health(times)
+    const peers = own === 'ready' ? 'silent' : await this.#node.peers.health(times)
+    return { own, peers, hasLease, steadyMs: this.#steadyMs(own), rival: await this.#rival(), otherLeaseMs: lease.otherForMs(times) }
+  }
+
+  async #rival(): Promise<Rival | undefined> {
+    const { address, clock, logger, times } = this.#node
+    const mac = await address.heard()
+    const nowMs = clock.monotonic()
+    if (this.#heard && nowMs - this.#heard.lastAtMs > 2 * times.refreshMs) this.#heard = undefined
+    if (mac === undefined) return undefined
+    if (!this.#heard) logger.warn('Another host announces the virtual IP', { mac })
+    this.#heard = { firstAtMs: this.#heard?.firstAtMs ?? nowMs, lastAtMs: nowMs }
+    return { forMs: nowMs - this.#heard.firstAtMs, winsTie: mac > address.mac, wasDisplaced: mac === this.#displaced }
+  }
+}
