@@ -1,6 +1,7 @@
 /** Runs the host's etcd binary as a child process that never outlives this process. */
 import { type BoundChild, spawnBound } from '../base/node/bound-child.js'
 import { QuorateError } from '../base/errors.js'
+import { crashReason } from '../base/go-crash.js'
 import { spawnSync } from '../base/node/child-process.js'
 import type { HostedDeps } from '../client/hosted.js'
 
@@ -19,9 +20,11 @@ export async function startEtcd(argv: readonly string[], deps: HostedDeps, fail:
   const args = argv.map((argument) => mapped(argument, deps.resolvePath))
   const child = spawnBound(program, args)
   const last: string[] = []
+  let reason: string | undefined
   const output = deps.output ?? ((line: string) => deps.logger.info(line))
   for (const stream of [child.stdout, child.stderr]) {
     onLines(stream, (line) => {
+      reason ??= crashReason(line)
       last.push(line)
       if (last.length > lastLinesMax) last.shift()
       output(line)
@@ -31,7 +34,12 @@ export async function startEtcd(argv: readonly string[], deps: HostedDeps, fail:
   const exited = new Promise<void>((resolve) => {
     child.once('close', (code, signal) => {
       if (!stopping)
-        fail(new QuorateError('EtcdEnded', `etcd failed with ${signal ? `signal ${signal}` : `exit code ${code}`}: ${last.join('\n')}`))
+        fail(
+          new QuorateError(
+            'EtcdEnded',
+            `etcd failed with ${signal ? `signal ${signal}` : `exit code ${code}`}: ${reason ?? last.join('\n')}`,
+          ),
+        )
       resolve()
     })
   })

@@ -37,6 +37,15 @@ describe.skipIf(!isOnPath('kubectl'))('quorate doctor (skipped without kubectl)'
     expect(code).toBe(0)
   })
 
+  it('runs all checks through an API server while the load balancer is down', async () => {
+    const { checked } = await diagnosis()
+    await cluster.quorate('kill', 'lb')
+    const during = await diagnosis()
+    await cluster.quorate('start', 'lb')
+    expect(during).toMatchObject({ checked, fallback: { node: expect.stringMatching(/^cp-/) }, code: 1 })
+    expect(during.causes[0]?.cause).toBe("the cluster's load balancer is down")
+  }, 60_000)
+
   it('names the fault of an application, with exit code 1', async () => {
     await cluster.kubectlWith(JSON.stringify(failing), 'apply', '-f', '-')
     await vi.waitFor(async () => {

@@ -12,7 +12,7 @@ import { readSnapshot } from '../../storage/etcd/snapshot/snapshot-file.js'
 import { type EtcdCluster, etcdMissing, startEtcd } from '../../storage/etcd/testdata/etcd-process.js'
 import { clusterStateOf, quorumText } from './cluster-state.js'
 import { changeMembers, defragment, disarm, findMember, moveLeader, saveSnapshot } from './operations.js'
-import { memberClient, surveyMembers, type SurveyOptions } from './survey.js'
+import { memberClient, surveyCluster, surveyMembers, type SurveyOptions } from './survey.js'
 
 describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissing ? ` (${etcdMissing})` : ''}`, () => {
   let cluster: EtcdCluster
@@ -41,6 +41,15 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
     for (const each of members) expect(each).toMatchObject({ quotaBytes: 2 * 2 ** 30, healthy: true })
     expect(alarms).toEqual([])
   })
+
+  it('reports a split only if an endpoint belongs to another cluster', async ({ onTestFinished }) => {
+    const other = await startEtcd(1)
+    onTestFinished(() => other.end())
+    const withEndpoint = (url: string) => surveyCluster({ ...options, access: { endpoints: [...cluster.endpoints, url] } })
+    expect((await withEndpoint(`${cluster.endpoints[0]}/`)).split).toBeUndefined()
+    const split = async () => expect(quorumText(await withEndpoint(other.endpoints[0]))).toContain('split into 2 clusters')
+    await vi.waitFor(split, { timeout: 20_000 })
+  }, 40_000)
 
   it('transfers leadership to the named member, or to any follower by default', async () => {
     const { from, to } = await moveLeader(undefined, options)

@@ -1,22 +1,27 @@
 import { expect, it } from 'vitest'
-import type { MemberHealth } from '../../local/status/etcd-health.js'
+import { alone, responding } from '../../adm/testdata/etcd-reports.js'
+import type { MemberReport } from '../../local/status/probes.js'
 import type { NodeView } from '../model.js'
 import type { HostReadings } from '../observe/host-poller.js'
 import { hostedStore } from './store.js'
 
-function membersOf(reports: Record<string, Partial<MemberHealth>>, { partitioned = '', electionMs = 0 } = {}) {
-  const hosts = { storeKind: 'stacked', members: ['a', 'b', 'c'], reports: new Map(Object.entries(reports)), powerOf: () => 'on' }
+function membersOf(reports: readonly MemberReport[], { partitioned = '', electionMs = 0 } = {}) {
+  const hosts = {
+    storeKind: 'stacked',
+    members: ['cp-1', 'cp-2', 'cp-3'],
+    reports: new Map(reports.map((each) => [each.node, each])),
+    powerOf: () => 'on',
+  }
   const nodes = new Map([[partitioned, { partition: 1 } as NodeView]])
   const { members } = hostedStore(hosts as unknown as HostReadings, nodes, electionMs).store
   return members.map(({ role, isHealthy, lag }) => `${role} ${isHealthy} ${lag}`)
 }
 
-const leader = (term: number, index = 100) => ({ healthy: true, leader: true, term, index })
-const follower = (term: number, index = 100) => ({ healthy: true, leader: false, term, index })
-const candidate = { healthy: false, leader: false, term: 2, index: 100 }
+const candidates = [2, 3].map((host) => responding(host, { leaderId: '0' }))
+const elected = { leaderId: '2', raftTerm: 3 }
 
 it('takes the leader of the highest term, and measures the lag from it', () => {
-  expect(membersOf({ a: leader(2, 90), b: leader(3), c: follower(3, 99) })).toEqual([
+  expect(membersOf([responding(1, { raftIndex: 90 }), responding(2, elected), responding(3, { ...elected, raftIndex: 99 })])).toEqual([
     'follower true 10',
     'leader true 0',
     'follower true 1',
@@ -24,19 +29,24 @@ it('takes the leader of the highest term, and measures the lag from it', () => {
 })
 
 it('does not report a lost quorum during an election, unless the election fails', () => {
-  expect(membersOf({ b: candidate, c: candidate })).toEqual([
-    'down false undefined',
-    'leaderless true undefined',
-    'leaderless true undefined',
-  ])
-  expect(membersOf({ b: candidate, c: candidate }, { electionMs: 10_000 })).toContain('leaderless false undefined')
+  expect(membersOf(candidates)).toEqual(['down false undefined', 'leaderless true undefined', 'leaderless true undefined'])
+  expect(membersOf(candidates, { electionMs: 10_000 })).toContain('leaderless false undefined')
 })
 
 it('ignores a leader that is cut off from the majority', () => {
-  expect(membersOf({ a: leader(2), b: follower(2), c: follower(2) }, { partitioned: 'a' })).toEqual([
+  expect(membersOf([responding(1), responding(2), responding(3)], { partitioned: 'cp-1' })).toEqual([
     'isolated false undefined',
     'leaderless true undefined',
     'leaderless true undefined',
   ])
-  expect(membersOf({ a: leader(2) })[0]).toBe('leaderless true undefined')
+  expect(membersOf([responding(1)])[0]).toBe('leaderless true undefined')
+})
+
+it('shows the restored member as the leader, whether or not the old members run', () => {
+  expect(membersOf([alone(3)])).toEqual(['outsider false undefined', 'outsider false undefined', 'leader true 0'])
+  expect(membersOf([responding(1), responding(2), alone(3)])).toEqual([
+    'replaced false undefined',
+    'replaced false undefined',
+    'leader true 0',
+  ])
 })

@@ -5,12 +5,15 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { findProgram } from '../../base/node/find-program.js'
+import { compactNodeFlag } from '../../component-base/flags/own-flags.js'
+import type { ClusterStatus } from '../../local/status/status.js'
 import { runProgram } from './run-program.js'
 import { diagnose, examine } from '../diagnose.js'
 import { hostChecks } from './checks.js'
 import { components as componentsCheck, sharedParts } from './components.js'
 import { directoryView } from './directory-view.js'
 import type { Host } from './host.js'
+import { hostOf } from './local-hosts.js'
 import { surveyStaticPods } from './survey.js'
 import { diagnoseHosts, fakeHost } from '../testdata/fake-view.js'
 
@@ -141,4 +144,34 @@ test('after space was freed, the log still explains why the store is down', asyn
   const store = { name: 'store', isServing: false, message: '', startCommand: '', logFile: join(root, 'store.log') } as const
   const [finding] = await sharedParts.run({ nowMs, hosts: [], shared: [store] })
   expect(finding?.cause).toBe("the cluster's store is down: the disk of /data/store is full")
+})
+
+test.each([
+  ['Unknown', { verdict: 'inconclusive', causes: [], notChecked: [{ why: expect.stringContaining('etcd on cp-1 is unknown') }] }],
+  ['Error', { verdict: 'unhealthy', causes: [{ cause: 'etcd on cp-1 is not running' }] }],
+])('a component is reported as not running only if its state says so: %s', async (state, diagnosis) => {
+  const status = { name: 'dev', components: [{ name: 'etcd', node: 'cp-1', state, ready: false }] } as unknown as ClusterStatus
+  expect(await diagnosisOf(hostOf(status, { name: 'cp-1', role: 'control-plane', address: '', machine: 'on' }))).toMatchObject(diagnosis)
+})
+
+test.each([
+  [28, 'etcd on cp-1 does not respond'],
+  [7, 'etcd on cp-1 is not running'],
+])('a probe that ends with the curl code %i means that %s', async (code, cause) => {
+  const host = fakeHost('cp-1', { files: { '/etc/kubernetes/manifests/etcd.yaml': manifest('etcd', 1) }, programs: { curl: { code } } })
+  expect((await diagnosisOf({ ...host, components: await surveyStaticPods(host.view) })).causes).toMatchObject([{ cause }])
+})
+
+test.each([
+  ['--v=2', true, ['systemctl restart kubelet']],
+  [`--${compactNodeFlag.name}`, true, []],
+  [`--${compactNodeFlag.name}`, false, ['systemctl restart kubelet']],
+])('the retry never restarts a kubelet that hosts a running etcd (%s, %s)', async (flag, isServing, retry) => {
+  const unit = `LoadState=loaded\nActiveState=active\nExecStart={ path=/bin/kubelet ; argv[]=/bin/kubelet ${flag} --config=/config ; ignore_errors=no }`
+  const components = [
+    { name: 'etcd', isServing, message: '' },
+    { name: 'kube-scheduler', isServing: false, message: '' },
+  ]
+  const host = fakeHost('cp-1', { files: { '/config': 'kind: KubeletConfiguration' }, programs: { 'show kubelet': unit } }, { components })
+  expect((await diagnosisOf(host)).causes.at(-1)?.retry).toEqual(retry)
 })

@@ -1,15 +1,18 @@
 import { setTimeout } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { alone, listed, responding, silent } from '../../adm/testdata/etcd-reports.js'
 import type { Client } from '../../client/client.js'
 import { leadersOf, queryApi, survival } from './status.js'
+import { storeStatusOf } from './store-status.js'
 
-const member = (name: string, healthy: boolean) => ({ name, endpoint: `https://${name}:2379`, healthy, leader: false })
-const etcd = (...healthy: boolean[]) => ({
-  kind: 'stacked' as const,
-  members: healthy.map((each, at) => member(`cp-${at + 1}`, each)),
-  quorum: Math.floor(healthy.length / 2) + 1,
-})
-const embedded = (healthy: boolean) => ({ kind: 'embedded' as const, members: [member('store', healthy)], quorum: 1 })
+function etcd(...healthy: boolean[]) {
+  const members = healthy.map((_, at) => listed(at + 1))
+  return storeStatusOf(
+    'stacked',
+    healthy.map((each, at) => (each ? responding(at + 1, { members }) : silent(at + 1))),
+  )
+}
+const embedded = (healthy: boolean) => storeStatusOf('embedded', [{ node: 'store', url: '', healthy }])
 
 describe('the number of additional failures that a cluster tolerates', () => {
   it("is the margin over etcd's quorum if there are enough API servers", () => {
@@ -27,6 +30,14 @@ describe('the number of additional failures that a cluster tolerates', () => {
     expect(survival(etcd(true, true, true), 0)).toMatchObject({ losses: 0, because: 'no API server is ready' })
     expect(survival(etcd(false, false, false), 0).because).toContain('0 of 3 members healthy, 2 needed')
     expect(survival(embedded(false), 0)).toMatchObject({ losses: 0, because: 'the embedded store is not running' })
+  })
+
+  it.each([
+    ['1 of 1 etcd member healthy', [silent(1), silent(2), alone(3)]],
+    ['split into 2 clusters, one on cp-3 and one on cp-1, cp-2', [responding(1), responding(2), alone(3)]],
+    ['the alarm NOSPACE on cp-1', [1, 2, 3].map((host) => responding(host, { alarms: [{ memberId: '1', alarm: 'NOSPACE' }] }))],
+  ])('is zero if etcd reports: %s', (because, reports) => {
+    expect(survival(storeStatusOf('stacked', reports), 3)).toEqual({ losses: 0, because: expect.stringContaining(because) })
   })
 
   it('with the embedded store counts API servers, and says that the store is one process', () => {

@@ -2,11 +2,12 @@ import { execFileSync } from 'node:child_process'
 import { describe, expect, test } from 'vitest'
 import { kubeadmFacts } from '../../../adm/testdata/kubeadm-facts.js'
 import { kubernetesVersion } from '../../../api/version.js'
+import { namespaceRange } from '../../../local/status/etcd-gateway.js'
 import { controlPlaneComponents, controlPlanePod } from '../../../manifests/control-plane.js'
 import { etcdPod } from '../../../manifests/etcd.js'
 import { manifestText } from '../../../manifests/static-pod.js'
 import type { ClusterView } from '../../cluster-view.js'
-import { takeSnapshot } from '../../snapshot.js'
+import { type Snapshot, takeSnapshot } from '../../snapshot.js'
 import { diagnoseHosts, type FakeMachine, fakeHost } from '../../testdata/fake-view.js'
 import { components } from '../components.js'
 import type { Host } from '../host.js'
@@ -14,6 +15,7 @@ import { machines } from '../machines.js'
 import { kubeletSettings } from '../worker/kubelet-settings.js'
 import { controlPlaneChecks } from './checks.js'
 import { componentConfiguration } from './configuration.js'
+import { apiEndpoint } from './endpoint.js'
 import { staticPodManifests } from './manifest-files.js'
 import { type ComponentName, componentNames, manifestPathOf } from './manifests.js'
 
@@ -231,6 +233,7 @@ test('a lost quorum is one finding that says why each member is down', async () 
   expect(await causesOn(controlPlane(1, leaderless), off, broken)).toMatchObject([
     {
       cause: expect.stringMatching(/^etcd has lost quorum, with 1 of 3 members up.*cp-3 sets --cert-file.*cp-2 is powered off$/),
+      advice: expect.stringMatching(/Start the host. Only if too few members can return, run `quorate etcd recover`/),
       commands: [expect.stringContaining('server.crt'), 'power-on cp-2'],
     },
   ])
@@ -261,10 +264,83 @@ test('a member that does not respond is stale only if its Node is gone', async (
   ])
 })
 
-test('a member that runs a cluster of its own is named', async () => {
-  expect(await causesOn(...cluster({ members: [memberOf(3)] }))).toMatchObject([
-    { cause: expect.stringContaining('etcd on cp-3 runs a separate cluster') },
-  ])
+/** The responses of a member whose kube-system namespace has a UID of this digit. `count` is for kubeadm's ConfigMap. */
+function stored(digit: string, count?: string): Setup {
+  const kvs = [{ key: namespaceRange.key, value: btoa([8, 4, 4, 4, 12].map((length) => digit.repeat(length)).join('-')) }]
+  return { programs: { '/v3/kv/range': JSON.stringify({ header: {}, kvs, count }) } }
+}
+
+test('a member that runs a cluster of its own rejoins only if it is known to have other data', async () => {
+  const own = { members: [memberOf(3)], status: { leader: '3' } }
+  const [stray] = await causesOn(...cluster({ ...own, ...stored('b') }, stored('a')))
+  expect(stray?.cause).toContain('etcd on cp-3 runs a separate cluster')
+  expect(stray?.commands.join()).toContain('member add cp-3')
+  expect(await causesOn(...cluster(own))).toMatchObject([{ cause: expect.stringContaining('split into 2 clusters'), commands: [] }])
+})
+
+describe('after a restore on cp-3', () => {
+  const own = { members: [{ ...memberOf(3), ID: '9' }], status: { header: { cluster_id: '8', member_id: '9' }, leader: '9' } }
+  const restored = controlPlane(3, { ...own, ...stored('a', '1') })
+  const old = (number: number, setup: Setup = {}) => controlPlane(number, { members: three, ...stored('a', '1'), ...setup })
+  const off = (number: number): Host => ({
+    ...old(number, { down: 'etcd' }),
+    view: undefined,
+    isOn: false,
+    startCommand: `start cp-${number}`,
+  })
+  const paused = (number: number): Host => ({
+    ...off(number),
+    isOn: true,
+    isolation: { how: 'paused', undoCommand: `resume cp-${number}` },
+  })
+  const cutOff: Host = { ...old(2, { down: 'etcd' }), isolation: { how: 'partitioned', undoCommand: 'heal' } }
+  const causesIn = async (hosts: readonly Host[]) => (await diagnoseHosts(checks, hosts, { cluster: 'dev' })).causes
+  const brief = (command: string) =>
+    command.replace(/^quorate ssh (\S+) .* rejoin --endpoints https:..10.0.0.3:2379'$/, 'rejoin $1').replace(/^\((.*) \|\| true\)$/, '$1')
+
+  test.each([
+    ['start cp-1, rejoin cp-1, start cp-2, rejoin cp-2', [off(1), off(2), restored]],
+    ['rejoin cp-2, start cp-1, rejoin cp-1', [off(1), old(2, { down: 'etcd', log: 'permanently removed from the cluster' }), restored]],
+    ['rejoin cp-2, resume cp-1, rejoin cp-1', [paused(1), old(2), restored]],
+    ['rejoin cp-1, rejoin cp-2', [old(1), old(2), restored]],
+    ['heal, rejoin cp-2, start cp-1, rejoin cp-1, heal', [off(1), cutOff, restored]],
+    ['resume cp-3', [off(1), off(2), paused(3)]],
+    ['quorate up dev', [off(1), off(2), off(3)]],
+  ])('the only commands are: %s', async (steps, hosts) => {
+    expect((await causesIn(hosts)).flatMap(({ commands }) => commands.map(brief)).join(', ')).toBe(steps)
+  })
+
+  test('the split precedes a cause with more effects', async () => {
+    const causes = await causesIn([
+      old(1),
+      old(2),
+      { ...paused(4), components: [{ name: scheduler, isServing: false, message: '' }] },
+      restored,
+    ])
+    expect(causes.map(({ cause }) => cause)).toEqual([expect.stringMatching(/^etcd is split/), 'host cp-4 is paused'])
+  })
+
+  test("no host rejoins a single member that lacks the cluster's objects", async () => {
+    const causes = await causesIn([off(1), off(2), controlPlane(3, { ...own, ...stored('b') })])
+    expect(causes.flatMap(({ commands }) => commands)).toEqual(['start cp-1', 'start cp-2'])
+  })
+})
+
+test.each<[string, readonly string[], string?]>([
+  ['one holder', ['eth0', '']],
+  ['no holder', ['', ''], 'no host holds the virtual IP among cp-1, cp-2'],
+  ['two holders', ['eth0', 'eth0'], '2 hosts hold the virtual IP 10.0.0.100: cp-1, cp-2'],
+  ['a handover', ['released', 'eth0']],
+  ['BGP', ['lo', 'lo']],
+  ['a host that cannot be read', ['', 'unknown']],
+])('the interfaces show the state of the virtual IP while the API responds: %s', async (_, interfaces, cause) => {
+  const files = { '/etc/kubernetes/admin.conf': 'clusters: [{name: kubernetes, cluster: {server: "https://10.0.0.100:6443"}}]' }
+  const hosts = interfaces.map((ifname, at) => {
+    const links = ifname === 'unknown' ? { code: 127 } : JSON.stringify(ifname ? [{ ifname, addr_info: [{ local: '10.0.0.100' }] }] : [])
+    return controlPlane(at + 1, { files, programs: { '-details address': links, '-json address': ifname === 'released' ? '[]' : links } })
+  })
+  const { causes } = await diagnoseHosts([apiEndpoint], hosts, { cluster: 'dev', api: {} as Snapshot })
+  expect(causes).toMatchObject(cause ? [{ cause: expect.stringContaining(cause) }] : [])
 })
 
 test("a data directory that is newer than the kubelet's certificate is lost only if etcd lacks kubeadm's objects", async () => {

@@ -1,4 +1,5 @@
 /** Runs a host binary as a container. The child process has no shell and does not outlive this process. */
+import { crashReason } from '../../../base/go-crash.js'
 import { type BoundChildOptions, spawnBound } from '../../../base/node/bound-child.js'
 import type { Program, RunningProgram, WriteLog } from './program.js'
 import { usageMeter } from './process-usage.js'
@@ -44,8 +45,11 @@ export function run(file: string, args: readonly string[], write: WriteLog, opti
   }
   child.once('exit', killGroup)
   let last = ''
+  let reason: string | undefined
   child.stdout.setEncoding('utf8').on('data', (text: string) => write('stdout', text))
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    // The first reason counts, because deferred functions can panic again.
+    reason ??= (last.slice(last.lastIndexOf('\n') + 1) + text).split('\n').slice(0, -1).map(crashReason).find(Boolean)
     last = (last + text).slice(-messageMax)
     write('stderr', text)
   })
@@ -58,7 +62,7 @@ export function run(file: string, args: readonly string[], write: WriteLog, opti
       resolve({
         code: code ?? 128 + (number ?? 1),
         ...(number === undefined ? {} : { signal: number }),
-        ...(code ? { message: last.trim() } : {}),
+        ...(code ? { message: reason ?? last.trim() } : {}),
       })
     })
   })
