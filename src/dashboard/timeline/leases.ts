@@ -1,5 +1,5 @@
 /** Follows a leader's Lease from the loss of its holder until another replica holds it. */
-import { virtualIpLease } from '../../lb/virtual-ip/virtual-ip.js'
+import { virtualIpLease } from '../../lb/virtual-ip/lease.js'
 import type { LeaseView, Step } from '../model.js'
 import { kubeVipLease } from '../view/leases.js'
 import type { Picture } from '../view/picture.js'

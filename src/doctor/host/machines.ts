@@ -42,13 +42,14 @@ async function poweredOff(all: Hosts, { node, startCommand }: Host): Promise<Fin
 }
 
 /**
- * While no member of a lab's etcd responds, any one may have been restored. If the others start before that one is reachable, they serve
+ * While a lab's etcd has no leader, any silent member may have been restored. If the others start before that one is reachable, they serve
  * their old data.
  */
 async function blindStart(all: Hosts, node: string): Promise<Advice | undefined> {
   if (all.cluster === undefined || all.storeAnswers) return undefined
-  const { clusterId, members } = await etcdRoster(all)
-  if (clusterId !== undefined || members.length < 2 || !members.some(({ name }) => name === node)) return undefined
+  const { leader, members, outsiders } = await etcdRoster(all)
+  const silent = members.filter(({ answer }) => !answer?.status)
+  if (leader !== undefined || outsiders.length > 0 || silent.length < 2 || !silent.some(({ name }) => name === node)) return undefined
   const undo = [...new Set(members.flatMap(({ host }) => host?.isolation?.undoCommand ?? []))]
   if (undo.length > 0) return { remedy: 'Make the other etcd members reachable first, and run the doctor again.', commands: undo }
   return {

@@ -40,7 +40,9 @@ type Facts = Pick<EtcdReport, 'status' | 'lineage'>
 export async function queryLocalMember({ clientPort, pki, agent }: MemberAccess, timeoutMs: number): Promise<Facts> {
   const query = async (path: string, body: string): Promise<string> =>
     post(clientPort, { ...tlsOf(pki), agent: agent ?? false }, { path, body }, timeoutMs)
-  return reportIn((await Promise.all(reportRequests.map(([path, body]) => query(path, body).catch(() => '{}')))).join('\n'))
+  // A caller that keeps its connection polls several times a second, and sees a split without the lineage too.
+  const requests = agent ? reportRequests.slice(0, statusPaths.length) : reportRequests
+  return reportIn((await Promise.all(requests.map(([path, body]) => query(path, body).catch(() => '{}')))).join('\n'))
 }
 
 export function reportIn(output: string): Facts {

@@ -6,6 +6,8 @@ import { namespaceRange } from '../../../local/status/etcd-gateway.js'
 import { controlPlaneComponents, controlPlanePod } from '../../../manifests/control-plane.js'
 import { etcdPod } from '../../../manifests/etcd.js'
 import { manifestText } from '../../../manifests/static-pod.js'
+import { collectBundle } from '../../bundle/record.js'
+import { diagnoseBundle } from '../../bundle/replay.js'
 import type { ClusterView } from '../../cluster-view.js'
 import { type Snapshot, takeSnapshot } from '../../snapshot.js'
 import { diagnoseHosts, type FakeMachine, fakeHost } from '../../testdata/fake-view.js'
@@ -264,9 +266,11 @@ test('a member that does not respond is stale only if its Node is gone', async (
   ])
 })
 
+const uidOf = (digit: string) => [8, 4, 4, 4, 12].map((length) => digit.repeat(length)).join('-')
+
 /** The responses of a member whose kube-system namespace has a UID of this digit. `count` is for kubeadm's ConfigMap. */
 function stored(digit: string, count?: string): Setup {
-  const kvs = [{ key: namespaceRange.key, value: btoa([8, 4, 4, 4, 12].map((length) => digit.repeat(length)).join('-')) }]
+  const kvs = [{ key: namespaceRange.key, value: btoa(`${uidOf(digit)} private annotation`) }]
   return { programs: { '/v3/kv/range': JSON.stringify({ header: {}, kvs, count }) } }
 }
 
@@ -305,6 +309,8 @@ describe('after a restore on cp-3', () => {
     ['rejoin cp-1, rejoin cp-2', [old(1), old(2), restored]],
     ['heal, rejoin cp-2, start cp-1, rejoin cp-1, heal', [off(1), cutOff, restored]],
     ['resume cp-3', [off(1), off(2), paused(3)]],
+    ['quorate up dev', [old(1, { status: { leader: '0' } }), off(2), off(3)]],
+    ['start cp-3', [old(1), old(2), off(3)]],
     ['quorate up dev', [off(1), off(2), off(3)]],
   ])('the only commands are: %s', async (steps, hosts) => {
     expect((await causesIn(hosts)).flatMap(({ commands }) => commands.map(brief)).join(', ')).toBe(steps)
@@ -318,6 +324,13 @@ describe('after a restore on cp-3', () => {
       restored,
     ])
     expect(causes.map(({ cause }) => cause)).toEqual([expect.stringMatching(/^etcd is split/), 'host cp-4 is paused'])
+  })
+
+  test('a bundle replays the split, and has only the UID of the stored namespace', async () => {
+    const { bundle } = await collectBundle('dev', { machines: { hosts: [old(1), old(2), restored], shared: [] } }, { nowMs: 0 })
+    expect((await diagnoseBundle(bundle, 'file')).causes[0]?.cause).toContain('a recovery has replaced the etcd cluster of cp-1, cp-2')
+    const [, outcome] = Object.entries(bundle.calls).find(([key]) => key.includes(namespaceRange.key)) ?? []
+    expect(outcome?.value).toMatchObject({ stdout: expect.stringContaining(`"${btoa(uidOf('a'))}"`) })
   })
 
   test("no host rejoins a single member that lacks the cluster's objects", async () => {
