@@ -10,7 +10,6 @@ import type { Logger } from '../../base/logger.js'
 import { Channel, type ChannelTls, RpcError, type Stream, type StreamHandlers } from '../../base/node/grpc/channel.js'
 import { grpcCode } from '../../base/node/grpc/status.js'
 import { scaled } from '../../base/timeout-scale.js'
-import type { Fence } from './fence/fence.js'
 import { headerResponse, methods, rangeRequest } from './rpc.js'
 
 export interface EndpointsOptions {
@@ -19,7 +18,14 @@ export interface EndpointsOptions {
   readonly clock: Clock
   readonly logger: Logger
   /** Restricts the calls to the members of one cluster. Any other member counts as failed. */
-  readonly fence?: Fence | undefined
+  readonly fence?: ClusterFence | undefined
+}
+
+/** Each method returns why a member must not be used, or undefined. See fence/fence.ts. */
+interface ClusterFence {
+  objectionToRequest(url: string): string | undefined
+  objectionToResponse(clusterId: string): Promise<string | undefined>
+  objectionTo(clusterId: string): string | undefined
 }
 
 export interface CallOptions {
@@ -55,7 +61,7 @@ const notProposed = /no leader|proposal dropped|too many requests|database space
 export class Endpoints {
   readonly #clock: Clock
   readonly #logger: Logger
-  readonly #fence: Fence | undefined
+  readonly #fence: ClusterFence | undefined
   readonly #channels: readonly Channel[]
   readonly #loggedAtMs = new Map<Channel, number>()
   #current = 0
