@@ -118,15 +118,8 @@ export async function etcdHosts() {
     async restore(host: number): Promise<void> {
       await kill(members[host])
       rmSync(`${dir}/m${host}`, { recursive: true })
-      const { program, flags } = restoreTool()
-      await must(program, [
-        'snapshot',
-        'restore',
-        snapshot,
-        ...identity(host, [host]),
-        `--initial-cluster-token=t${children.length}`,
-        ...flags,
-      ])
+      const program = restoreTool()
+      await must(program, ['snapshot', 'restore', snapshot, ...identity(host, [host]), `--initial-cluster-token=t${children.length}`])
       start(host)
       await query(host, (client) => client.prove())
     },
