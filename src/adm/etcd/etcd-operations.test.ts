@@ -60,7 +60,8 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
     expect(saved).toMatchObject({ hasQuorum: true, sizeBytes: expect.any(Number) })
     expect(saved.members.map(({ name }) => name).toSorted()).toEqual(['m0', 'm1', 'm2'])
     const env = { ...process.env, ETCDCTL_API: '3' }
-    const theirs = spawnSync('etcdctl', ['snapshot', 'status', file, '-w', 'json'], { env, encoding: 'utf8' })
+    const tool = spawnSync('etcdutl', ['version']).error ? 'etcdctl' : 'etcdutl'
+    const theirs = spawnSync(tool, ['snapshot', 'status', file, '-w', 'json'], { env, encoding: 'utf8' })
     if (theirs.status === 0) expect(saved.revision).toBe((JSON.parse(theirs.stdout) as { revision: number }).revision)
     const bytes = readFileSync(file)
     bytes[bytes.length >> 1] = (bytes[bytes.length >> 1] ?? 0) ^ 1

@@ -59,11 +59,12 @@ export const startTarget: TargetAction = onTarget(async (lab, target, text) => {
   } else {
     const host = lab.host(target.node)
     const power = await host.power()
-    if (power === 'on') {
-      await assertNoneFenced(lab)
-      return `${text} is already running.`
-    }
     const progress = { working: () => undefined, done: (note: string) => notes.push(note) }
+    if (power === 'on') {
+      await rejoinPending(lab, progress)
+      await assertNoneFenced(lab)
+      return [...notes, `${text} is already running.`].join('\n')
+    }
     await lab.driver.recover?.([lab.entry(host.name)], { progress, signal: new AbortController().signal })
     // A lab that is down has no network, but a gateway that the user stopped stays stopped.
     if (!(await lab.driver.hasNetwork())) await startNetwork(lab)
