@@ -1,9 +1,12 @@
-/** `quorate etcd recover -c` on clusters of local processes and on a lab. */
+/** `quorate etcd recover` on clusters of local processes, on a lab and on hosts. */
+import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { restoreToolsMissing } from '../../../src/adm/etcd/testdata/member-host.js'
 import { type TestCluster, upCluster } from '../../support/cluster.js'
-import { missingForHosts } from '../../support/hosts/hosts.js'
+import { packageDir, quorate } from '../../support/hosts/control-plane.js'
+import type { Host } from '../../support/hosts/host.js'
+import { missingForHosts, openFabric } from '../../support/hosts/hosts.js'
 
 const noLab = missingForHosts('kubectl', 'nft', 'conntrack', 'etcd', 'etcdctl', 'systemctl', 'curl')
 const limit = { timeout: 900_000 }
@@ -40,4 +43,29 @@ it.skipIf(noLab !== undefined)(`recovers a lab, whose lost hosts rejoin as they 
   await lab.quorate('up', 'lost')
   expect(await lab.quorate('ssh', 'cp-2', '--', 'quorate etcd status')).toContain('3 of 3')
   expect(await lab.kubectl('get', 'configmaps', '-l', 'written=yes', '-o', 'name')).toContain('kept')
+})
+
+it.skipIf(noLab !== undefined)(`recovers external etcd on hosts, twice in a row (skipped: ${noLab ?? 'no'})`, limit, async () => {
+  const fabric = await openFabric({ binds: [packageDir] })
+  onTestFinished(() => fabric.close())
+  const add = (name: string) => fabric.addHost(name, { containerd: false })
+  const [one, two] = await Promise.all([add('etcd-1'), add('etcd-2')])
+  const etcd = (host: Host, ...args: string[]) => host.must(quorate('etcd', ...args), { timeoutMs: 180_000 })
+  const untilWhole = () => vi.waitFor(async () => expect(await etcd(one, 'status')).toContain('2 of 2'), { timeout: 60_000 })
+  await etcd(one, 'create', `etcd-1=${one.ip}`, `etcd-2=${two.ip}`, '--output-dir=/root/cluster')
+  for (const host of [one, two]) {
+    cpSync(one.path(`/root/cluster/${host.name}`), host.path('/root/member'), { recursive: true })
+    await etcd(host, 'install', '/root/member')
+  }
+  await untilWhole()
+  await two.cut()
+  expect(await etcd(one, 'recover')).toContain(`rejoin --endpoints https://${one.ip}:2379`)
+  await two.plug()
+  await expect(etcd(two, 'recover')).rejects.toThrow('already been recovered')
+  await etcd(two, 'rejoin')
+  await untilWhole()
+  // This member's log contains its promotion from a learner.
+  await one.cut()
+  expect(JSON.parse(await etcd(two, 'recover', '--output=json'))).toMatchObject({ member: 'etcd-2' })
+  await etcd(two, 'health')
 })
