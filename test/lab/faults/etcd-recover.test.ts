@@ -49,21 +49,22 @@ it.skipIf(noLab !== undefined)(`recovers external etcd on hosts, twice in a row 
   const fabric = await openFabric({ binds: [packageDir] })
   onTestFinished(() => fabric.close())
   const add = (name: string) => fabric.addHost(name, { containerd: false })
-  const [one, two] = await Promise.all([add('etcd-1'), add('etcd-2')])
+  const [one, two, three] = await Promise.all([add('etcd-1'), add('etcd-2'), add('etcd-3')])
   const etcd = (host: Host, ...args: string[]) => host.must(quorate('etcd', ...args), { timeoutMs: 180_000 })
-  const untilWhole = () => vi.waitFor(async () => expect(await etcd(one, 'status')).toContain('2 of 2'), { timeout: 60_000 })
-  await etcd(one, 'create', `etcd-1=${one.ip}`, `etcd-2=${two.ip}`, '--output-dir=/root/cluster')
-  for (const host of [one, two]) {
+  const untilHealthy = (count: string) => vi.waitFor(async () => expect(await etcd(one, 'status')).toContain(count), { timeout: 60_000 })
+  await etcd(one, 'create', `etcd-1=${one.ip}`, `etcd-2=${two.ip}`, `etcd-3=${three.ip}`, '--output-dir=/root/cluster')
+  for (const host of [one, two, three]) {
     cpSync(one.path(`/root/cluster/${host.name}`), host.path('/root/member'), { recursive: true })
     await etcd(host, 'install', '/root/member')
   }
-  await untilWhole()
+  await untilHealthy('3 of 3')
+  await three.powerCut()
   await two.cut()
   expect(await etcd(one, 'recover')).toContain(`rejoin --endpoints https://${one.ip}:2379`)
   await two.plug()
   await expect(etcd(two, 'recover')).rejects.toThrow('already been recovered')
   await etcd(two, 'rejoin')
-  await untilWhole()
+  await untilHealthy('2 of 2')
   // This member's log contains its promotion from a learner.
   await one.cut()
   expect(JSON.parse(await etcd(two, 'recover', '--output=json'))).toMatchObject({ member: 'etcd-2' })
