@@ -15,7 +15,7 @@ import { withContext } from './context/context.js'
 import { type Analysis, analyze, type Diagnosis, type Examination, examine } from './diagnose.js'
 import { hostChecks } from './host/checks.js'
 import { examineWatched } from './host/failed-reads.js'
-import type { Hosts } from './host/host.js'
+import { type Hosts, isBalancerDown } from './host/host.js'
 import { kubeletService } from './host/worker/kubelet-service.js'
 import type { KubectlTarget } from './kubectl.js'
 import { probeCluster, withoutGuesses } from './probe/probe.js'
@@ -151,7 +151,9 @@ async function examineByApi(
   const [examination, young] = await Promise.all([examine(checks, cluster), youngObjects(cluster)])
   const result = await withContext(cluster, { ...examination, young })
   const loss =
-    hosts.fallback || (await isLost()) ? (await unreachable()).found.map((finding): Found => ({ ...finding, isClusterWide: true })) : []
+    (hosts.fallback && !isBalancerDown(hosts)) || (await isLost())
+      ? (await unreachable()).found.map((finding): Found => ({ ...finding, isClusterWide: true }))
+      : []
   return {
     ...result,
     found: [...loss, ...result.found],

@@ -5,7 +5,7 @@ import type { ClusterAccess } from '../../client/kubeconfig/read-kubeconfig.js'
 import { type DoctorTarget, firstResponse } from '../../doctor/doctor.js'
 import { allInstances, type Instance } from '../../doctor/host/control-plane/instances.js'
 import { isWildcard } from '../../doctor/host/control-plane/urls.js'
-import type { Fallback } from '../../doctor/host/host.js'
+import { type Fallback, isBalancerDown } from '../../doctor/host/host.js'
 import { attempt } from '../../doctor/reads/reader.js'
 import { openTunnel } from './tunnel.js'
 
@@ -29,7 +29,8 @@ export async function withFallback<T>(
   // Without the cluster's own CA, nothing proves that a host belongs to the cluster of these credentials.
   const canVerify = access.ca !== undefined && !access.insecureSkipVerify
   const servers = canVerify ? (await allInstances({ ...machines, nowMs: 0 })).filter(isServingApi) : []
-  if (servers.length === 0 || !((await firstResponse(client)) instanceof ConnectionError)) return use(target, access)
+  const isNeeded = servers.length > 0 && (isBalancerDown(machines) || (await firstResponse(client)) instanceof ConnectionError)
+  if (!isNeeded) return use(target, access)
   const routes = await Promise.all(servers.map((server) => routeTo(server, access, connect)))
   try {
     const route = await Promise.any(routes.map(verified)).catch(() => undefined)

@@ -75,3 +75,7 @@ export interface Fallback {
 
 /** Returns whether the API responds at the endpoint in the kubeconfig. */
 export const hasWorkingEndpoint = ({ api, fallback }: Hosts): boolean => api !== undefined && fallback === undefined
+
+/** Returns whether a local cluster's entry process is stopped or paused, so that a request to it can only fail or hang. */
+export const isBalancerDown = ({ shared }: Pick<Hosts, 'shared'>): boolean =>
+  shared.some(({ name, isServing }) => name === 'load balancer' && !isServing)

@@ -298,6 +298,8 @@ describe('after a restore on cp-3', () => {
     isolation: { how: 'paused', undoCommand: `resume cp-${number}` },
   })
   const cutOff: Host = { ...old(2, { down: 'etcd' }), isolation: { how: 'partitioned', undoCommand: 'heal' } }
+  const unstarted = { ID: '5', peerURLs: memberOf(2).peerURLs, isLearner: true }
+  const interrupted = controlPlane(3, { ...own, ...stored('a', '1'), members: [...own.members, unstarted] })
   const causesIn = async (hosts: readonly Host[]) => (await diagnoseHosts(checks, hosts, { cluster: 'dev' })).causes
   const brief = (command: string) =>
     command.replace(/^quorate ssh (\S+) .* rejoin --endpoints https:..10.0.0.3:2379'$/, 'rejoin $1').replace(/^\((.*) \|\| true\)$/, '$1')
@@ -308,6 +310,7 @@ describe('after a restore on cp-3', () => {
     ['rejoin cp-2, resume cp-1, rejoin cp-1', [paused(1), old(2), restored]],
     ['rejoin cp-1, rejoin cp-2', [old(1), old(2), restored]],
     ['heal, rejoin cp-2, start cp-1, rejoin cp-1, heal', [off(1), cutOff, restored]],
+    ['rejoin cp-2, rejoin cp-1', [old(1), old(2, { down: 'etcd' }), interrupted]],
     ['resume cp-3', [off(1), off(2), paused(3)]],
     ['quorate up dev', [old(1, { status: { leader: '0' } }), off(2), off(3)]],
     ['start cp-3', [old(1), old(2), off(3)]],
