@@ -1,6 +1,8 @@
 /** Faults in the manifests, the etcd members and the virtual IP of a lab with stacked etcd. */
 import { expect, it, vi } from 'vitest'
+import { ignoreNotFound } from '../../../src/api/status.js'
 import { sh } from '../../../src/base/shell-word.js'
+import { resources } from '../../../src/client/resources.js'
 import type { DrillContext, Fault } from '../../../src/drills/drill.js'
 import { ledger, logbook, turnstile } from '../../../src/drills/hosts/control-plane/api-server.js'
 import {
@@ -112,11 +114,28 @@ const wrongVirtualIp: Fault = {
     for (const node of context.cluster.controlPlanes)
       await editFile(context, node, manifestOf('quorate-virtual-ip'), withValue('address', '10.89.0.6'))
   },
-  faults: (context) => unhealthy(context, apiServer),
+  // The gateway reaches the API without the address.
+  faults: async (context) => ((await succeeds(context, 'cp-1', 'ip -o address | grep -F 10.89.0.5/')) ? [] : ['the virtual IP is missing']),
   async undo(context) {
     await restore(context, apiServer)
     await until(context, 'get its virtual IP back', async () => (await symptomsOf(wrongVirtualIp, context)).length === 0)
   },
+}
+
+const webhooksOf = ({ client }: DrillContext) => client.resource(resources.validatingWebhookConfigurations)
+
+const deadWebhook: Fault = {
+  isClusterWide: true,
+  async inject(context) {
+    const rules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['podtemplates'] }]
+    const clientConfig = { url: 'https://127.0.0.1:9443/' }
+    await webhooksOf(context).create({
+      metadata: { name: 'audit' },
+      webhooks: [{ name: 'audit.example.com', admissionReviewVersions: ['v1'], sideEffects: 'None', clientConfig, rules }],
+    })
+  },
+  faults: async (context) => (await webhooksOf(context).list()).items.map(() => 'the webhook remains'),
+  undo: async (context) => void (await ignoreNotFound(webhooksOf(context).delete('', 'audit'))),
 }
 
 const gatewayStopped: Fault = {
@@ -197,6 +216,7 @@ describeLab('one control plane node', ['--control-planes=1', '--workers=0'], (la
       cause: /^kube-scheduler on cp-1 is not running/,
       repair: (_, context) => restoreFiles(context),
     },
+    { name: 'dead webhook URL', sampleOf: 'webhook-urls', fault: deadWebhook, cause: /audit rejects CREATE requests.*:9443 fails/ },
     { name: 'stopped gateway', sampleOf: 'shared-parts', fault: gatewayStopped, cause: /^the cluster's load balancer is down$/ },
     { name: 'drill ledger', fault: ledger, cause: /--etcd-servers=\S+:2380, but 2380 is the port for etcd's peers/ },
     { name: 'drill logbook', fault: logbook, cause: /--audit-policy-file=\S+, which is outside every volume mount/ },
