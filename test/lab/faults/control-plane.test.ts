@@ -127,7 +127,7 @@ const webhooksOf = ({ client }: DrillContext) => client.resource(resources.valid
 const deadWebhook: Fault = {
   isClusterWide: true,
   async inject(context) {
-    const rules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['podtemplates'] }]
+    const rules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE' as const], resources: ['podtemplates'] }]
     const clientConfig = { url: 'https://127.0.0.1:9443/' }
     await webhooksOf(context).create({
       metadata: { name: 'audit' },
