@@ -44,7 +44,8 @@ function sharedPartFinding(part: SharedPart): Finding {
   return {
     ...withReason(`the cluster's ${name} is down`, error?.message),
     about: [processSubject(name)],
-    because: [processSubject(name)],
+    // A problem of the virtual IP has the same subject as a lab's gateway, but does not stop that process.
+    because: name === 'store' ? [processSubject(name)] : [],
     evidence: [message],
     remedy: error?.remedy ? `${error.remedy} If that is already done, start the ${name}.` : `Start the ${name}.`,
     commands: [startCommand],

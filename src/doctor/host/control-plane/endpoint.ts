@@ -80,15 +80,6 @@ async function reasonOn(server: Instance, endpoint: Address): Promise<Reason | u
   const pods = (await manifestFiles(view)).filter((file) => 'pod' in file)
   const virtualIp = pods.find(({ pod }) => virtualIpPods.includes(pod.metadata.name ?? ''))
   if (virtualIp) return wrongVirtualIp(server, virtualIp, endpoint)
-  for (const name of ['keepalived', 'haproxy']) {
-    const unit = await unitOn(view, name)
-    if (unit?.loadState === 'loaded' && !unit.isRunning)
-      return {
-        cause: `${name}.service on ${host.node} is not running`,
-        remedy: 'Start the service.',
-        commands: [view.command(sh`systemctl enable --now ${name}`)],
-      }
-  }
   for (const name of [...virtualIpPods, 'keepalived', 'haproxy'].filter((each) => !pods.some(({ pod }) => pod.metadata.name === each))) {
     const moved = await movedManifest(view, name)
     if (moved)
@@ -96,6 +87,16 @@ async function reasonOn(server: Instance, endpoint: Address): Promise<Reason | u
         cause: `the manifest of ${name} on ${host.node} was moved to ${moved}`,
         remedy: 'Move the manifest back.',
         commands: [view.command(sh`mv ${moved} ${manifestPathOf(name)}`)],
+      }
+  }
+  // These come second, because a host can have their packages without using them.
+  for (const name of ['keepalived', 'haproxy']) {
+    const unit = await unitOn(view, name)
+    if (unit?.loadState === 'loaded' && !unit.isRunning)
+      return {
+        cause: `${name}.service on ${host.node} is not running`,
+        remedy: 'Start the service.',
+        commands: [view.command(sh`systemctl enable --now ${name}`)],
       }
   }
   return wrongBackend(server)

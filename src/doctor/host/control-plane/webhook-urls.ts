@@ -66,6 +66,8 @@ function findingOf({ subject, object }: Entry<Configuration>, webhook: Webhook, 
   return {
     cause: `${subjectText(subject)} ${isHarmless ? `is skipped for ${requests}` : harm}: the connection to ${origin} ${failure}`,
     about: [subject],
+    // A firewall rule that drops the calls is about the same configuration.
+    because: [subject],
     evidence: [webhookText(webhook)],
     remedy: 'Restore the webhook server. If it is no longer needed, delete the webhook so that these requests are admitted unchecked.',
     // The configuration's other webhooks must stay in force.
