@@ -63,7 +63,7 @@ describe.skipIf(!canRun)('blackout (skipped without kubectl, etcd and etcdctl)',
     await quorate('drill', 'start', 'blackout')
     await etcd('snapshot', 'restore', join(home, 'old.db'), '--force')
     await expectSymptoms('is lost')
-    await kubectl('create', 'configmap', 'drill-blackout')
+    await kubectl('create', 'configmap', 'drill-blackout', '--from-literal=orders=1041, 1042, 1043')
     await expectSymptoms('is lost')
     await quorate('kill', 'etcd-3')
     await eventually(() => etcd('member', 'remove', 'etcd-3'))

@@ -77,7 +77,7 @@ describe.each([
     install('3.4.23')
     expect(() => checkEtcd(context, cluster, [member])).not.toThrow()
     expect(processSpec(context, cluster, member).env).toMatchObject({ QUORATE_ETCD: join(cache, 'etcd') })
-    expect(restoreTool(etcdDirectory(context, readState(cluster.paths))).program).toBe(join(cache, 'etcdutl'))
+    expect(restoreTool(etcdDirectory(context, readState(cluster.paths)))).toBe(join(cache, 'etcdutl'))
     rmSync(cache, { recursive: true })
     expect(() => checkEtcd(context, cluster, [member])).toThrow(advising('quorate up dev'))
     writeState(cluster.paths, { ...cluster.state, etcdRelease: '../..' })
