@@ -2,6 +2,7 @@
 import { QuorateError } from '../../../base/errors.js'
 import { toleratedLosses } from '../../../base/quorum.js'
 import type { LocalCluster } from '../../../local/cluster.js'
+import { votersOf } from '../../../local/status/store-status.js'
 import { until } from '../../checks.js'
 import type { Drill } from '../../drill.js'
 import { createOrders, orderSymptoms, removeOrders } from './orders.js'
@@ -12,7 +13,7 @@ const noLongerMember = ['TargetUnknown', 'ProcessEnded', 'NodeFenced']
 
 async function healthyMembers(cluster: LocalCluster): Promise<string[]> {
   const { store } = await cluster.status()
-  return store.members.filter(({ healthy }) => healthy).map(({ name }) => name)
+  return votersOf(store).filter(({ healthy }) => healthy).map(({ name }) => name)
 }
 
 export const blackout: Drill = {
@@ -46,7 +47,7 @@ export const blackout: Drill = {
     let members: string[] = []
     await until(context, 'have three or more etcd members that are all healthy', async () => {
       const { store } = await cluster.status()
-      members = store.members.map(({ name }) => name)
+      members = votersOf(store).map(({ name }) => name)
       return members.length >= membersMin && store.members.every(({ healthy }) => healthy)
     })
     const victims = members.slice(-(toleratedLosses(members.length) + 1))
