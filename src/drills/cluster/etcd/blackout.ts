@@ -13,7 +13,9 @@ const noLongerMember = ['TargetUnknown', 'ProcessEnded', 'NodeFenced']
 
 async function healthyMembers(cluster: LocalCluster): Promise<string[]> {
   const { store } = await cluster.status()
-  return votersOf(store).filter(({ healthy }) => healthy).map(({ name }) => name)
+  return votersOf(store)
+    .filter(({ healthy }) => healthy)
+    .map(({ name }) => name)
 }
 
 export const blackout: Drill = {
