@@ -97,6 +97,19 @@ describeLaptop('docker', 'mishaps of a lab in Docker', (laptop) => {
     await expect(quorate('up')).rejects.toThrow('its container quorate-default-cp-1 has been removed')
   })
 
+  it('kills, stops and deletes a host that has a frozen cgroup', async () => {
+    const freeze = `cd /sys/fs/cgroup; [ ! -d freezer ] || cd freezer; mkdir nested; cd nested
+      sleep 600 < /dev/null > /dev/null 2>&1 & echo $! > cgroup.procs
+      if [ -e freezer.state ]; then echo FROZEN > freezer.state; else echo 1 > cgroup.freeze; fi`
+    for (const commands of [['pause cp-1', 'kill cp-1'], ['stop cp-1'], ['delete default']]) {
+      await quorate('up', ...emptyHost)
+      await docker('exec', 'quorate-default-cp-1', 'sh', '-ec', freeze)
+      for (const command of commands) await quorate(...command.split(' '))
+      expect(await docker('ps', '--quiet', '--filter=name=cp-1')).toBe('')
+    }
+    expect(await engineObjects(laptop)).toEqual([])
+  })
+
   it("deletes a lab whose state is damaged, and keeps another program's container that has a host's name", async () => {
     await quorate('up', ...emptyHost)
     await docker('rm', '--force', 'quorate-default-cp-1')

@@ -1,12 +1,14 @@
 /** One container of a lab: a host or the gateway. Commands name it by its ID, so they cannot reach another container of the same name. */
 import { join } from 'node:path'
 import { readIfPresent, writeFileAtomically } from '../../../../../base/node/files.js'
+import { scaled } from '../../../../../base/timeout-scale.js'
 import { type ImageFile, tar } from '../../../../images/tar.js'
 import type { Addresses } from '../../../../linux/namespaces/fabric.js'
 import type { Power, StoredLab } from '../../driver.js'
 import { type ContainerSettings, containerSettings, type LabState } from '../../lab-state.js'
 import { bootFile } from './boot-scripts.js'
 import { type Inventory, labels, type ListedContainer } from './inventory.js'
+import { exitTimeoutMs, killContainers } from './kill.js'
 
 /** Returns the name in the engine. With kind's names, a host's own name already includes the cluster's. */
 export function containerName(
@@ -95,12 +97,18 @@ export class Container {
     await this.#inventory.engine.must([...args, this.id])
   }
 
+  /** Lets the container shut down, and kills it after `graceMs`. */
+  async stop(graceMs: number): Promise<void> {
+    const args = ['stop', '-t', String(Math.ceil(scaled(graceMs) / 1000)), this.id]
+    if ((await this.#inventory.engine.run(args, { timeoutMs: graceMs + exitTimeoutMs })).code !== 0) await this.kill()
+  }
+
   async kill(): Promise<void> {
     const { engine } = this.#inventory
     const found = await this.find()
     if (!found) return
-    // These two fail if the container has just exited.
-    await engine.run(['kill', found.id])
+    await killContainers(this.#inventory, [found.id])
+    // This fails if the container has just exited.
     if (found.power === 'paused') await engine.run(['unpause', found.id])
     // This waits for the exit, and keeps the engine from starting the container again.
     await this.apply('stop', '-t', '0')

@@ -150,7 +150,7 @@ export class ContainerHost extends CommandHost implements Host {
     if ((await this.power()) === 'paused') await this.#container.apply('unpause')
     // The shutdown has time only for the last changes. A broken host must still stop, and a restore then warns of the incomplete copy.
     await this.saveRoot().catch(() => undefined)
-    await this.#container.apply('stop', '-t', String(Math.ceil(scaled(shutDownTimeoutMs) / 1000)))
+    await this.#container.stop(shutDownTimeoutMs)
   }
 
   pause(): Promise<void> {

@@ -7,6 +7,7 @@ import type { ClusterPaths } from '../../../../home/paths.js'
 import type { StoredLab } from '../../driver.js'
 import { containerSettings, type EngineOwner, ownerFile } from '../../lab-state.js'
 import { Inventory, labels } from './inventory.js'
+import { killContainers } from './kill.js'
 
 /** Call it before creating anything in the engine. With this record, the lab can be removed even if cluster.json is damaged. */
 export function recordOwner({ state, paths }: StoredLab): void {
@@ -24,8 +25,8 @@ export async function removeContainers({ clock }: LocalContext, owner: EngineOwn
   const { engine } = inventory
   const containers = (await inventory.list()).map(({ id }) => id)
   if (containers.length > 0) {
-    // Podman's `rm` would wait for a graceful shutdown. This command fails for the containers that are off.
-    await engine.run(['kill', ...containers])
+    // Podman's `rm` would wait for a graceful shutdown.
+    await killContainers(inventory, containers)
     await engine.must(['rm', '--force', ...containers])
   }
   const volumes = await inventory.volumes()
