@@ -1,5 +1,5 @@
 // The stages of `make release-check`, and the rotation of the suites that they do not run whole.
-import { containerd, faultSample, install, soak } from '../suites/guards.mjs'
+import { containerd, faultSample, install, sequences, soak } from '../suites/guards.mjs'
 import { suites } from '../suites/table.mjs'
 
 /**
@@ -41,6 +41,7 @@ export const stages = [
   // A new seed can find a difference that earlier releases have too. The rotation looks for those.
   part('short-differential', 'differential', 4, { MINUTES: '1', SEED: '7', SEEDS: '2' }),
   fromGuard('short-soak', soak),
+  fromGuard('short-sequences', sequences),
   { ...whole('conformance'), options: { PROCS: '8' } },
 ]
 

@@ -30,6 +30,7 @@ const fuzz = { suite: 'fuzz', options: { FUZZ_SECONDS: '5' }, minutes: 4 }
 
 // These are also stages of the release check.
 export const soak = { suite: 'soak', options: { MINUTES: '2' }, minutes: 3 }
+export const sequences = { suite: 'sequences', options: { CLUSTER: 'stacked,external,compact', SEED: '1', COUNT: '2' }, minutes: 7 }
 export const install = { suite: 'install', options: { TEST: 'npm 11' }, minutes: 5 }
 export const containerd = { suite: 'runtimes', options: { CONTAINERD: '2' }, minutes: 2 }
 export const faultSample = { suite: 'faults', options: { TEST: 'the sample of' }, minutes: 15 }
@@ -54,6 +55,7 @@ export const guards = {
   'src/storage/': [soak],
   'src/storage/embedded/': [soak, recovery('killed-processes')],
   'src/storage/etcd/': [soak, recovery('etcd-recovery')],
+  'src/storage/etcd/fence/': [recovery('etcd-recovery'), sequences],
   'src/client/': [recovery('init')],
   'src/client/informers/': [lab('five-hosts'), recovery('etcd-recovery')],
   'src/client/leader-election/': [lab('five-hosts'), recovery('endpoint')],
@@ -85,7 +87,7 @@ export const guards = {
   'src/dns/': [recovery('cluster-dns'), conformance('sig-network. DNS', 3), fuzz],
   'src/network/': [recovery('network-agent'), recovery('pod-network'), recovery('iptables-chains'), lab('ip-families')],
   'src/network/cni/': [recovery('pod-network'), whole('flannel')],
-  'src/lb/': [recovery('endpoint'), lab('five-hosts')],
+  'src/lb/': [recovery('endpoint'), lab('five-hosts'), sequences],
   'src/metrics-server/': [lab('ip-families')],
   'src/component-base/': [recovery('three-hosts')],
   'src/components/': [recovery('three-hosts'), recovery('init')],
@@ -95,7 +97,7 @@ export const guards = {
   'src/copy/': [rehearsals],
   'src/adm/': [recovery('init')],
   'src/adm/compact/': [docker('compact')],
-  'src/adm/etcd/': [recovery('etcd-recovery'), recovery('external-etcd'), interrupted('hosts')],
+  'src/adm/etcd/': [recovery('etcd-recovery'), recovery('external-etcd'), interrupted('hosts'), sequences],
   'src/adm/phases/': [recovery('init'), interrupted('hosts')],
   'src/adm/phases/reset/': [recovery('lifecycle'), interrupted('hosts')],
   'src/adm/phases/upgrade/': [lab('upgrade'), interrupted('hosts')],
@@ -121,13 +123,16 @@ export const guards = {
   'src/local/providers/hosts/user-mounts.ts': [lab('user-data'), docker('user-data')],
   'src/local/providers/processes/': [recovery('up-recovery'), recovery('killed-commands')],
   'src/local/providers/processes/node-process/upstream/': [distribution('local')],
+  'src/local/providers/processes/store/': [recovery('up-recovery'), recovery('killed-commands'), sequences],
   'src/local/providers/processes/upstream.ts': [distribution('local')],
+  'src/local/status/': [lab('contract'), sequences],
   'src/local/upstream/': [distribution('local')],
   'src/local/upstream/envtest/': [distribution('envtest')],
   'src/doctor/': [mutants],
   'src/doctor/bundle/': onlyCi,
   'src/doctor/host/': [faultSample],
   'src/doctor/host/control-plane/': [faults('control-plane')],
+  'src/doctor/host/control-plane/etcd/': [faults('control-plane'), sequences],
   'src/doctor/host/differences/': [faults('peers')],
   'src/doctor/host/network/': [faults('network')],
   'src/doctor/host/pki/': [faults('pki')],
@@ -194,6 +199,7 @@ export const guards = {
   'test/platforms/wine/': [wine],
   'test/stress/fuzz/': [fuzz],
   'test/stress/history/': [soak],
+  'test/stress/sequences/': [sequences],
   'test/upstream/conformance/': [whole('conformance')],
   'test/upstream/differential/': [differential],
   'test/upstream/distribution/': [whole('distribution')],

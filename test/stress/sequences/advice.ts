@@ -1,0 +1,33 @@
+/** Runs the commands that the doctor prints, as a user would paste them. */
+import type { Diagnosis } from '../../../src/doctor/diagnose.js'
+import type { Cluster } from './cluster.js'
+
+/** The suite runs as root, so it skips advice that could act on anything but its own cluster, or that waits for a user. */
+const confined =
+  /^(quorate (ssh |(up|start|stop|kill|resume|heal|node|etcd)\b(?!.*--(endpoints|data-dir)))|kubectl .*\b(delete|uncordon|rollout restart) )/
+const part = /'([^']*)'|"([^"$`\\]*)"|\\(.)|([\w@%+=:,./-])/g
+const word = new RegExp(`(?:${part.source})+`, 'g')
+
+/** Returns the words of a command, or undefined if it needs a shell or is not confined to the named cluster. */
+export function wordsOf(command: string, cluster: string): string[] | undefined {
+  if (!confined.test(command) || !/^ *$/.test(command.replaceAll(word, ''))) return undefined
+  const words = (command.match(word) ?? []).map((each) => each.replaceAll(part, '$1$2$3$4'))
+  // Without -c, `quorate etcd` looks for a member on this machine.
+  return words[1] === 'etcd' && !words.includes(cluster) ? undefined : words
+}
+
+/** Follows the advice for each failure up to its first command that fails. Returns the failures. */
+export async function followAdvice(cluster: Cluster, shouldRun: (words: readonly string[]) => boolean = () => true): Promise<string[]> {
+  const { stdout } = await cluster.run(['quorate', 'doctor', '-c', cluster.name, '-o', 'json'], { isQuiet: true })
+  const { causes = [] } = JSON.parse(stdout || '{}') as Partial<Diagnosis>
+  const failures = causes.filter(({ isRisk }) => !isRisk)
+  for (const { cause, advice, commands } of failures) {
+    cluster.note(`The doctor reports: ${cause}. ${advice}`)
+    for (const command of commands) {
+      const words = wordsOf(command, cluster.name)
+      if (!words || !shouldRun(words)) cluster.note(`Skipped: ${command}`)
+      else if ((await cluster.run(words)).code !== 0) break
+    }
+  }
+  return failures.map(({ cause }) => cause)
+}
