@@ -7,13 +7,16 @@ const confined =
   /^(quorate (ssh |(up|start|stop|kill|resume|heal|node|etcd)\b(?!.*--(endpoints|data-dir)))|kubectl .*\b(delete|uncordon|rollout restart) )/
 const part = /'([^']*)'|"([^"$`\\]*)"|\\(.)|([\w@%+=:,./-])/g
 const word = new RegExp(`(?:${part.source})+`, 'g')
+const simpleCommand = new RegExp(`(?:${part.source}| (?!&&))+`, 'g')
 
-/** Returns the words of a command, or undefined if it needs a shell or is not confined to the named cluster. */
-export function wordsOf(command: string, cluster: string): string[] | undefined {
-  if (!confined.test(command) || !/^ *$/.test(command.replaceAll(word, ''))) return undefined
-  const words = (command.match(word) ?? []).map((each) => each.replaceAll(part, '$1$2$3$4'))
+/** Returns the words of each command in "a && b". Returns none if the line needs a shell or is not confined to the named cluster. */
+export function commandsOf(advice: string, cluster: string): string[][] {
+  const line = advice.replace(/"\$\(mktemp ([\w.-]+)\)"/, '$1')
+  const texts = (line.match(simpleCommand) ?? []).map((text) => text.trim())
+  if (texts.join(' && ') !== line || !texts.every((text) => confined.test(text))) return []
+  const commands = texts.map((text) => (text.match(word) ?? []).map((each) => each.replaceAll(part, '$1$2$3$4')))
   // Without -c, `quorate etcd` looks for a member on this machine.
-  return words[1] === 'etcd' && !words.includes(cluster) ? undefined : words
+  return commands.every((words) => words[1] !== 'etcd' || words.includes(cluster)) ? commands : []
 }
 
 /** Follows the advice for each failure up to its first command that fails. Returns the failures. */
@@ -22,12 +25,9 @@ export async function followAdvice(cluster: Cluster, shouldRun: (words: readonly
   const { causes = [] } = JSON.parse(stdout || '{}') as Partial<Diagnosis>
   const failures = causes.filter(({ isRisk }) => !isRisk)
   for (const { cause, advice, commands } of failures) {
-    cluster.note(`The doctor reports: ${cause}. ${advice}`)
-    for (const command of commands) {
-      const words = wordsOf(command, cluster.name)
-      if (!words || !shouldRun(words)) cluster.note(`Skipped: ${command}`)
-      else if ((await cluster.run(words)).code !== 0) break
-    }
+    cluster.note([`The doctor reports: ${cause}. ${advice}`, ...commands].join('\n  '))
+    const runnable = commands.flatMap((line) => commandsOf(line, cluster.name)).filter(shouldRun)
+    for (const words of runnable) if ((await cluster.run(words)).code !== 0) break
   }
   return failures.map(({ cause }) => cause)
 }

@@ -126,10 +126,10 @@ export class Sequence {
     }
     if (verb.startsWith('restore') && this.#snapshot)
       rewinds.push({ kind: code === 0 ? 'restore' : 'failed restore', state: this.#snapshot, command })
-    // A recovery promises the data of the most recent survivor.
-    if (verb.startsWith('recover') && code === 0)
+    // A recovery promises the data of the most recent survivor. In a local cluster, it reads all members' disks and loses nothing.
+    if (verb.startsWith('recover') && code === 0 && this.#cluster.shape.isLab)
       rewinds.push({ kind: 'recover', state: { from: Math.max(0, ...syncTimes), to: from }, command })
-    if (/^(recover|restore)/.test(verb) && code === 0) this.#hasOldMembers = verb !== 'restore'
+    if (/^(recover|restore)/.test(verb) && code === 0) this.#hasOldMembers = verb.endsWith('-on')
     if (target === 'remove') this.#removed.push(node)
 
     const promisesApi = code === 0 && !hasFault && /^(up|restore|recover)/.test(verb)
