@@ -26,8 +26,13 @@ export async function followAdvice(cluster: Cluster, shouldRun: (words: readonly
   const failures = causes.filter(({ isRisk }) => !isRisk)
   for (const { cause, advice, commands } of failures) {
     cluster.note([`The doctor reports: ${cause}. ${advice}`, ...commands].join('\n  '))
-    const runnable = commands.flatMap((line) => commandsOf(line, cluster.name)).filter(shouldRun)
-    for (const words of runnable) if ((await cluster.run(words)).code !== 0) break
+    const runnable = commands.flatMap((line) => {
+      const [, optional] = /^\((.*) \|\| true\)$/.exec(line) ?? []
+      return commandsOf(optional ?? line, cluster.name)
+        .filter(shouldRun)
+        .map((words) => ({ words, mayFail: optional !== undefined }))
+    })
+    for (const { words, mayFail } of runnable) if ((await cluster.run(words)).code !== 0 && !mayFail) break
   }
   return failures.map(({ cause }) => cause)
 }

@@ -54,7 +54,7 @@ export class Cluster {
   }
 
   lab(): Lab {
-    return openLab({ ...localContext(), home: this.home }, this.name)
+    return openLab({ ...localContext(), home: this.home, launcher: { node: process.execPath, entry: this.#entry } }, this.name)
   }
 
   /** Runs `quorate` or `kubectl`. Throws a Violation if it hangs or crashes. */
