@@ -46,9 +46,11 @@ function mustSucceed({ step, before, isHindered }: Outcome): boolean {
   return before.problems.length === 0
 }
 
-function hasEffect({ step, before, after }: Outcome): boolean {
+function hasEffect({ step, before, after, isDiskFull }: Outcome): boolean {
   const [verb = '', target = '', node = ''] = step.split(' ')
   const isEvery = (wanted: Power): boolean => Object.values(after.power).every((power) => power === wanted)
+  // A member can start, and then exit at its next write.
+  if (isDiskFull && (verb === 'start' || verb === 'up')) return true
   // A simulated worker has no power of its own while its fleet is off.
   if (verb in powerAfter && target in after.power) return after.power[target] === powerAfter[verb] || after.power.fleet === 'off'
   if (verb === 'up' || verb === 'restore') return isEvery('on')

@@ -154,6 +154,7 @@ describe('a command', () => {
     ['start cp-1', 1, 'passes', { before: withOff(1), isHindered: true }],
     ['up', 0, 'passes', {}],
     ['up', 0, 'without its effect', { after: withOff(1) }],
+    ['up', 0, 'passes', { after: withOff(1), isDiskFull: true }],
     ['up', 1, 'nothing prevented it', { before: withOff(3) }],
     ['up', 1, 'passes', { isHindered: true }],
     ['down', 0, 'without its effect', { after: withOff(3) }],
