@@ -115,7 +115,7 @@ async function fillMemberDisk(cluster: Cluster, node: string): Promise<Undo> {
     await cluster.lab().host(node).must(['sh', '-ec', script])
     await cluster.must(['start', `kubelet/${node}`])
   }
-  // A sparse copy takes away the space that etcd has reserved for its log.
+  // A sparse copy releases the space that etcd has reserved for its log.
   await whileStopped(`cd /var/lib; mv etcd/member sequences-member
     mount -t tmpfs -o size=256m,mode=700 tmpfs etcd
     cp -a --sparse=always sequences-member etcd/member; rm -r sequences-member
