@@ -37,7 +37,8 @@ function mustSucceed({ step, before, isHindered }: Outcome): boolean {
   const [verb = '', target = ''] = step.split(' ')
   const power = before.power[target]
   if (verb === 'down' || verb === 'heal') return true
-  if (verb in powerAfter && power) return power !== 'off' || verb === 'stop' || (verb === 'start' && !isHindered)
+  if (verb === 'start' && power) return !isHindered
+  if (verb in powerAfter && power) return power !== 'off' || verb === 'stop'
   if (isHindered) return false
   if (verb === 'up' || verb === 'restore') return true
   if (verb === 'restore-on') return power === 'on'
@@ -53,7 +54,7 @@ function hasEffect({ step, before, after, isDiskFull }: Outcome): boolean {
   if (isDiskFull && (verb === 'start' || verb === 'up')) return true
   // A simulated worker has no power of its own while its fleet is off.
   if (verb in powerAfter && target in after.power) return after.power[target] === powerAfter[verb] || after.power.fleet === 'off'
-  if (verb === 'up' || verb === 'restore') return isEvery('on')
+  if (verb === 'up' || verb === 'restore') return isEvery('on') && after.replaced.length === 0
   if (verb === 'down') return isEvery('off')
   if (verb === 'partition') return after.isolated.includes(target)
   if (verb === 'heal') return after.isolated.length === 0

@@ -9,6 +9,8 @@ export interface State {
   readonly members: readonly string[]
   /** The members that answered a linearizable read, which proves that they had every earlier write. */
   readonly synced: readonly string[]
+  /** The members that still belong to a cluster that a restore or recovery has replaced. */
+  readonly replaced: readonly string[]
   /** The power of each node and process. */
   readonly power: Readonly<Record<string, Power>>
   readonly isolated: readonly string[]
@@ -31,6 +33,7 @@ export function stateOf({ apiAnswers, nodes, otherNodes = [], processes, compone
   for (const { name, paused } of [...processes, ...nodes]) if (paused) power[name] = 'paused'
   const isolated = names(nodes.filter(({ partition }) => partition !== undefined))
   const healthy = names(store.members.filter((member) => member.healthy)).filter((name) => synced.includes(name))
+  const replaced = names(store.members.filter((member) => member.replaced))
   const leaders = store.members.filter(({ leader }) => leader).length
   const problems = [
     ...Object.entries(power).flatMap(([name, value]) => (value === 'on' ? [] : `${name} is ${value}`)),
@@ -42,5 +45,5 @@ export function stateOf({ apiAnswers, nodes, otherNodes = [], processes, compone
     ...components.flatMap(({ name, node, ready }) => (ready || power[node] !== 'on' ? [] : `${name}/${node} is not ready`)),
     ...otherNodes.map(({ name }) => `the Node ${name} is left over`),
   ]
-  return { nodes: names(nodes), controlPlanes, members, synced, power, isolated, leftovers: names(otherNodes), problems }
+  return { nodes: names(nodes), controlPlanes, members, synced, replaced, power, isolated, leftovers: names(otherNodes), problems }
 }
