@@ -17,8 +17,8 @@ type Fault = (cluster: Cluster, state: State, node: string) => Promise<Undo | un
 const webhooks = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations'
 export const webhookPath = `${webhooks}/dead`
 const labWebhookPort = 9443
-/** Microseconds of CPU time in each period of 100 ms. */
-const scarceQuota = 10_000
+/** Microseconds of CPU time in each period of 100 ms. A host also runs the probes of `status` and the suite. */
+const scarceQuota = { process: 10_000, host: 20_000 }
 
 export const faults: Readonly<Record<string, Fault>> = {
   'drop-in': (cluster, _, node) => dropPackets(cluster, [node], 'input', `ip saddr { ${peersOf(cluster, node)} }`),
@@ -128,14 +128,14 @@ async function starveHost(cluster: Cluster, node: string): Promise<Undo> {
     if (cluster.shape.kind === 'docker') await must('docker', ['update', `--cpu-quota=${quota}`, `quorate-${cluster.name}-${node}`])
     else setQuota(new Cgroups(cluster.paths.node(node)), quota)
   }
-  await limit(scarceQuota)
+  await limit(scarceQuota.host)
   return () => limit(-1)
 }
 
 async function starveProcess(cluster: Cluster, name: string): Promise<Undo> {
   const cgroups = new Cgroups(cluster.paths.node(name))
   cgroups.create()
-  const group = setQuota(cgroups, scarceQuota)
+  const group = setQuota(cgroups, scarceQuota.process)
   if (!group) throw new Error('Cannot limit the CPU time of a process: this machine has no CPU cgroup controller.')
   const { pid } = JSON.parse(readFileSync(cluster.paths.record(name), 'utf8')) as { pid: number }
   const children = (await run('ps', ['-o', 'pid=', '--ppid', String(pid)])).stdout.match(/\d+/g) ?? []
