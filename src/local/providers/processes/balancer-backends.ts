@@ -18,6 +18,10 @@ export function markBalancerOutdated(cluster: ProcessCluster): void {
   if (cluster.processes.running(balancerProcess)) writeFileAtomically(markOf(cluster), '')
 }
 
+export function isBalancerStopped(cluster: ProcessCluster): boolean {
+  return !cluster.processes.running(balancerProcess) && !existsSync(markOf(cluster))
+}
+
 export function clearBalancerMark(cluster: ProcessCluster): void {
   remove(markOf(cluster))
 }

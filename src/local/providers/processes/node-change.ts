@@ -19,7 +19,7 @@ import { entriesOf } from '../../home/entries.js'
 import { checkNoMounts } from '../../home/foreign-files.js'
 import { clusterPaths } from '../../home/paths.js'
 import type { StartedProcess } from '../../home/process-table.js'
-import { clearBalancerMark, markBalancerOutdated, restartOutdatedBalancer } from './balancer-backends.js'
+import { clearBalancerMark, isBalancerStopped, markBalancerOutdated, restartOutdatedBalancer } from './balancer-backends.js'
 import { createAdminConfigs, readClusterPki } from './certificates/credentials.js'
 import { checkCas, dueCertificates } from './certificates/renewal.js'
 import { namePrefix, plannedControlPlane, plannedWorker, writeControlPlane } from './create.js'
@@ -178,6 +178,10 @@ export async function removeNode(context: LocalContext, name: string, node: stri
     const controlPlane = state.controlPlanes.find((each) => each.name === node)
     if (controlPlane) checkRemoval(state, controlPlane)
     checkApiNotPaused(cluster, node)
+    if (isBalancerStopped(cluster) && state.controlPlanes.some((each) => processes.running(each.name)))
+      throw new QuorateError('NotRunning', `cannot remove ${node}: deleting its Node object needs the load balancer, which is stopped`, {
+        remedy: `Run \`${commandOn(name, `start ${balancerProcess}`)}\` first.`,
+      })
     checkNoMounts(paths.node(node))
     const others = <T extends { readonly name: string }>(all: readonly T[]) => all.filter((each) => each.name !== node)
     const after = { ...cluster, state: { ...state, controlPlanes: others(state.controlPlanes), workers: others(state.workers) } }

@@ -39,6 +39,14 @@ describe.skipIf(process.platform === 'win32')('pausing', () => {
     rmSync(context.home, { recursive: true })
   })
 
+  it('removes no node from a running cluster whose load balancer is stopped', async () => {
+    run('cp-1')
+    await expect(removeNode(context, 'dev', 'worker-1')).rejects.toThrow('needs the load balancer')
+    await down(context, 'dev')
+    await removeNode(context, 'dev', 'worker-1')
+    expect(simulated()).toEqual(['worker-2'])
+  })
+
   it('takes a worker out of the fleet until it resumes, and does not change cluster.json', async () => {
     run('fleet')
     const state = readFileSync(cluster.paths.state, 'utf8')
