@@ -1,10 +1,14 @@
 /** Describes the other side of each comparison, which every benchmark records in the column "Upstream". */
 import { type KindRow, kindRows, oneNodeTargets } from '../kind/rows.js'
+import { standing } from '../outages/rule.js'
+import type { Rounds } from './format.js'
 
 export interface Peer {
   readonly heading: string
   /** The required ratio to this peer, by the name of the figure. */
   readonly targets?: ReadonlyMap<string, number>
+  /** Compares the rounds in a word, which replaces the ratio where a figure can be zero. */
+  readonly standing?: (rounds: Rounds, peer: Rounds) => string
 }
 
 const kindTargets = new Map(Object.entries(oneNodeTargets).map(([key, target]) => [kindRows[key as KindRow][0], target]))
@@ -12,6 +16,7 @@ const kindTargets = new Map(Object.entries(oneNodeTargets).map(([key, target]) =
 const peers: Readonly<Record<string, Peer>> = {
   kind: { heading: 'kind', targets: kindTargets },
   'kind-ha': { heading: 'kind' },
+  outages: { heading: 'Upstream', standing },
 }
 
 export function peerOf(benchmark: string): Peer {

@@ -54,9 +54,12 @@ export function figureTable(run: Run, peer: Peer): string {
   type Column = readonly [heading: string, cell: (figure: Figure, name: string) => string]
   const figures = Object.entries(run.figures)
   const titleOf = (heading: string): string => (heading === 'Upstream' ? peer.heading : label(heading))
+  const { standing } = peer
   const all: Column[] = [
     ...columnHeadings(run).map((heading): Column => [titleOf(heading), ({ columns, unit }) => formatCell(columns[heading], unit)]),
-    ['Ratio', (figure) => ratioOf(figure, 'Quorate')?.toFixed(1) ?? ''],
+    standing
+      ? ['Result', ({ columns: { Quorate, Upstream } }) => (Quorate && Upstream ? standing(Quorate, Upstream) : '')]
+      : ['Ratio', (figure) => ratioOf(figure, 'Quorate')?.toFixed(1) ?? ''],
     ["Release's ratio", (figure) => ratioOf(figure, 'Release')?.toFixed(1) ?? ''],
     ['Required ratio', (figure, name) => formatTarget(figure, peer.targets?.get(name))],
     ['Requirement', ({ limit, unit }) => (limit ? withUnit(label(limit), unit) : '')],
