@@ -73,7 +73,6 @@ export async function startBalancer(lab: Lab, host: Host): Promise<void> {
   await host.write(checkFile, checkScript, 0o700)
   await host.write('/etc/keepalived/keepalived.conf', keepalivedConfig(virtualIpOf(lab.state), host.name === preferredHolder))
   await host.write('/etc/haproxy/haproxy.cfg', haproxyConfig(lab.hosts()))
-  await host.must(['systemctl', 'unmask', 'haproxy', 'keepalived'])
   await host.must(['systemctl', 'enable', '--now', 'haproxy', 'keepalived'])
 }
 

@@ -58,12 +58,26 @@ it('publishes a comparison with kind that misses a target, and says which', () =
   expect(page).toContain('| Idle memory | 250 MiB | 500 MiB | 2.0 | 2 (met) |')
 })
 
+it('publishes outages with a result instead of a ratio, because they can be zero', () => {
+  const figures = {
+    reads: { unit: 's', columns: { Quorate: [0], Upstream: [0] } },
+    writes: { unit: 's', columns: { Quorate: [3], Upstream: [0] } },
+  }
+
+  expect(publish(copy, 'outages', { ...valid, run: { ...run, figures }, status: missedStatus })).toEqual([])
+
+  expect(contents(copy)[2]).toContain('| Reads | 0 s | 0 s | Level |\n| Writes | 3 s | 0 s | Behind |')
+})
+
 it.each<[string, Partial<Attempt>]>([
   ['did not finish', { status: 1 }],
   ['did not finish', { status: null }],
   ['differs from the commit', { isCommitted: false }],
   ['PODS is set', { env: { PODS: '10' } }],
   ['UPSTREAM is set', { env: { UPSTREAM: 'none' } }],
+  ['SIDE is set', { env: { SIDE: 'quorate' } }],
+  ['SCENARIO is set', { env: { SCENARIO: 'killed' } }],
+  ['FAULT_SECONDS is set', { env: { FAULT_SECONDS: '60' } }],
   ['Node.js 24, not 20.20.2', { run: { ...run, node: '20.20.2' } }],
   ['ROUNDS is less than 3', { run: { ...run, settings: { ROUNDS: 1 } } }],
   ['"Upstream" was not measured', { run: runWith({ Quorate: [1], Release: [1] }) }],
