@@ -10,6 +10,8 @@ import type { VirtualIpOptions } from '../../lb/virtual-ip/virtual-ip.js'
 
 /** An API server takes two seconds to report that etcd does not respond. */
 const timeoutMs = 4_000
+/** A connection within the host cannot go stale, so it can wait for a server that is short of CPU time. */
+const ownTimeoutMs = 30_000
 
 interface CheckOptions {
   readonly address: string
@@ -36,7 +38,7 @@ export function healthChecks(
       known.get(server) ??
       new Readiness({
         clock: deps.clock,
-        timeoutMs: scaled(timeoutMs),
+        timeoutMs: scaled(hostPort === own ? ownTimeoutMs : timeoutMs),
         connect: (as) =>
           accessTransport(
             { ...(as === 'user' ? access : { headers: {}, insecureSkipVerify: false }), server, ca, serverName },

@@ -80,6 +80,7 @@ export class Probe {
   readonly #background: Background
   #latest: Health = 'silent'
   #latestAtMs = Number.NEGATIVE_INFINITY
+  #tookMs = 0
   /** When a check last found the server ready. */
   readyAtMs = Number.NEGATIVE_INFINITY
 
@@ -91,12 +92,14 @@ export class Probe {
 
   async health(times: Times): Promise<Health> {
     await this.#background.run(async () => {
+      const startedAtMs = this.#clock.monotonic()
       this.#latest = await this.#check()
       this.#latestAtMs = this.#clock.monotonic()
+      this.#tookMs = this.#latestAtMs - startedAtMs
       if (this.#latest === 'ready') this.readyAtMs = this.#latestAtMs
     }, times.responseMs)
-    // A server without etcd takes seconds to fail each check, so that result must last longer.
-    const validMs = this.#latest === 'ready' ? times.freshMs : times.lifetimeMs
+    // A result must last until the next one, which takes seconds on a busy host or without etcd.
+    const validMs = this.#tookMs + (this.#latest === 'ready' ? times.freshMs : times.lifetimeMs)
     return this.#clock.monotonic() - this.#latestAtMs <= validMs ? this.#latest : 'silent'
   }
 }

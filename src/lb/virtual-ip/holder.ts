@@ -19,6 +19,7 @@ export class Holder {
   readonly #sinceMs: number
   #renewedAtMs = 0
   #lifetimeMs = 0
+  #lateAtMs = Number.NEGATIVE_INFINITY
   #heard: { readonly firstAtMs: number; readonly lastAtMs: number } | undefined
 
   /** `displaced` is the MAC address of the previous holder, if that host still has the address. */
@@ -32,7 +33,7 @@ export class Holder {
   /** Holds the address. The caller removes it afterward. An `inherited` address was left on this host by an earlier process. */
   async untilYielded({ inherited }: { inherited: boolean }): Promise<Yielded> {
     const { address, clock, logger, signal } = this.#node
-    await this.#renew(this.#node.times)
+    await this.#renew(this.#node.times.lifetimeMs)
     if (!inherited) await address.announce()
     await address.listen()
     logger.info('Acquired the virtual IP')
@@ -40,12 +41,11 @@ export class Holder {
       const times = this.#times()
       const nextAtMs = clock.monotonic() + clock.roughly(times.retryPeriodMs)
       const view = await this.#observe(times)
-      if (clock.monotonic() - this.#renewedAtMs >= this.#lifetimeMs)
-        return { reason: 'the address expired while this node was stalled', hasSuccessor: false }
       const reason = reasonToYield(view, this.#node.times)
       if (reason) return { reason, hasSuccessor: view.rival !== undefined }
-      const isDue = clock.monotonic() - this.#renewedAtMs >= times.refreshMs || times.lifetimeMs !== this.#lifetimeMs
-      if (isDue) await this.#renew(times)
+      const lifetimeMs = this.#lifetimeFor(times)
+      const isDue = clock.monotonic() - this.#renewedAtMs >= times.refreshMs || lifetimeMs !== this.#lifetimeMs
+      if (isDue) await this.#renew(lifetimeMs)
       // Clients follow the latest announcement, so a contested holder repeats it without delay.
       if ((isDue || this.#isNew() || view.rival) && mayAnnounce(view)) await address.announce()
       await clock.sleep(Math.max(0, nextAtMs - clock.monotonic()), signal)
@@ -61,7 +61,15 @@ export class Holder {
     return this.#node.isAlone() && !this.#isNew() && !this.#heard ? timesOf(times, aloneSlowdown) : times
   }
 
-  async #renew({ lifetimeMs }: Times): Promise<void> {
+  /** A late renewal shows that the host is short of CPU time. The address must then outlast the next, longer delay. */
+  #lifetimeFor({ lifetimeMs }: Times): number {
+    const { clock, times } = this.#node
+    if (clock.monotonic() - this.#renewedAtMs > this.#lifetimeMs / 2) this.#lateAtMs = clock.monotonic()
+    const longMs = times.lifetimeMs * aloneSlowdown
+    return clock.monotonic() - this.#lateAtMs < 2 * longMs ? longMs : lifetimeMs
+  }
+
+  async #renew(lifetimeMs: number): Promise<void> {
     const { address, clock, signal } = this.#node
     signal.throwIfAborted()
     await address.hold(Math.ceil(lifetimeMs / 1000))
@@ -70,12 +78,21 @@ export class Holder {
   }
 
   async #observe(times: Times): Promise<HolderView> {
-    const { lease } = this.#node
+    const { clock, lease } = this.#node
     await lease.claim(times)
     const hasLease = lease.isOwn(times)
     const own = hasLease ? 'ready' : await this.#node.own.health(times)
     const peers = own === 'ready' ? 'silent' : await this.#node.peers.health(times)
-    return { own, peers, hasLease, steadyMs: this.#steadyMs(own), rival: await this.#rival(), otherLeaseMs: lease.otherForMs(times) }
+    const hasExpired = clock.monotonic() - this.#renewedAtMs >= this.#lifetimeMs
+    return {
+      own,
+      peers,
+      hasLease,
+      hasExpired,
+      steadyMs: this.#steadyMs(own),
+      rival: await this.#rival(),
+      otherLeaseMs: lease.otherForMs(times),
+    }
   }
 
   async #rival(): Promise<Rival | undefined> {

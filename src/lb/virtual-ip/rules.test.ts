@@ -29,6 +29,9 @@ const rival = { forMs: 8_000, winsTie: true, wasDisplaced: false }
 it.each<[Partial<HolderView>, boolean]>([
   [{}, false],
   [{ own: 'fenced' }, true],
+  [{ hasExpired: true, own: 'silent' }, false],
+  [{ hasExpired: true, otherLeaseMs: 0 }, true],
+  [{ hasExpired: true, rival: { ...rival, winsTie: false } }, true],
   [{ otherLeaseMs: 2_999 }, false],
   [{ otherLeaseMs: 3_000 }, true],
   [{ otherLeaseMs: 0, rival: { ...rival, winsTie: false } }, true],
@@ -46,7 +49,15 @@ it.each<[Partial<HolderView>, boolean]>([
   [{ own: 'silent', peers: 'unready', steadyMs: 7_999 }, false],
   [{ own: 'silent', peers: 'unready', steadyMs: 8_000 }, true],
 ])('a holder with %j yields: %s', (view, yields) => {
-  const usual = { own: 'ready', peers: 'silent', steadyMs: 0, rival: undefined, hasLease: false, otherLeaseMs: undefined } as const
+  const usual = {
+    own: 'ready',
+    peers: 'silent',
+    steadyMs: 0,
+    rival: undefined,
+    hasLease: false,
+    hasExpired: false,
+    otherLeaseMs: undefined,
+  } as const
   expect(reasonToYield({ ...usual, ...view }, times) !== undefined).toBe(yields)
 })
 

@@ -46,6 +46,8 @@ export interface HolderView {
   /** How long `own` has been unchanged. */
   readonly steadyMs: number
   readonly rival: Rival | undefined
+  /** Whether the kernel removed the address while this node was stalled. */
+  readonly hasExpired: boolean
   /** Whether this node is renewing the Lease. */
   readonly hasLease: boolean
   /** How long another node has been renewing the Lease, if one is. */
@@ -56,6 +58,7 @@ export interface HolderView {
 export function reasonToYield(view: HolderView, times: Times): string | undefined {
   const { own, peers, steadyMs, rival, otherLeaseMs } = view
   if (own === 'fenced') return 'this node belongs to an etcd cluster that was replaced'
+  if (view.hasExpired && (rival || otherLeaseMs !== undefined)) return 'another node took over while this one was stalled'
   if (otherLeaseMs !== undefined && (rival || otherLeaseMs >= times.leaseDurationMs)) return 'another node holds the Lease'
   if (own === 'ready') return rival && losesTie(rival, view, times) ? 'another host also holds the address' : undefined
   if (rival) return "another host holds the address, and this node's API server is not ready"

@@ -14,7 +14,7 @@ let link: SimulatedLink
 beforeEach(async () => {
   clock = new VirtualClock()
   api = await testApiServer(clock)
-  link = new SimulatedLink(clock, api.transport, Number(process.env.S ?? 1))
+  link = new SimulatedLink(clock, api.transport, 1)
 })
 afterEach(async () => {
   for (const host of link.hosts) await link.kill(host)
@@ -70,6 +70,13 @@ describe.each(cases)('with $writes writes, the virtual IP of host $name', ({ wri
   it('stays on a busy host', async () => {
     link.latencyMs = 2_000
     await stays(first)
+  })
+
+  it('stays on a host whose delays grow beyond the lifetime of the address', async () => {
+    for (const stallMs of [4_500, 15_000]) {
+      link.stallMs = stallMs
+      await stays(first)
+    }
   })
 
   it('moves when the host dies, and does not return with it', async () => {

@@ -26,6 +26,8 @@ export class SimulatedLink {
   writes: 'working' | 'rejected' | 'slow' = 'working'
   /** The time that a ready API server needs for a health check. */
   latencyMs = 5
+  /** The delay of each of the holder's decisions, as on a host that is short of CPU time. */
+  stallMs = 0
   /** The host in the clients' ARP caches, and the number of times that it changed. */
   announced: SimulatedHost | undefined
   moves = 0
@@ -109,6 +111,7 @@ export class SimulatedLink {
         for (const peer of this.#neighbors(host)) peer.heard ??= host.name
       },
       heard: async () => {
+        if (this.stallMs > 0) await this.#clock.sleep(this.stallMs)
         const { heard } = host
         host.heard = undefined
         return heard
