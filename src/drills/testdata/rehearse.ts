@@ -29,6 +29,7 @@ const unsupported = () => {
 const apiOnly: Partial<LocalCluster> = {
   capabilities: capabilitiesOf.sim,
   state: {} as LocalCluster['state'],
+  store: { kind: 'embedded' } as LocalCluster['store'],
   nodes: [],
   controlPlanes: [], workers: ['node-1', 'node-2'], processes: [],
   node: unsupported, isOn: async () => true, kill: unsupported, start: unsupported, status: unsupported,
