@@ -9,7 +9,7 @@ import type { ClusterAccess } from '../client/kubeconfig/read-kubeconfig.js'
 import { notAfterMsOf } from '../pki/signing-requests.js'
 import type { Advice, Check, Finding } from './check.js'
 import type { Hosts } from './host/host.js'
-import { adminCredentialsSubject, type Subject, servedCertificateSubject } from './subject.js'
+import { adminCredentialsSubject, processSubject, type Subject, servedCertificateSubject } from './subject.js'
 import { clipped } from './text.js'
 
 export interface Connection extends Omit<ClusterAccess, 'headers'> {
@@ -31,9 +31,25 @@ export const connection: Check<Connection> = {
   },
   async run(access) {
     const { evidence, because = access.behind, ...problem } = await findProblem(access)
-    return [{ ...problem, evidence: [evidence], about: [{ kind: 'APIServer', namespace: '', name: access.server }], because }]
+    return [{ ...problem, evidence: [evidence], about: [endpointSubject(access.server)], because }]
   },
 }
+
+/** Reports the endpoint of a stopped or paused load balancer without a connection, which would hang on a paused one. */
+export const stoppedEndpoint: Check<Pick<Connection, 'server'>> = {
+  ...connection,
+  run: async ({ server }) => [
+    {
+      cause: `clients cannot reach the API at ${new URL(server).host}`,
+      about: [endpointSubject(server)],
+      because: [processSubject('load balancer')],
+      evidence: ['the load balancer at that address is down'],
+      remedy: 'Start the load balancer.',
+    },
+  ],
+}
+
+const endpointSubject = (server: string): Subject => ({ kind: 'APIServer', namespace: '', name: server })
 
 /** The errors with which an API server itself may respond to GET /api. */
 const apiServerErrors = new Set([401, 403, 429, 500, 503, 504])

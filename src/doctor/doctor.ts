@@ -10,7 +10,7 @@ import { isForbidden, listEssentials, nothingReadable } from './api-access.js'
 import type { Check, Found } from './check.js'
 import { checks } from './checks/checks.js'
 import { type LocalAccess, viewCluster } from './cluster-view.js'
-import { connection, isFromApiServer, notAnApiServer } from './connection.js'
+import { connection, isFromApiServer, notAnApiServer, stoppedEndpoint } from './connection.js'
 import { withContext } from './context/context.js'
 import { type Analysis, analyze, type Diagnosis, type Examination, examine } from './diagnose.js'
 import { hostChecks } from './host/checks.js'
@@ -150,10 +150,11 @@ async function examineByApi(
   if (options.namespace !== undefined) await assertNamespace(cluster, options.namespace)
   const [examination, young] = await Promise.all([examine(checks, cluster), youngObjects(cluster)])
   const result = await withContext(cluster, { ...examination, young })
-  const loss =
-    (hosts.fallback && !isBalancerDown(hosts)) || (await isLost())
-      ? (await unreachable()).found.map((finding): Found => ({ ...finding, isClusterWide: true }))
-      : []
+  const endpointProblems = async (): Promise<readonly Found[]> => {
+    if (hosts.fallback && isBalancerDown(hosts)) return (await examine([stoppedEndpoint], access)).found
+    return hosts.fallback || (await isLost()) ? (await unreachable()).found : []
+  }
+  const loss = (await endpointProblems()).map((finding): Found => ({ ...finding, isClusterWide: true }))
   return {
     ...result,
     found: [...loss, ...result.found],

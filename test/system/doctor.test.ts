@@ -44,6 +44,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate doctor (skipped without kubectl)'
     await cluster.quorate('start', 'lb')
     expect(during).toMatchObject({ checked, fallback: { node: expect.stringMatching(/^cp-/) }, code: 1 })
     expect(during.causes[0]?.cause).toBe("the cluster's load balancer is down")
+    expect(during.causes[0]?.leadsTo).toEqual([expect.stringContaining('clients cannot reach the API')])
   }, 60_000)
 
   it('names the fault of an application, with exit code 1', async () => {
