@@ -210,6 +210,13 @@ function lifecycleTests(fixture: Fixture, { hosts }: Capabilities): void {
     if (hosts) expect(await fixture.cluster.node(fixture.worker).shell(`cat ${nodeFiles}`)).toBe('kept\nkept\n')
   })
 
+  it('starts a worker that is off', async () => {
+    const { cluster, worker } = fixture
+    await cluster.kill(worker)
+    await fixture.up()
+    expect(await fixture.nodeStatus(worker)).toMatchObject({ machine: 'on', ready: true })
+  })
+
   it('is deleted with its files, its kubeconfig context and its listener', async () => {
     const { cluster, context } = fixture
     const { server } = await cluster.status()

@@ -108,17 +108,23 @@ function componentHasNoPower({ state, paths }: ProcessCluster, { component, node
   })
 }
 
-async function setWorkerPower(cluster: ProcessCluster, { name, on }: { name: string; on: boolean }): Promise<string> {
-  const wasOff = cluster.state.workers.some((worker) => worker.name === name && worker.stopped)
+/** Saves the power of simulated workers, and returns the new state. The fleet follows it after `writeFleetNodes`. */
+export function saveWorkerPower(cluster: ProcessCluster, names: readonly string[], on: boolean): ClusterState {
   const state: ClusterState = {
     ...cluster.state,
     workers: cluster.state.workers.map((worker) => {
-      if (worker.name !== name) return worker
+      if (!names.includes(worker.name)) return worker
       const { stopped: _, ...rest } = worker
       return on ? rest : { ...rest, stopped: true }
     }),
   }
   writeState(cluster.paths, state)
+  return state
+}
+
+async function setWorkerPower(cluster: ProcessCluster, { name, on }: { name: string; on: boolean }): Promise<string> {
+  const wasOff = cluster.state.workers.some((worker) => worker.name === name && worker.stopped)
+  const state = saveWorkerPower(cluster, [name], on)
   resumeIfPaused({ ...cluster, state }, { kind: 'worker', name })
   writeFleetNodes({ ...cluster, state })
   if (!on && wasOff) return `${name} is already stopped.`

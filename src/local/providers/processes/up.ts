@@ -27,6 +27,7 @@ import { writeFleetNodes } from './fleet-nodes.js'
 import { startMissing } from './launch.js'
 import { resumeAll } from './pause.js'
 import { finishMove, securePorts } from './port-move.js'
+import { saveWorkerPower } from './power.js'
 import { serves } from './probes.js'
 import { connectAsSuperAdmin, findProcessCluster, openProcessCluster, type ProcessCluster } from './process-cluster.js'
 import { processNames } from './process-specs.js'
@@ -110,8 +111,9 @@ async function prepare(context: LocalContext, options: UpOptions, claims: BlockC
   if (existing.state.etcdRelease) await obtainEtcd(context, existing.state.etcdRelease, options)
   const resumed = resumeAll(existing)
   if (resumed.length > 0) progress.done(`Resumed ${resumed.join(', ')}`)
-  await finishInterrupted(context, existing, progress)
-  const secured = await securePorts(context, existing, Boolean(options.apiPort))
+  const powered = powerOnWorkers(existing, progress)
+  await finishInterrupted(context, powered, progress)
+  const secured = await securePorts(context, powered, Boolean(options.apiPort))
   if (secured.claim) claims.push(secured.claim)
   const { cluster, messages } = await finishMove(context, secured.cluster)
   for (const message of messages) progress.done(message)
@@ -120,6 +122,13 @@ async function prepare(context: LocalContext, options: UpOptions, claims: BlockC
   for (const warning of warnings) progress.done(`Warning: ${warning}`)
   restrictKubeletClients(cluster, context.clock.now())
   return { cluster, created: false, ownsDirectory: false, hasMoved: messages.length > 0, renewed, warnings }
+}
+
+function powerOnWorkers(cluster: ProcessCluster, progress: Progress): ProcessCluster {
+  const names = cluster.state.workers.flatMap(({ name, stopped }) => (stopped ? name : []))
+  if (names.length === 0) return cluster
+  progress.done(`Started ${names.join(', ')}`)
+  return { ...cluster, state: saveWorkerPower(cluster, names, true) }
 }
 
 /** Makes the processes and files agree with cluster.json after a command was killed. */
