@@ -34,6 +34,12 @@ async function untilEtcd(context: DrillContext, what: string, holds: (state: Etc
   return state as EtcdClusterState
 }
 
+const quotasOf = ({ members }: EtcdClusterState): string =>
+  members
+    .map(({ quotaBytes }) => quotaBytes)
+    .toSorted((a = 0, b = 0) => a - b)
+    .join()
+
 const sizesOf = ({ members }: EtcdClusterState): number[] => members.map(({ dbSizeBytes = 0 }) => dbSizeBytes)
 
 /** Grows every member's database beyond the quota before it applies, so that a disarmed alarm returns with the next write. */
@@ -71,11 +77,16 @@ export const stocktake: Drill = {
   isClusterWide: true,
   unfit: ({ store }) => (store.kind === 'stacked' ? undefined : 'it needs stacked etcd'),
   async inject(context) {
-    const before = await untilEtcd(context, 'have healthy etcd members without alarms', ({ alarms }) => alarms.length === 0)
+    const before = await untilEtcd(
+      context,
+      'have healthy etcd members without alarms',
+      ({ alarms, members }) => alarms.length === 0 && members.every(({ quotaBytes }) => quotaBytes),
+    )
     const quota = Math.max(...sizesOf(before)) + headroomBytes
     await createOrders(context)
     await fillWithHistory(context, quota)
     context.notes.set('quota', String(quota))
+    context.notes.set('quotas before', quotasOf(before))
     const withQuota = withFlags(`--quota-backend-bytes=${quota}`)
     for (const node of context.cluster.controlPlanes)
       writeFileAtomically(manifestOf(context, node, 'etcd'), withQuota(saveManifest(context, node, 'etcd')))
@@ -96,17 +107,16 @@ export const stocktake: Drill = {
   },
   async undo(context) {
     const { cluster, notes } = context
-    const quota = notes.get('quota')
-    if (quota !== undefined) {
+    const quotas = notes.get('quotas before')
+    if (quotas !== undefined) {
       for (const node of cluster.controlPlanes) {
         const original = notes.get(`${node}/etcd`)
         if (original !== undefined) writeFileAtomically(manifestOf(context, node, 'etcd'), original)
         await cluster.start(node)
       }
-      await untilEtcd(context, 'restart etcd', ({ members }) =>
-        members.every(({ quotaBytes }) => quotaBytes && quotaBytes !== Number(quota)),
-      )
-      await disarm(cluster.store.access())
+      // The user may have set another quota, so only the original one shows that a member has restarted.
+      const { alarms } = await untilEtcd(context, 'restart etcd', (state) => quotasOf(state) === quotas)
+      if (alarms.length > 0) await disarm(cluster.store.access())
     }
     await removeOrders(context)
   },
