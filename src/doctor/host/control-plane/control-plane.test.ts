@@ -282,6 +282,16 @@ test('a member that runs a cluster of its own rejoins only if it is known to hav
   expect(await causesOn(...cluster(own))).toMatchObject([{ cause: expect.stringContaining('split into 2 clusters'), commands: [] }])
 })
 
+test('a failed join is not taken for a restore', async () => {
+  const members = [memberOf(1), memberOf(2), { ID: '5', peerURLs: memberOf(3).peerURLs, isLearner: true }]
+  const joining = controlPlane(3, { down: 'etcd', log: 'discovery failed: incompatible with current running cluster' })
+  const causes = await causesOn(controlPlane(1, { members }), controlPlane(2, { members }), joining)
+  expect(causes.map(({ cause }) => cause)).toEqual([
+    expect.stringContaining('incompatible with current running cluster'),
+    expect.stringContaining('has never started'),
+  ])
+})
+
 describe('after a restore on cp-3', () => {
   const own = { members: [{ ...memberOf(3), ID: '9' }], status: { header: { cluster_id: '8', member_id: '9' }, leader: '9' } }
   const restored = controlPlane(3, { ...own, ...stored('a', '1') })

@@ -15,7 +15,9 @@ export async function outsiderFindings(hosts: Hosts, roster: Roster): Promise<re
   const { outsiders, split } = roster
   if (outsiders.some(({ standing }) => standing === 'rival')) return [undecidedSplit(roster)]
   const strays = outsiders.filter(({ standing }) => standing === 'stray')
-  const unlisted = outsiders.filter((place) => place.standing === 'removed' || (!place.standing && mayHaveData(place)))
+  const unlisted = outsiders.filter(
+    (place) => place.standing === 'removed' || (!place.standing && mayHaveData(place) && !isFailedJoin(roster, place)),
+  )
   const old = [
     ...outsiders.filter(({ standing }) => standing === 'replaced'),
     ...(unlisted.length > 0 && !hosts.storeAnswers && (await isEstablished(roster)) ? unlisted : []),
@@ -29,6 +31,13 @@ export async function outsiderFindings(hosts: Hosts, roster: Roster): Promise<re
 
 /** A host that is visible without etcd's manifest has been reset, or has not joined yet. */
 const mayHaveData = ({ host, instance }: Place): boolean => host !== undefined && (instance !== undefined || !host.view)
+
+/** A host whose member was added but never started has a problem of its own, unless a recovery explains why it left. */
+function isFailedJoin(roster: Roster, place: Place): boolean {
+  const wasRecovered = roster.members.some(({ answer }) => answer?.lineage?.recovery)
+  const hasOldCluster = roster.outsiders.some(({ standing }) => standing === 'replaced')
+  return !wasRecovered && !hasOldCluster && unfinishedRejoin(roster, place) !== undefined
+}
 
 /** A first member that has lost its data also lists only itself. The other hosts then have the only data, and must not give it up. */
 async function isEstablished({ members }: Roster): Promise<boolean> {
