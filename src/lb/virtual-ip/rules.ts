@@ -24,8 +24,10 @@ export function shouldTake({ own, steadyMs, isVacant, holder, quietMs, trustsSuc
   if (own !== 'ready') return false
   if (isVacant) return quietMs >= times.freshMs
   if (trustsSuccessor && holder === 'silent') return false
+  // A busy holder can be silent or unready for a moment, but does not refuse connections.
+  const patienceMs = holder === 'down' ? times.freshMs : times.leaseDurationMs
   // When etcd regains its quorum, the API servers recover at slightly different moments. That is no reason to move the address.
-  return quietMs >= times.leaseDurationMs && steadyMs >= times.retryPeriodMs
+  return quietMs >= patienceMs && steadyMs >= times.retryPeriodMs
 }
 
 /** Another host that has just announced the address. */
