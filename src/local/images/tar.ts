@@ -12,9 +12,11 @@ export const blockSize = 512
 /** The size of the header's fields for a path and for a link's target. */
 const nameBytesMax = 100
 
-/** Returns a ustar archive. A path that ends with a slash is a directory. */
+/** Returns a ustar archive. A path that ends with a slash is a directory. Throws if a path has "..", which a host's tar would follow. */
 export function tar(files: readonly ImageFile[]): Uint8Array {
   const parts = files.flatMap((file) => {
+    if (file.path.split('/').includes('..'))
+      throw new RangeError(`cannot write a tar archive: the path ${JSON.stringify(file.path)} contains ".."`)
     const bytes = Buffer.from(file.content ?? '')
     return [tarHeader(file, bytes.length), bytes, tarPadding(bytes.length)]
   })

@@ -10,16 +10,19 @@ export const stateDirectory = '/var/lib/quorate-lab'
 const allMounts = `${stateDirectory}/mounts`
 const readOnlyMounts = `${stateDirectory}/read-only-mounts`
 
-/** The start of a script that gets such an archive on its standard input. In a writable mount, it only adds the missing files. */
+/**
+ * The start of a script that gets such an archive on its standard input. In a writable mount, it only adds the missing files. Without -P,
+ * GNU tar puts an empty file in the place of each absolute link until the archive ends, which a starting service would take for its program.
+ */
 export const unpackFiles = `umask 022
 if [ -e ${allMounts} ]; then
   archive=$(mktemp ${stateDirectory}/files-XXXXXX)
   cat > "$archive"
-  tar -x -m -f "$archive" -C / --anchored --no-wildcards --exclude-from=${allMounts}
-  tar -x -m -f "$archive" -C / --anchored --no-wildcards --exclude-from=${readOnlyMounts} --skip-old-files
+  tar -x -m -P -f "$archive" -C / --anchored --no-wildcards --exclude-from=${allMounts}
+  tar -x -m -P -f "$archive" -C / --anchored --no-wildcards --exclude-from=${readOnlyMounts} --skip-old-files
   rm "$archive"
 else
-  tar -x -m -f - -C /
+  tar -x -m -P -f - -C /
 fi`
 
 /** A shell function that succeeds if a path leads into one of the user's mounts. */
