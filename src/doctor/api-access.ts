@@ -5,7 +5,7 @@ import type { Check, Finding } from './check.js'
 import { apiHealth, failedReadinessChecks, isEtcdCheck } from './checks/control-plane/api-health.js'
 import type { ClusterView } from './cluster-view.js'
 import { throttlingRemedy } from './reads/failed-reads.js'
-import type { Subject } from './subject.js'
+import { endpointSubject, type Subject } from './subject.js'
 import { clipped } from './text.js'
 
 /** A list request that failed. */
@@ -56,7 +56,7 @@ export const nothingReadable: Check<FailingServer> = {
   ...apiHealth,
   async run({ server, cluster, failures, behind }) {
     const { host } = new URL(server)
-    const about = [{ kind: 'APIServer', namespace: '', name: server }]
+    const about = [endpointSubject(server)]
     const evidence = failures.map(failureText)
     if (failures.every(isForbidden)) return [{ ...denied(host), about, evidence }]
     const isThrottled = failures.every(({ error }) => error instanceof StatusError && error.code === 429)

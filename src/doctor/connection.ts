@@ -9,7 +9,7 @@ import type { ClusterAccess } from '../client/kubeconfig/read-kubeconfig.js'
 import { notAfterMsOf } from '../pki/signing-requests.js'
 import type { Advice, Check, Finding } from './check.js'
 import type { Hosts } from './host/host.js'
-import { adminCredentialsSubject, processSubject, type Subject, servedCertificateSubject } from './subject.js'
+import { adminCredentialsSubject, endpointSubject, processSubject, type Subject, servedCertificateSubject } from './subject.js'
 import { clipped } from './text.js'
 
 export interface Connection extends Omit<ClusterAccess, 'headers'> {
@@ -48,8 +48,6 @@ export const stoppedEndpoint: Check<Pick<Connection, 'server'>> = {
     },
   ],
 }
-
-const endpointSubject = (server: string): Subject => ({ kind: 'APIServer', namespace: '', name: server })
 
 /** The errors with which an API server itself may respond to GET /api. */
 const apiServerErrors = new Set([401, 403, 429, 500, 503, 504])

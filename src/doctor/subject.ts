@@ -115,3 +115,6 @@ const foundations: ReadonlySet<string> = new Set([
 
 /** Returns whether the subject is cluster infrastructure, such as a host, a control plane component or DNS. */
 export const isInfrastructure = ({ kind, namespace }: Subject): boolean => foundations.has(kind) || namespace === 'kube-system'
+
+/** Returns the subject that stands for the API at the server URL of a kubeconfig. */
+export const endpointSubject = (server: string): Subject => ({ kind: 'APIServer', namespace: '', name: server })
