@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { minutesOf } from './suites/durations.mjs'
+import { changedFiles } from './suites/git-files.mjs'
 import { neededRuns, totalMinutes } from './suites/needed.mjs'
 import { publish } from './suites/records.mjs'
 import { ensureRequirements } from './suites/requirements.mjs'
@@ -82,14 +83,7 @@ function list() {
 
 /** Prints the long tests for the changes since the branch left `base`, including uncommitted changes and new files. */
 function needed(base = 'main') {
-  const files = [
-    ['diff', '-z', '--name-only', '--no-renames', '--merge-base', '--end-of-options', base, '--'],
-    ['ls-files', '-z', '--others', '--exclude-standard'],
-  ].flatMap((args) => {
-    const { status, stdout, stderr, error } = spawnSync('git', args, { cwd: root, encoding: 'utf8' })
-    if (status !== 0) throw new Error(`Cannot compare with "${base}": ${error?.message ?? stderr.trim()}. Set BASE to a branch or commit.`)
-    return stdout.split('\0')
-  })
+  const files = changedFiles(base)
   console.log('make test test-system')
   const runs = neededRuns(files)
   for (const { command, minutes, isMeasured } of runs) console.log(`${command} # ${minutes} min${isMeasured ? '' : ', estimated'}`)

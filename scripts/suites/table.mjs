@@ -353,6 +353,14 @@ const longSuites = [
     targets: ['setup', 'test/stress/fuzz/fuzzer/node_modules/.installed'],
     steps: [{ program: 'test/stress/fuzz/run.mjs' }],
   },
+  {
+    name: 'mutation',
+    summary: 'The share of planted one-line bugs that the unit tests catch',
+    minutes: 30,
+    options: { MUTATE: 'src/pki', BASE: 'main', JOBS: '2' },
+    targets: ['setup', 'test/stress/mutation/stryker/node_modules/.installed'],
+    steps: [{ program: 'test/stress/mutation/run.mjs' }],
+  },
 ]
 
 const systemTestsInSource = [

@@ -9,16 +9,24 @@ import { sourceImportMeta } from '../source-import-meta.mjs'
 const external = ['vitest', 'vite', 'esbuild', 'lmdb', 'oxc-parser', 'playwright-core', 'typescript', '@grpc/proto-loader']
 
 /**
- * Returns the function that removes the bundle.
  * @param {import('vitest/node').TestProject} project
  * @returns {Promise<(() => void) | undefined>}
  */
 export async function setup(project) {
-  const { config, projects, state } = project.vitest
+  const { config, state } = project.vitest
   // Both need Vite's graph of modules.
-  if (config.watch || config.coverage.enabled) return undefined
+  return config.watch || config.coverage.enabled ? undefined : bundleTests(project, state.getPaths())
+}
 
-  const files = new Set([...projects.flatMap((each) => each.config.setupFiles), ...state.getPaths()])
+/**
+ * Returns the function that removes the bundle.
+ * @param {import('vitest/node').TestProject} project
+ * @param {readonly string[]} testFiles
+ * @returns {Promise<() => void>}
+ */
+export async function bundleTests(project, testFiles) {
+  const { config, projects } = project.vitest
+  const files = new Set([...projects.flatMap((each) => each.config.setupFiles), ...testFiles])
   // esbuild evaluates a module, and those that it imports, only when its import() is called.
   const loaders = [...files].map((file) => JSON.stringify(file)).map((file) => `${file}: () => import(${file})`)
   mkdirSync(join(config.root, '.vitest'), { recursive: true })

@@ -1,0 +1,8 @@
+// Vitest's global setup under Stryker. It runs once for all mutants, so the bundle must have every test file that one of them could select.
+import { bundleTests } from '../../../scripts/vitest/bundle-tests.mjs'
+
+/** @param {import('vitest/node').TestProject} project */
+export async function setup(project) {
+  const { testFiles } = await project.globTestFiles()
+  return bundleTests(project, testFiles)
+}
