@@ -26,6 +26,11 @@ const pollMs = 200
 const endTimeoutMs = 20_000
 const startTimeoutMs = 120_000
 
+/** Returns a machine that starts each printed line with the command's name, as kubeadm does with its phases. */
+export function withTag(machine: MemberMachine, tag: string): MemberMachine {
+  return { ...machine, print: (line) => machine.print(`[${tag}] ${line}`) }
+}
+
 /** Reads a member's name, URLs and data directory from the flags that kubeadm sets. Throws QuorateError EtcdUnknown if one is missing. */
 export function memberSettings({ flag }: OwnMember): { name: string; peerUrl: string; clientUrl: string; dataDir: string } {
   const required = (name: string) => {

@@ -7,7 +7,7 @@ import { QuorateError } from '../../base/errors.js'
 import { rejoinCommand, type Replacement } from '../../storage/etcd/fence/records.js'
 import { restoreTool } from '../../storage/etcd/snapshot/restore-tool.js'
 import { storedClientUrls } from '../../storage/etcd/snapshot/snapshot-file.js'
-import { type MemberMachine, memberSettings } from './member-machine.js'
+import { type MemberMachine, memberSettings, withTag } from './member-machine.js'
 import { commitData, stageData, startWithNewData, unfinishedNote, withStaging } from './replace-data.js'
 import { saveNewest } from './survivor-snapshot.js'
 import { assertQuorumLost, type Contacts, contactMembers, knownUrls, replacementFor, type Survivors } from './survivors.js'
@@ -35,19 +35,20 @@ export function hostSurvivors({ member, files, survey }: Pick<MemberMachine, 'me
 }
 
 /** Throws QuorateError ClusterAlive, before it changes anything, if it finds a quorum. `afterStart` is the last step. */
-export async function recoverCluster(machine: MemberMachine, options: RecoverOptions, afterStart?: () => Promise<void>): Promise<Recovery> {
+export async function recoverCluster(host: MemberMachine, options: RecoverOptions, afterStart?: () => Promise<void>): Promise<Recovery> {
+  const machine = withTag(host, 'recover')
   const recovery = (await interruptedRecovery(machine)) ?? (await replaceWithNewest(machine, options))
   if (!options.dryRun) await startWithNewData(machine, { afterStart })
   return recovery
 }
 
 async function replaceWithNewest(machine: MemberMachine, { dryRun }: RecoverOptions): Promise<Recovery> {
-  const report = (line: string): void => machine.print(`[recover] ${line}`)
+  const { print } = machine
   const survivors = hostSurvivors(machine)
   const urls = knownUrls(survivors)
-  report('Checking that no etcd member has quorum')
+  print('Checking that no etcd member has quorum')
   const contacts = await checkQuorumLost(machine, urls)
-  for (const { error } of contacts.unreached) report(`No response from ${error}`)
+  for (const { error } of contacts.unreached) print(`No response from ${error}`)
   // A dry run must report a missing tool too.
   restoreTool()
   const { clientUrl } = memberSettings(machine.member)
@@ -57,8 +58,8 @@ async function replaceWithNewest(machine: MemberMachine, { dryRun }: RecoverOpti
     .toSorted()
   return withStaging(machine, async (dir) => {
     const file = join(dir, 'survivor.db')
-    report('Reading the data of the survivors')
-    const { member, revision, replacement } = await saveNewest(file, survivors, contacts, report)
+    print('Reading the data of the survivors')
+    const { member, revision, replacement } = await saveNewest(file, survivors, contacts, print)
     if (replacement) throw alreadyRecovered(replacement)
     const recovery: Recovery = { member, revision, toRejoin, resumed: false }
     if (dryRun) return recovery
@@ -79,7 +80,7 @@ async function interruptedRecovery(machine: MemberMachine): Promise<Recovery | u
   const recovery = JSON.parse(note) as Recovery
   // While this member was stopped, the others may have regained quorum or been recovered.
   if ((await contactMembers([clientUrl], survey)).reached.length === 0) await checkQuorumLost(machine, recovery.toRejoin)
-  print('[recover] Found an interrupted recovery. Writes made since then are kept')
+  print('Found an interrupted recovery. Writes made since then are kept')
   return { ...recovery, resumed: true }
 }
 

@@ -82,7 +82,7 @@ export async function commitData(machine: MemberMachine, note: string): Promise<
 async function swap(machine: MemberMachine): Promise<void> {
   const { print, files, service } = machine
   const dataDir = files.locate(inDataDir(machine))
-  print('[restore] Stopping the etcd member and any control plane components on this host')
+  print('Stopping the etcd member and any control plane components on this host')
   await stopMember(machine)
   // If the host reboots between the two renames, etcd must not start an empty cluster.
   setMemberFlags(machine, { 'initial-cluster-state': 'existing' })
@@ -97,7 +97,7 @@ async function swap(machine: MemberMachine): Promise<void> {
     })
   }
   syncDirectory(dataDir)
-  if (aside.path) print(`[restore] Moved the previous etcd data to ${aside.path}`)
+  if (aside.path) print(`Moved the previous etcd data to ${aside.path}`)
 }
 
 /** Starts the member with the new data, runs `afterStart`, and removes the note. */
@@ -108,7 +108,7 @@ export async function startWithNewData(
   if (isHalfSwapped(machine)) await swap(machine)
   machine.files.remove(inDataDir(machine, stagingDir))
   try {
-    machine.print('[restore] Starting the etcd member')
+    machine.print('Starting the etcd member')
     await startMember(machine)
     await recordReplacedCluster(machine, snapshot)
     await afterStart?.()
@@ -129,7 +129,7 @@ async function recordReplacedCluster(machine: MemberMachine, snapshot: string | 
   const databases = [...previous.map((name) => files.locate(inDataDir(machine, name, 'snap/db'))), ...(snapshot ? [snapshot] : [])]
   await recordRecovery({ url: memberSettings(member).clientUrl, tls: survey.access.tls, clock, databases }).catch((error: unknown) =>
     print(
-      `[restore] WARNING: cannot record which cluster was replaced: ${messageOf(error)}. Start the old members one at a time, and let each rejoin`,
+      `WARNING: cannot record which cluster was replaced: ${messageOf(error)}. Start the old members one at a time, and let each rejoin`,
     ),
   )
 }

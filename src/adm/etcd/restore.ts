@@ -8,7 +8,7 @@ import { QuorateError } from '../../base/errors.js'
 import { assertSnapshotOf, readSnapshot, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
 import { clusterStateOf, type EtcdClusterState, hexId } from './cluster-state.js'
-import { type MemberMachine, memberSettings } from './member-machine.js'
+import { type MemberMachine, memberSettings, withTag } from './member-machine.js'
 import { retryUntilTimeout } from './membership.js'
 import { changeMembers } from './operations.js'
 import { commitData, stageData, startWithNewData, unfinishedNote, withStaging } from './replace-data.js'
@@ -30,23 +30,22 @@ export interface RestoreOptions {
  * last step of the restore. If an interrupted run has already replaced the data, this one keeps that data, which may have new writes.
  */
 export async function restoreCluster(
-  machine: MemberMachine,
+  host: MemberMachine,
   options: RestoreOptions,
   afterStart?: () => Promise<void>,
 ): Promise<SnapshotInfo> {
+  const machine = withTag(host, 'restore')
   const { print, member } = machine
   const info = readSnapshot(options.file, options)
   assertSnapshotOf('etcd', info, options.file)
   const { dataDir } = memberSettings(member)
   const digest = await digestOf(options.file)
   if (unfinishedNote(machine) === digest)
-    print(
-      '[restore] Resuming an interrupted restore of this snapshot. Writes made since then are kept. To discard them, restore again with --force',
-    )
+    print('Resuming an interrupted restore of this snapshot. Writes made since then are kept. To discard them, restore again with --force')
   else
     await withStaging(machine, async () => {
       await checkQuorum(machine, options, info)
-      print(`[restore] Restoring revision ${info.revision} to ${dataDir}`)
+      print(`Restoring revision ${info.revision} to ${dataDir}`)
       await stageData(machine, options.file, info.revision)
       // Unpacking takes time, in which the cluster can regain quorum.
       const running = await checkQuorum(machine, options, info)
@@ -86,7 +85,7 @@ async function removeOthers({ survey, member, print, clock }: MemberMachine, sta
   await changeMembers(survey, async (members, known) => {
     const others = known.filter(({ peerUrls }) => !peerUrls.includes(peerUrl))
     for (const { id, name } of others.toSorted((a, b) => Number(lives(a)) - Number(lives(b)))) {
-      print(`[restore] Removing ${name || 'an unstarted member'} from the current etcd cluster to stop it`)
+      print(`Removing ${name || 'an unstarted member'} from the current etcd cluster to stop it`)
       // The removed member may be the one that handles the request, so the response can be lost.
       const remove = async () => ((await members.list()).some((each) => each.id === id) ? members.remove(id) : undefined)
       await retryUntilTimeout(remove, clock, removalTimeoutMs)

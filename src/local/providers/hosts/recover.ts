@@ -70,7 +70,7 @@ async function recoverOn(lab: Lab, host: Host, flags: readonly string[], progres
   const argv = inTurn('quorate', ['etcd', 'recover', '--output=json', ...flags])
   const { code, stdout, stderr } = await host.exec(argv, { timeoutMs: commandTimeoutMs })
   const lines = stderr.trim().split('\n')
-  for (const line of lines) if (line.startsWith('[restore]')) progress?.done(`${host.name}: ${line}`)
+  for (const line of lines) if (line.startsWith('[recover]')) progress?.done(`${host.name}: ${line}`)
   if (code === 0) return JSON.parse(stdout) as Recovery
   const last = lines.at(-1) ?? ''
   if (!last.startsWith('{"error":'))
