@@ -71,6 +71,8 @@ const isOne = (pattern: string, value: string): boolean => pattern === '*' || pa
 /** Returns true if the user matches both `user` and `group`, where set. A policy with neither matches no user. */
 function isSubject({ user, group }: Policy, { name, groups }: UserInfo): boolean {
   if (user === '' && group === '') return false
+  // As upstream, a wildcard leaves out anonymous requests.
+  if ((user === '*' || group === '*') && !groups.includes('system:authenticated')) return false
   return (user === '' || isOne(user, name)) && (group === '' || group === '*' || groups.includes(group))
 }
 
