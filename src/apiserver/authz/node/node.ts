@@ -1,3 +1,4 @@
+import { keyOf } from '../../../api/object.js'
 import type { PersistentVolume, Pod } from '../../../api/types/core-v1.js'
 import type { PolicyRule } from '../../../api/types/rbac-v1.js'
 import type { ResourceSlice } from '../../../api/types/resource-v1.js'
@@ -40,18 +41,17 @@ export function nodeAuthorizer(access: ServerAccess, nodeRules: readonly PolicyR
     }),
     volumes.onChange((key, volume) => references.setVolume(key, volume)),
   ]
-  for (const pod of pods.list()) references.setPod(`${pod.metadata.namespace ?? ''}/${pod.metadata.name ?? ''}`, pod)
-  for (const volume of volumes.list()) references.setVolume(volume.metadata.name ?? '', volume)
+  for (const pod of pods.list()) references.setPod(keyOf(pod), pod)
+  for (const volume of volumes.list()) references.setVolume(keyOf(volume), volume)
 
   const compiled = nodeRules.map(compileRule)
-  const byRules = (asked: Attributes): Decision =>
-    compiled.some((rule) => ruleAllows(rule, asked)) ? allow : { outcome: 'no opinion', reason: '' }
+  const byRules = (asked: Attributes): Decision => (compiled.some((rule) => ruleAllows(rule, asked)) ? allow : noOpinion(''))
   const rules = rulesOf({ references, pods, attachments, slices, certificateRequests, byRules })
   return {
     name: 'Node',
     authorize(asked) {
       const node = nodeNameOf(asked.user)
-      if (node === undefined) return { outcome: 'no opinion', reason: '' }
+      if (node === undefined) return noOpinion('')
       if (node === '') return noOpinion(`unknown node for user ${JSON.stringify(asked.user.name)}`)
       const of = asked.resource
       const rule = of && rules.get(of.group ? `${of.resource}.${of.group}` : of.resource)
@@ -92,11 +92,11 @@ interface RuleDeps {
 }
 
 const reading = new Set(['get', 'list', 'watch'])
-const noRelation = (node: string, what: string) => noOpinion(`no relationship found between node '${node}' and this object${what}`)
+const noRelation = (node: string) => noOpinion(`no relationship found between node '${node}' and this object`)
 
 function rulesOf({ references, pods, attachments, slices, certificateRequests, byRules }: RuleDeps): ReadonlyMap<string, Rule> {
   const used = (resource: ReferencedResource) => (node: string, of: Resource) =>
-    references.uses(node, resource, `${of.namespace}/${of.name}`) ? allow : noRelation(node, '')
+    references.uses(node, resource, `${of.namespace}/${of.name}`) ? allow : noRelation(node)
   const whole =
     (verbs: ReadonlySet<string>, check: (node: string, of: Resource) => Decision): Rule =>
     (node, asked, of) => {
@@ -115,14 +115,14 @@ function rulesOf({ references, pods, attachments, slices, certificateRequests, b
       'persistentvolumeclaims',
       (node, asked, of) => {
         if (of.subresource !== 'status') return claim(node, asked, of)
-        if (!['get', 'update', 'patch'].includes(asked.verb)) return noOpinion('can only get/update/patch this type')
+        if (!['update', 'patch'].includes(asked.verb)) return noOpinion('can only get/update/patch this type')
         return of.name === '' ? noOpinion('No Object name found') : used('persistentvolumeclaims')(node, of)
       },
     ],
-    ['persistentvolumes', whole(get, (node, of) => (references.usesVolume(node, of.name) ? allow : noRelation(node, '')))],
+    ['persistentvolumes', whole(get, (node, of) => (references.usesVolume(node, of.name) ? allow : noRelation(node)))],
     [
       'volumeattachments.storage.k8s.io',
-      whole(get, (node, of) => (attachments.get(of.name)?.spec?.nodeName === node ? allow : noRelation(node, ''))),
+      whole(get, (node, of) => (attachments.get(of.name)?.spec?.nodeName === node ? allow : noRelation(node))),
     ],
     [
       'serviceaccounts',
@@ -167,7 +167,7 @@ const ownSlices =
     // A create request has the node name in its body, which NodeRestriction checks.
     if (asked.verb === 'create') return allow
     if (['get', 'update', 'patch', 'delete'].includes(asked.verb))
-      return slices.get(of.name)?.spec?.nodeName === node ? allow : noRelation(node, '')
+      return slices.get(of.name)?.spec?.nodeName === node ? allow : noRelation(node)
     if (!['list', 'watch', 'deletecollection'].includes(asked.verb))
       return noOpinion(
         'only the following verbs are allowed for a ResourceSlice: create, delete, deletecollection, get, list, patch, update, watch',
@@ -183,7 +183,7 @@ const ownCertificateRequests =
     if (of.subresource !== '') return noOpinion('nodes may not access the status subresource of PodCertificateRequests')
     // NodeRestriction checks the body of a new request.
     if (verb === 'create') return allow
-    if (verb === 'get') return requests.get(`${of.namespace}/${of.name}`)?.spec.nodeName === node ? allow : noRelation(node, '')
+    if (verb === 'get') return requests.get(`${of.namespace}/${of.name}`)?.spec.nodeName === node ? allow : noRelation(node)
     if (!reading.has(verb)) return noOpinion(`nodes may not ${verb} podcertificaterequests`)
     return requiresFieldValue(of.fieldSelector, 'spec.nodeName', node)
       ? allow
@@ -191,18 +191,17 @@ const ownCertificateRequests =
   }
 
 function ownNode(node: string, asked: Attributes, of: Resource, byRules: (asked: Attributes) => Decision): Decision {
-  const own = of.name === node
-  if (reading.has(asked.verb) && of.subresource === '' && !own && !requiresFieldValue(of.fieldSelector, 'metadata.name', node))
+  // A list or watch that selects one name has that name in its attributes.
+  if (reading.has(asked.verb) && of.subresource === '' && of.name !== node)
     return noOpinion(`node '${node}' cannot read ${of.name === '' ? 'all nodes' : `'${of.name}'`}, only its own Node object`)
-  // A node can read its own kubelet API.
-  if (own && asked.verb === 'get' && ['configz', 'healthz', 'log', 'metrics', 'pods', 'stats'].includes(of.subresource)) return allow
   return byRules(asked)
 }
 
 function ownPod(node: string, asked: Attributes, of: Resource, pods: RuleDeps['pods'], byRules: (asked: Attributes) => Decision): Decision {
   if (of.subresource !== '' || !reading.has(asked.verb)) return byRules(asked)
-  if (asked.verb === 'get') return pods.get(`${of.namespace}/${of.name}`)?.spec?.nodeName === node ? allow : noRelation(node, '')
-  if (requiresFieldValue(of.fieldSelector, 'spec.nodeName', node)) return allow
-  const named = of.name !== '' && pods.get(`${of.namespace}/${of.name}`)?.spec?.nodeName === node
-  return named ? allow : noOpinion(`can only list/watch pods with spec.nodeName field selector`)
+  if (pods.get(`${of.namespace}/${of.name}`)?.spec?.nodeName === node) return allow
+  if (asked.verb === 'get') return noRelation(node)
+  return requiresFieldValue(of.fieldSelector, 'spec.nodeName', node)
+    ? allow
+    : noOpinion(`can only list/watch pods with spec.nodeName field selector`)
 }

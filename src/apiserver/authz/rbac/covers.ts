@@ -44,8 +44,8 @@ export function* missingPermissions(
     }
 }
 
-function has(values: readonly string[] | undefined, value: string): boolean {
-  return values !== undefined && (values.includes('*') || values.includes(value))
+function has(values: readonly string[], value: string): boolean {
+  return values.includes('*') || values.includes(value)
 }
 
 /** "*" covers everything, "*" + "/scale" every resource's scale; a resource does not cover its subresources. */

@@ -1,3 +1,4 @@
+import { keyOf } from '../../../api/object.js'
 import type { ClusterRole, PolicyRule, Role, RoleRef } from '../../../api/types/rbac-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { ServerAccess } from '../../access.js'
@@ -30,7 +31,7 @@ export function rbacAuthorizer(access: ServerAccess): RbacAuthorizer {
   // One index holds both kinds: a cluster role binding's key has no slash and namespace ''.
   const stops = [roleBindings, clusterRoleBindings].map((lister) => {
     const stop = lister.onChange((key, binding) => index.set(key, binding))
-    for (const binding of lister.list()) index.set(keyOfBinding(binding), binding)
+    for (const binding of lister.list()) index.set(keyOf(binding), binding)
     return stop
   })
 
@@ -81,11 +82,6 @@ export function rbacAuthorizer(access: ServerAccess): RbacAuthorizer {
   }
 }
 
-function keyOfBinding(binding: Binding): string {
-  const { namespace, name = '' } = binding.metadata
-  return namespace ? `${namespace}/${name}` : name
-}
-
 /** Describes the binding that allowed a request, for the audit log and access reviews. */
 function allowedBy(binding: Binding, { user }: Attributes): string {
   const { namespace, name } = binding.metadata
@@ -102,7 +98,7 @@ function allowedBy(binding: Binding, { user }: Attributes): string {
 }
 
 /** Rules in the form of SelfSubjectRulesReview. */
-export function ruleSet(rules: readonly PolicyRule[]): RuleSet {
+function ruleSet(rules: readonly PolicyRule[]): RuleSet {
   return {
     resourceRules: rules
       .filter((rule) => (rule.resources?.length ?? 0) > 0)

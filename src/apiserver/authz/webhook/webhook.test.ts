@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { CelError } from '../../../api/cel/values.js'
 import { VirtualClock } from '../../../base/virtual-clock.js'
 import type { Attributes, Decision } from '../authorizer.js'
 import { unionAuthorizers } from '../union.js'
@@ -75,9 +76,65 @@ describe('an authorization webhook', () => {
     expect(sent).toHaveLength(2)
   })
 
-  it('may deny, or have no opinion', async () => {
-    expect(await webhook(() => ({ allowed: false, denied: true, reason: 'no' })).ask()).toEqual({ outcome: 'deny', reason: 'no' })
-    expect(await webhook(() => ({ allowed: false })).ask()).toEqual({ outcome: 'no opinion', reason: '' })
+  it.each([
+    [{ allowed: true }, { outcome: 'allow', reason: '' }, 1_000],
+    [{ allowed: false }, { outcome: 'no opinion', reason: '' }, 100],
+    [{ allowed: false, denied: true, reason: 'no' }, { outcome: 'deny', reason: 'no' }, 100],
+    [{ allowed: true, denied: true }, { outcome: 'deny', reason: '', error: expect.any(String) }, 100],
+  ])('turns the status %j into %j, for %i ms', async (status, decision, ms) => {
+    const results = []
+    const { ask, clock } = webhook(() => status, { evaluated: (result) => results.push(result) })
+    expect(await ask()).toEqual(decision)
+    await clock.advance(ms - 1)
+    expect(await ask()).toEqual(decision)
+    expect(results).toEqual(['success'])
+    await clock.advance(1)
+    await ask()
+    expect(results).toHaveLength(2)
+  })
+
+  it.each([
+    ['another user', { ...asked, user: { name: 'joe', groups: ['dev'] } }, {}],
+    ['a TTL of zero', asked, { authorizedMs: 0 }],
+    ['a long request', { ...asked, verb: 'x'.repeat(10_000) }, {}, true],
+  ])('is called again for %s', async (_, request, options, isRepeated = false) => {
+    const { ask, sent } = webhook(() => ({ allowed: true }), options)
+    await ask(isRepeated ? request : asked)
+    await ask(request)
+    expect(sent).toHaveLength(2)
+  })
+
+  it.each([
+    [['dev'], { group: ['dev'] }],
+    [[], {}],
+  ])('receives the groups %j under their older name in v1beta1', async (groups, expected) => {
+    const { ask, sent } = webhook(() => ({ allowed: true }), { version: 'v1beta1' })
+    await ask({ user: { name: 'jane', groups }, verb: 'get', path: '/' })
+    expect(sent[0].spec).toStrictEqual({ user: 'jane', nonResourceAttributes: { path: '/', verb: 'get' }, ...expected })
+  })
+
+  it.each([
+    [[true, new CelError('first'), new CelError('second')], 'Deny', { outcome: 'deny', reason: '', error: 'first' }],
+    [[new CelError('first')], 'NoOpinion', { outcome: 'no opinion', reason: '' }],
+    [[new CelError('first'), false], 'Deny', { outcome: 'no opinion', reason: '' }],
+  ])('is not called if its conditions give %j under the policy %s', async (values, failurePolicy, decision) => {
+    const { ask, sent } = webhook(() => ({ allowed: true }), { conditions: values.map((value) => () => value), failurePolicy })
+    expect(await ask()).toEqual(decision)
+    expect(sent).toEqual([])
+  })
+
+  it('is retried with growing delays if its response has no status', async () => {
+    const [times, results] = [[], []]
+    const { ask, clock } = webhook(() => void times.push(clock.monotonic()), { evaluated: (result) => results.push(result) })
+    const [decision] = await Promise.all([ask(), clock.advance(5_000)])
+    expect(decision).toMatchObject({ outcome: 'no opinion', error: expect.stringContaining('no status') })
+    expect(times.map((ms) => Math.floor(ms - times[0]))).toEqual([0, 500, 1_250, 2_375, 4_062])
+    expect(results).toEqual(['error'])
+  })
+
+  it('cannot list the rules of a user', () => {
+    const { authorizer } = webhook(() => ({ allowed: true }))
+    expect(authorizer.rulesFor(asked.user, '')).toMatchObject({ resourceRules: [], nonResourceRules: [], incomplete: true })
   })
 
   it('is called only if all conditions match, and applies failurePolicy to a condition error', async () => {
