@@ -6,11 +6,10 @@
  * sequence number is written as the mark of the other file, so that recovery notices when acknowledged entries are missing. That write is
  * not synced: it survives a process crash, and after a power failure the mark is at worst too low.
  */
-import { closeSync, fdatasync, fdatasyncSync, fstatSync, fsyncSync, ftruncateSync, openSync, write, writeSync } from 'node:fs'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
 import type { Clock } from '../../base/clock.js'
 import { logNames } from './data-files.js'
+import { type DiskFile, openDiskFile } from './disk-file.js'
 import { entriesAt, fillMark, markAt, markBytes, frameEntry, tagOf } from './format/log-file.js'
 
 /**
@@ -21,9 +20,6 @@ import { entriesAt, fillMark, markAt, markBytes, frameEntry, tagOf } from './for
 const quickSyncMs = 1
 const latestShare = 0.2
 
-const writeByThread = promisify(write)
-const syncByThread = promisify(fdatasync)
-
 export interface LogOptions {
   readonly storeId: string
   /** The last sequence number in use. `checkpoint` and `release` must cover it before the first `append`. */
@@ -32,6 +28,7 @@ export interface LogOptions {
   readonly fileBytes?: number
   /** If false, a host failure loses the writes that the kernel has not flushed. A process crash loses nothing. */
   readonly syncs?: boolean
+  readonly open?: (path: string) => DiskFile
 }
 
 export class WriteAheadLog {
@@ -48,16 +45,16 @@ export class WriteAheadLog {
   #released = 0
 
   /** Opens existing, verified files. */
-  constructor(dir: string, clock: Clock, { storeId, sequence, fileBytes = 4 * 2 ** 20, syncs = true }: LogOptions) {
+  constructor(dir: string, clock: Clock, { storeId, sequence, fileBytes = 4 * 2 ** 20, syncs = true, open = openDiskFile }: LogOptions) {
     this.#clock = clock
     this.#fileBytes = fileBytes
     this.#syncs = syncs
     this.#tag = tagOf(storeId)
     this.#sequence = sequence
     this.#durable = sequence
-    const open = (name: string) => ({ descriptor: openSync(join(dir, name), 'r+'), at: entriesAt, last: 0, isAllocated: !syncs })
-    this.#current = open(logNames[0])
-    this.#other = open(logNames[1])
+    const fileOf = (name: string): LogFile => ({ disk: open(join(dir, name)), at: entriesAt, last: 0, isAllocated: !syncs })
+    this.#current = fileOf(logNames[0])
+    this.#other = fileOf(logNames[1])
   }
 
   /** Number of the last entry that was written. */
@@ -69,9 +66,9 @@ export class WriteAheadLog {
   async checkpoint(): Promise<void> {
     const [current, other] = [this.#current, this.#other]
     const sequence = this.#durable
-    if (!this.#syncs) await Promise.all([syncByThread(current.descriptor), syncByThread(other.descriptor)])
+    if (!this.#syncs) await Promise.all([current.disk.syncByThread(), other.disk.syncByThread()])
     this.#writeMark(sequence)
-    await syncByThread(other.descriptor)
+    await other.disk.syncByThread()
   }
 
   /** Everything up to `sequence` is in the database and may be written over. */
@@ -88,8 +85,8 @@ export class WriteAheadLog {
 
   /** Returns the disk space of files that have outgrown their size and hold only released entries. */
   shrink(): void {
-    for (const { descriptor, last } of [this.#current, this.#other])
-      if (last <= this.#released && fstatSync(descriptor).size > this.#fileBytes) ftruncateSync(descriptor, this.#fileBytes)
+    for (const { disk, last } of [this.#current, this.#other])
+      if (last <= this.#released && disk.size() > this.#fileBytes) disk.truncate(this.#fileBytes)
   }
 
   /**
@@ -101,25 +98,25 @@ export class WriteAheadLog {
     const file = this.#current
     if (!file.isAllocated) allocate(file, this.#fileBytes)
     frameEntry(entry, this.#tag, ++this.#sequence)
-    const { at, descriptor } = file
+    const { at, disk } = file
     file.at += entry.length
     file.last = this.#sequence
     if (!this.#syncs) {
-      writeWhole(descriptor, entry, at)
+      writeWhole(disk, entry, at)
       this.#durable = this.#sequence
       return undefined
     }
     const startedAtMs = this.#clock.monotonic()
-    if (!lone || this.#usualSyncMs > quickSyncMs) return appendByThread(descriptor, entry, at).then(() => this.#synced(startedAtMs))
-    writeWhole(descriptor, entry, at)
-    fdatasyncSync(descriptor)
+    if (!lone || this.#usualSyncMs > quickSyncMs) return appendByThread(disk, entry, at).then(() => this.#synced(startedAtMs))
+    writeWhole(disk, entry, at)
+    disk.sync()
     this.#synced(startedAtMs)
     return undefined
   }
 
   close(): void {
-    closeSync(this.#current.descriptor)
-    closeSync(this.#other.descriptor)
+    this.#current.disk.close()
+    this.#other.disk.close()
   }
 
   #synced(startedAtMs: number): void {
@@ -130,12 +127,12 @@ export class WriteAheadLog {
 
   #writeMark(sequence: number): void {
     fillMark(this.#mark, sequence)
-    writeWhole(this.#other.descriptor, this.#mark, markAt)
+    writeWhole(this.#other.disk, this.#mark, markAt)
   }
 }
 
 interface LogFile {
-  readonly descriptor: number
+  readonly disk: DiskFile
   /** The offset of the next entry. */
   at: number
   /** The sequence number of the file's last entry. */
@@ -143,14 +140,13 @@ interface LogFile {
   isAllocated: boolean
 }
 
-async function appendByThread(descriptor: number, entry: Buffer, at: number): Promise<void> {
-  for (let written = 0; written < entry.length; )
-    written += (await writeByThread(descriptor, entry, written, entry.length - written, at + written)).bytesWritten
-  await syncByThread(descriptor)
+async function appendByThread(disk: DiskFile, entry: Buffer, at: number): Promise<void> {
+  for (let written = 0; written < entry.length; ) written += await disk.writeByThread(entry, written, at + written)
+  await disk.syncByThread()
 }
 
-function writeWhole(descriptor: number, bytes: Buffer, at: number): void {
-  for (let written = 0; written < bytes.length; ) written += writeSync(descriptor, bytes, written, bytes.length - written, at + written)
+function writeWhole(disk: DiskFile, bytes: Buffer, at: number): void {
+  for (let written = 0; written < bytes.length; ) written += disk.write(bytes, written, at + written)
 }
 
 /** Linux caches a file in chunks as large as the writes that filled it, and scans a whole chunk for each entry written to it. */
@@ -158,12 +154,12 @@ const fillBytes = 32 * 1024
 
 /** Fills the file with zeros, so that later writes allocate no blocks. */
 function allocate(file: LogFile, bytes: number): void {
-  const { size } = fstatSync(file.descriptor)
+  const size = file.disk.size()
   if (size < bytes) {
     const zeros = Buffer.alloc(fillBytes)
     for (let at = size; at < bytes; at += fillBytes - (at % fillBytes))
-      writeWhole(file.descriptor, zeros.subarray(0, Math.min(fillBytes - (at % fillBytes), bytes - at)), at)
-    fsyncSync(file.descriptor)
+      writeWhole(file.disk, zeros.subarray(0, Math.min(fillBytes - (at % fillBytes), bytes - at)), at)
+    file.disk.sync()
   }
   file.isAllocated = true
 }
