@@ -3,14 +3,14 @@ import { basename, dirname, join } from 'node:path'
 import { renameSync } from '../../base/node/busy-files.js'
 import { remove } from '../../base/node/files.js'
 import { entriesOf } from './entries.js'
-import { checkNoMounts } from './foreign-files.js'
+import { checkNoMounts, mountPaths } from './foreign-files.js'
 import { type ClusterPaths, clustersDirectory } from './paths.js'
 
 const prefix = '.deleted.'
 
-export function discardDirectory({ dir }: ClusterPaths): void {
+export function discardDirectory({ dir }: ClusterPaths, mounts: readonly string[] = mountPaths()): void {
   const discarded = join(dirname(dir), prefix + basename(dir))
-  for (const each of [dir, discarded]) checkNoMounts(each)
+  for (const each of [dir, discarded]) checkNoMounts(each, mounts)
   remove(discarded)
   try {
     renameSync(dir, discarded)
@@ -22,11 +22,11 @@ export function discardDirectory({ dir }: ClusterPaths): void {
 }
 
 /** Removes the files that interrupted deletions left. Their clusters are no longer listed, so the user cannot be expected to name them. */
-export function removeDiscarded(home: string): void {
+export function removeDiscarded(home: string, mounts: readonly string[] = mountPaths()): void {
   const dir = clustersDirectory(home)
   for (const name of entriesOf(dir).filter((each) => each.startsWith(prefix))) {
     try {
-      checkNoMounts(join(dir, name))
+      checkNoMounts(join(dir, name), mounts)
       remove(join(dir, name))
     } catch {
       // The files of one cluster must not block a command for another. Deleting that cluster by its name reports the error.

@@ -20,14 +20,19 @@ export function checkOwnDirectory(paths: ClusterPaths): void {
   })
 }
 
-/** Throws QuorateError FileUnwritable if a recursive removal would enter a mounted file system. It finds mounts only on Linux. */
-export function checkNoMounts(directory: string): void {
+/** Returns the paths at which file systems are mounted. It finds them only on Linux. */
+export function mountPaths(): string[] {
+  return parseMountInfo(readIfPresent('/proc/self/mountinfo') ?? '').map(({ path }) => path)
+}
+
+/** Throws QuorateError FileUnwritable if a recursive removal would enter a mounted file system. */
+export function checkNoMounts(directory: string, mounts: readonly string[] = mountPaths()): void {
   if (!existsSync(directory)) return
   // A removal does not follow the last part of the path if it is a symbolic link.
   const real = join(realpathSync(dirname(directory)), basename(directory))
-  const mount = parseMountInfo(readIfPresent('/proc/self/mountinfo') ?? '').findLast(({ path }) => `${path}/`.startsWith(`${real}/`))
+  const mount = mounts.findLast((path) => `${path}/`.startsWith(`${real}/`))
   if (!mount) return
-  throw new QuorateError('FileUnwritable', `cannot remove ${directory}: that would delete the files that are mounted at ${mount.path}`, {
-    remedy: sh`Unmount them, and then run the command again: sudo umount ${mount.path}`,
+  throw new QuorateError('FileUnwritable', `cannot remove ${directory}: that would delete the files that are mounted at ${mount}`, {
+    remedy: sh`Unmount them, and then run the command again: sudo umount ${mount}`,
   })
 }

@@ -1,9 +1,10 @@
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import type { ProvenFix } from '../../availability/rehearsal.js'
+import { scratchDirectory } from '../../base/testdata/scratch.js'
+import { reportedMode } from '../../base/testdata/windows.js'
 import { prepareFixDirectory, writeFixes } from './write.js'
 
 function fix(name: string): ProvenFix {
@@ -16,19 +17,15 @@ function fix(name: string): ProvenFix {
   }
 }
 
-function newDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'quorate-fixes-'))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
-  return directory
-}
-
 test('each file has its command, and a Component lists them', async () => {
-  const paths = await writeFixes(join(newDirectory(), 'new'), [fix('web')])
+  const paths = await writeFixes(join(scratchDirectory(), 'new'), [fix('web')])
   const [patch = '', resource, component = ''] = paths.map((path) => readFileSync(path, 'utf8'))
+  expect(statSync(paths[0]).mode & 0o777).toBe(reportedMode(0o600))
   expect(patch).toContain('\n# kubectl patch deployment web -n shop --patch-file web.deployment.patch.yaml\n')
   expect(parseYamlFile(patch, 'patch')).toEqual(fix('web').patches[0])
   expect(resource).toContain('\n# kubectl apply -f web.poddisruptionbudget.new.yaml\n')
   expect(parseYamlFile(component, 'component')).toMatchObject({
+    apiVersion: 'kustomize.config.k8s.io/v1alpha1',
     kind: 'Component',
     patches: [{ path: 'web.deployment.patch.yaml' }],
     resources: ['web.poddisruptionbudget.new.yaml'],
@@ -36,7 +33,7 @@ test('each file has its command, and a Component lists them', async () => {
 })
 
 test('a later run removes stale fixes, and keeps the files that the user wrote or edited', async () => {
-  const directory = newDirectory()
+  const directory = scratchDirectory()
   writeFileSync(join(directory, 'own.patch.yaml'), 'kind: Deployment\n')
   const [edited = '', converted = ''] = await writeFixes(directory, [fix('web'), fix('api')])
   appendFileSync(edited, '# Reviewed\n')
@@ -49,11 +46,29 @@ test('a later run removes stale fixes, and keeps the files that the user wrote o
   expect(readdirSync(directory).toSorted()).toEqual(['own.patch.yaml', 'web.deployment.patch.yaml'])
 })
 
-test.each(['kustomization.yaml', 'kustomization.yml'])("the user's %s stays", async (name) => {
-  const directory = newDirectory()
+test.each(['kustomization.yaml', 'kustomization.yml', 'Kustomization'])("the user's %s stays", async (name) => {
+  const directory = scratchDirectory()
   writeFileSync(join(directory, name), 'resources: []\n')
   expect(() => prepareFixDirectory(directory)).toThrow('Quorate did not write')
+  expect(await writeFixes(directory, [])).toEqual([])
   expect(() => prepareFixDirectory(join(directory, name))).toThrow('cannot save the fixes')
   await expect(writeFixes(directory, [fix('web')])).rejects.toMatchObject({ code: 'FileExists' })
   await expect(writeFixes(join(directory, name), [fix('web')])).rejects.toMatchObject({ code: 'FileUnwritable' })
+})
+
+test('a second run with the same fixes leaves the same files', async () => {
+  const directory = scratchDirectory()
+  const paths = await writeFixes(directory, [fix('web')])
+  const texts = paths.map((path) => readFileSync(path, 'utf8'))
+  await writeFixes(directory, [fix('web')])
+  expect(paths.map((path) => readFileSync(path, 'utf8'))).toEqual(texts)
+})
+
+test('a renamed fix and a directory with the name of one stay', async () => {
+  const directory = scratchDirectory()
+  const [patch] = await writeFixes(directory, [fix('web')])
+  renameSync(patch, join(directory, 'kept.patch.yaml'))
+  mkdirSync(patch)
+  await writeFixes(directory, [])
+  expect(readdirSync(directory).toSorted()).toEqual(['kept.patch.yaml', 'web.deployment.patch.yaml'])
 })

@@ -1,39 +1,28 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { beforeEach, expect, it } from 'vitest'
-import { readHostsFile } from './hosts-file.js'
+import { expect, it } from 'vitest'
+import { errorCodeOf, scratchDirectory } from '../../../base/testdata/scratch.js'
 import { checkKubeconfigOutput } from './kubeconfig-output.js'
 
-let dir: string
-beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'quorate-kubeconfig-output-'))
-  return () => rmSync(dir, { recursive: true })
-})
-
-const hosts = readHostsFile(
-  `apiVersion: quorate.dev/v1alpha1
-kind: Hosts
-controlPlanes: [{ name: cp-1, address: 192.0.2.11 }]
----
-apiVersion: kubeadm.k8s.io/v1beta4
-kind: ClusterConfiguration
-controlPlaneEndpoint: api.example.com:8443
-`,
-  'hosts.yaml',
-)
-
-function check(server: string, otherUsers: readonly string[] = []): void {
-  const users = ['kubernetes-admin', ...otherUsers].map((name) => ({ name, user: {} }))
-  writeFileSync(join(dir, 'kubeconfig'), JSON.stringify({ clusters: [{ name: 'kubernetes', cluster: { server } }], users }))
-  checkKubeconfigOutput(join(dir, 'kubeconfig'), hosts)
+const hosts = {
+  controlPlanes: [{ address: '192.0.2.11' }, { address: '2001:db8::11' }],
+  config: 'controlPlaneEndpoint: "API.example.com:8443"\napiServer: {certSANs: [ lb.example.com:443, ]}\n',
 }
+const admin = 'kubernetes-admin'
 
-it.each(['https://192.0.2.11:6443', 'https://api.example.com:8443'])('accepts an earlier output for %s', (server) => {
-  expect(() => check(server)).not.toThrow()
-})
-
-it("rejects another cluster's file, and one with additional credentials", () => {
-  expect(() => check('https://192.0.2.1:6443')).toThrow('did not write')
-  expect(() => check('https://192.0.2.11:6443', ['jane'])).toThrow('did not write')
+it.each([
+  [['https://192.0.2.11:6443'], [admin], true],
+  [['https://[2001:db8::11]:6443'], [admin], true],
+  [['https://api.example.com:8443'], [admin], true],
+  [['https://lb.example.com:443'], [admin], true],
+  [['https://api.example.com:6443'], [admin], false],
+  [['https://192.0.2.1:6443'], [admin], false],
+  [['https://192.0.2.11:6443', 'https://192.0.2.1:6443'], [admin], false],
+  [['https://192.0.2.11:6443'], [admin, 'jane'], false],
+  [['https://192.0.2.11:6443'], ['jane'], false],
+  [[], [], false],
+])('a kubeconfig for %j and %j is an earlier output: %s', (servers, names, isOutput) => {
+  const clusters = servers.map((server) => ({ name: server, cluster: { server } }))
+  const kubeconfig = JSON.stringify({ clusters, users: names.map((name) => ({ name, user: {} })) })
+  const path = join(scratchDirectory({ kubeconfig }), 'kubeconfig')
+  expect(errorCodeOf(() => checkKubeconfigOutput(path, hosts))).toBe(isOutput ? undefined : 'FileExists')
 })
