@@ -26,6 +26,8 @@ function blocked(node: string): Rehearsal {
 
 test.each([
   ['no effect', web('unaffected'), [0, 0, 0, 0, 0]],
+  ['a degraded workload', web('degraded'), [1, 0, 0, 0, 0]],
+  ['an outage', web('down'), [1, 1, 1, 1, 0]],
   ['an unknown outcome', web('unknown'), [1, 1, 0, 0, 0]],
   ['an interruption and an omission', omitting('a.yaml', 'interrupted'), [1, 1, 1, 2, 0]],
   ['a blocked drain', blocked('a1'), [1, 1, 1, 1, 0]],
@@ -54,6 +56,49 @@ test.each([
   const policy = { failOn, baseline: readBaseline(file) } as const
   expect(evaluate(before, policy)).toMatchObject({ verdict: 'passed', staleEntries: [] })
   expect(evaluate(after, policy).verdict).toBe(verdict)
+})
+
+test.each([
+  [undefined, 'interrupted', 'failed'],
+  [undefined, 'unknown', 'passed'],
+  [{ failOn: 'never' }, 'interrupted', 'failed'],
+  [{ failOn: 'never' }, 'unknown', 'passed'],
+])('under the policy %j, the outcome %s has %s', (policy, outcome, verdict) => {
+  expect(evaluate(web(outcome), policy).verdict).toBe(verdict)
+})
+
+test.each([
+  ['degraded', 'degraded', 'accepted'],
+  ['interrupted', 'degraded', 'tolerated'],
+  ['down', 'interrupted', 'accepted'],
+  ['unknown', 'interrupted', 'new'],
+])('an entry for %s makes the outcome %s %s', (accepted, outcome, status) => {
+  expect(evaluate(web(outcome), { failOn, baseline: [{ ...entry, outcome: accepted }] }).risks).toMatchObject([{ status }])
+})
+
+test.each([
+  [entry, [], true],
+  [entry, [entry.subject], false],
+  [entry, ['a.yaml', 'all workloads'], false],
+  [{ subject: 'a.yaml', outcome: 'omitted' }, [], true],
+  [{ subject: 'Kafka bank-2/events', outcome: 'omitted' }, [], false],
+  [{ subject: 'the file of Kafka bank/events', outcome: 'omitted' }, [], true],
+])('the unused entry %j, with the omissions %j, is stale: %s', (unused, omitted, isStale) => {
+  const { staleEntries } = evaluate(web('unaffected', 'lose zone=a', omitted), { failOn, baseline: [unused], namespaces: ['shop'] })
+  expect(staleEntries).toEqual(isStale ? [unused] : [])
+})
+
+test('a new baseline has the worst outcome of each risk, in a fixed order', () => {
+  const zones = [
+    scenario('lose zone=a', [workload('web', 'interrupted'), workload('api', 'interrupted'), workload('cache', 'degraded')]),
+    scenario('lose zone=b', [workload('web', 'down'), workload('db', 'interrupted')]),
+  ]
+  const baseline = [entry, { ...entry, reason: undefined }]
+  expect(acceptingBaseline(rehearsalOf(zones), { failOn, baseline })).toEqual([
+    { ...entry, subject: 'Deployment shop/api', reason: undefined },
+    { ...entry, subject: 'Deployment shop/db', reason: undefined },
+    { ...entry, outcome: 'down' },
+  ])
 })
 
 test('a rehearsal of nothing cannot be accepted', () => {

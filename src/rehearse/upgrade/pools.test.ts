@@ -23,7 +23,11 @@ test.each([
   ['kubernetes.azure.com/agentpool', { upgrade: ['zone=a'] }, 'aks', 2, 2],
   ['karpenter.sh/nodepool', {}, 'karpenter', 2, 2],
   ['node.openshift.io/os_id', { maxUnavailable: '20%' }, 'openshift', 2, 0],
+  ['node.openshift.io/os_id', { maxUnavailable: '1%' }, 'openshift', 1, 0],
+  ['eks.amazonaws.com/nodegroup', { maxSurge: '3' }, 'eks', 1, 3],
   ['other', { surge: 3 }, 'kubeadm', 3, 3],
+  ['other', { provider: 'AKS', maxSurge: '0', maxUnavailable: '100%' }, 'aks', 12, 0],
+  ['other', { maxUnavailable: '11' }, 'kubeadm', 11, 0],
 ])('nodes with the label %s and %j follow %s', (label, settings, name, parallel, surge) => {
   expect(upgrade(twelve({ [label]: 'main' }), settings).pools).toMatchObject([{ provider: { name }, parallel, surge }])
 })
@@ -32,10 +36,37 @@ test.each([
   [{ provider: 'gce' }, '--provider gce is unknown'],
   [{ maxSurge: '-1' }, '--max-surge "-1" is invalid'],
   [{ maxUnavailable: '101%' }, 'is invalid'],
+  [{ maxUnavailable: '2x' }, 'is invalid'],
+  [{ maxUnavailable: '5%x' }, 'is invalid'],
   [{ maxUnavailable: '0%' }, 'cannot drain any node'],
   [{ force: true }, 'only to EKS'],
 ])('%j is rejected', (settings, message) => {
-  expect(() => upgrade(twelve(), settings)).toThrow(message)
+  expect(() => upgrade(twelve(), settings)).toThrow(
+    expect.objectContaining({ code: 'BadUsage', message: expect.stringContaining(message) }),
+  )
+})
+
+const controlPlane = { 'node-role.kubernetes.io/control-plane': '' }
+const eks = { 'eks.amazonaws.com/nodegroup': 'x' }
+
+test("control plane nodes drain one at a time, whatever the workers' pace", () => {
+  const nodes = [ready('a1'), ready('a2'), ready('c1', controlPlane), ready('c2', controlPlane)]
+  expect(upgrade(nodes, { maxSurge: '2' }).pools).toMatchObject([
+    { nodes: ['c1', 'c2'], isControlPlane: true, parallel: 1, surge: 0 },
+    { nodes: ['a1', 'a2'], isControlPlane: false, parallel: 2, surge: 2 },
+  ])
+})
+
+test('only the selected nodes and their pools are upgraded', () => {
+  const nodes = [ready('a1'), ready('b1'), ready('b2', eks)]
+  expect(upgrade(nodes, { upgrade: ['zone=a'] }).pools).toMatchObject([{ nodes: ['a1'], isAssumed: true }])
+})
+
+test.each([
+  [undefined, ['fails', 'waits']],
+  [true, ['forces', 'waits']],
+])('with --force=%s, blocked drains end as %j', (force, expected) => {
+  expect(upgrade([ready('a1'), ready('a2', eks)], { force }).pools.map(({ provider }) => provider.whenBlocked)).toEqual(expected)
 })
 
 test('a cluster can mix providers, and the assumptions name the nodes that have none', () => {
