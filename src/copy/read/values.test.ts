@@ -54,3 +54,94 @@ it('keeps the time since which a Namespace enforces Pod Security', () => {
   const { metadata } = removeValues({ kind: 'Namespace', metadata: { uid: 'a', managedFields } })
   expect(Object.values(metadata.annotations)).toEqual(['2021-01-01T00:00:00Z'])
 })
+
+const pod = (spec, metadata = {}) => ({ kind: 'Pod', metadata, spec })
+const withoutNumbers = (value) => JSON.parse(JSON.stringify(value).replaceAll(/removed-\d+/g, '*'))
+
+it.each([
+  [
+    { kind: 'Secret', type: 'kubernetes.io/tls', data: { a: 'x' }, stringData: { b: 'x' } },
+    { type: 'Opaque', data: { a: '' }, stringData: { b: '' } },
+  ],
+  [
+    { kind: 'ConfigMap', data: { a: 'x' }, binaryData: { b: 'x' } },
+    { data: { a: '' }, binaryData: { b: '' } },
+  ],
+  [{ kind: 'Other', type: 'x', data: { a: 'x' } }, {}],
+  [{ kind: 'ControllerRevision', data: { a: 'x' } }, { data: undefined }],
+  [{ kind: 'ControllerRevision', metadata: { uid: 'a' }, data: { env: [{ value: 'x' }] } }, { data: { env: [{ value: '*' }] } }],
+  [{ kind: 'Pod', metadata: { uid: 'a', managedFields: [{}], labels: { args: 'x' } } }, { metadata: { uid: 'a', labels: { args: 'x' } } }],
+])('removes the data of %j', (fields, changes) => {
+  const object = { metadata: {}, ...fields }
+  expect(withoutNumbers(removeValues(structuredClone(object)))).toEqual({ ...object, ...changes })
+})
+
+it.each([
+  [
+    'env',
+    [{ name: 'A', value: 'one\ntwo' }, { value: '' }, { valueFrom: {} }, null],
+    [{ name: 'A', value: '*' }, { value: '' }, { valueFrom: {} }, null],
+  ],
+  ['httpHeaders', [{ name: 'A', value: 'xy' }], [{ name: 'A', value: '*' }]],
+  ['mountOptions', ['password=x', '', 5], ['*', '', 5]],
+  ['command', ['/bin/app', 'login', '--user=a\nb', '--debug', '-px'], ['/bin/app', '*', '--user=*', '--debug', '*']],
+  ['command', ['login secret'], ['*']],
+  ['args', ['secret', 'x--secret', '--secret!', '--config=/etc/a'], ['*', '*', '*', '--config=*']],
+  [
+    'annotations',
+    { 'kubectl.kubernetes.io/last-applied-configuration': '{}', a: 'x', b: 'true', c: 'false' },
+    { a: '*', b: 'true', c: 'false' },
+  ],
+  ['parameters', { kind: 'Config', name: 'a' }, { kind: 'Config', name: 'a' }],
+  ['parameters', { kind: 'x', zone: 'a', zones: 'a', fsType: 'xfs' }, { kind: '*', zone: 'a', zones: 'a', fsType: 'xfs' }],
+  ['parameters', { name: 'x', typeKey: 'x', secretType: 'x' }, { name: '*', typeKey: '*', secretType: '*' }],
+  ['volumeAttributes', { kind: 'x', name: 'x' }, { kind: '*', name: '*' }],
+  ['attachmentMetadata', { a: 'x' }, { a: '*' }],
+  ['options', { a: 'x' }, { a: '*' }],
+  ['capacity', { options: { value: '1' } }, { options: { value: '1' } }],
+  ['counters', { options: { value: '1' } }, { options: { value: '1' } }],
+  ['opaque', { driver: 'a', parameters: { a: ['x'] } }, { driver: 'a', parameters: {} }],
+  ['terminated', { exitCode: 1, message: 'x' }, { exitCode: 1 }],
+  ['waiting', { message: 'x' }, {}],
+  ['gitRepo', { repository: 'https://a:x@example.com' }, { repository: '*' }],
+  ['clientConfig', { url: 'https://example.com/hook/x' }, { url: 'https://example.com/*' }],
+  ['httpGet', { path: '/ready?key=x', httpHeaders: [{ value: 'x' }] }, { path: '/ready?*', httpHeaders: [{ value: '*' }] }],
+  ['other', null, null],
+])('turns %s: %j into %j', (name, value, expected) => {
+  expect(withoutNumbers(removeValues(pod({ items: [{ [name]: value }] })).spec.items)).toEqual([{ [name]: expected }])
+})
+
+it('gives equal values, and only those, the same placeholder', () => {
+  const [a, b, again] = removeValues(pod({ args: ['a', 'b', 'a'] })).spec.args
+  expect([a === again, a === b]).toEqual([true, false])
+})
+
+const inSystem = (metadata) => ({ namespace: 'kube-system', ...metadata })
+
+it.each([
+  ['Pod', { annotations: { 'kubernetes.io/config.mirror': 'hash' } }, true],
+  ['Pod', inSystem({ labels: { tier: 'control-plane' } }), true],
+  ['Pod', inSystem({ name: 'etcd-a' }), true],
+  ['Pod', inSystem({ name: 'my-etcd-a', labels: { tier: 'node' } }), false],
+  ['Pod', inSystem({}), false],
+  ['Pod', { namespace: 'shop', name: 'etcd-a', labels: { tier: 'control-plane' } }, false],
+  ['Deployment', inSystem({ name: 'etcd-a' }), false],
+])('keeps the known flags of a %s with %j: %s', (kind, metadata, keeps) => {
+  const { spec } = removeValues({ kind, metadata, spec: { args: ['--cluster-cidr=10.0.0.0/8'] } })
+  expect(withoutNumbers(spec.args)).toEqual([keeps ? '--cluster-cidr=10.0.0.0/8' : '--cluster-cidr=*'])
+})
+
+it.each([
+  [['--etcd-servers=https://bob:secret@a,https://b'], ['--etcd-servers=https://a,https://b']],
+  [
+    ['--config', '/etc/a', '--token', 'x'],
+    ['--config', '/etc/a', '--token', '*'],
+  ],
+  [
+    ['--config-key=x', 'x--config', 'x'],
+    ['--config-key=*', '*', '*'],
+  ],
+  [['--node-eviction-rate=1', '--default-not-ready-toleration-seconds=1', '--leader-elect=true', '--leader-elect-retry-period=1s']],
+])('a control plane pod with %j keeps only the known values', (args, expected = args) => {
+  expect(withoutNumbers(removeValues(pod({ args }, inSystem({ name: 'etcd-a' }))).spec.args)).toEqual(expected)
+})

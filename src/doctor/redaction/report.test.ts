@@ -73,6 +73,8 @@ describe('a message that repeats a password', () => {
 
 test.each([
   ['a URL from a Secret', pod({}), 'Get "https://bob:admin@db/a?k=admin": EOF', 'Get "https://(hidden)@db/a?(hidden)": EOF'],
+  ['a query with a final quote', pod({}), "GET 'http://db/a?k=admin'.", "GET 'http://db/a?(hidden)'."],
+  ['a query that follows a timeout', pod({}), 'Post "https://db/a?timeout=10s&k=x"', 'Post "https://db/a?(hidden)"'],
   ['a token in a path', request({ path: '/hook/swordfish' }), 'GET /hook/swordfish', 'GET /hook/(hidden)'],
   ['a passphrase', variable('purple monkey dishwasher'), 'bad: purple monkey dishwasher', 'bad: (hidden)'],
   ['a quoted script', pod({ command: ['sh', '-c', 'cat "admin"\ntrue'] }), 'sh -c cat \\"admin\\"\\ntrue', 'sh -c cat "(hidden)" true'],
@@ -89,13 +91,41 @@ test.each([
   ['a flag', pod({ args: ['--zebra=1'] }), 'unknown flag --zebra'],
   ['a misspelled probe', request({ path: '/helthz' }), 'GET /helthz fails'],
   ['the output of a script', pod({ command: ['sh', '-c', 'echo "the zebra escaped"; exit 1'] }), 'log: the zebra escaped'],
+  ["a webhook's timeout", pod({}), 'Post "https://db/validate?timeout=10s": EOF'],
+  ['a question', pod({}), 'is shop/web ready?yes'],
   ['a longer name', variable('zebra'), 'Service shop/zebra-db does not exist'],
 ])('%s stays in the report', (_, object, text) => {
   expect(reported(object, text)?.cause).toBe(text)
 })
 
+const blankCause = { cause: '', about: [], evidence: [], leadsTo: [], advice: '', remedy: '', commands: [] }
+const blank = { causes: [], observations: [], notChecked: [], tooYoung: [] }
+const withPassword = { objectsRead: () => [{ group: '', items: [variable('hunter2')] }] }
+
+test.each([
+  ['cause', (text) => ({ causes: [{ ...blankCause, cause: text }] })],
+  ['subject', (text) => ({ causes: [{ ...blankCause, about: [{ kind: 'Host', name: text }] }] })],
+  ['evidence', (text) => ({ causes: [{ ...blankCause, evidence: [text] }] })],
+  ['effects', (text) => ({ causes: [{ ...blankCause, leadsTo: [text] }] })],
+  ['advice', (text) => ({ causes: [{ ...blankCause, advice: text, remedy: `${text}: true`, commands: ['true'] }] })],
+  ['observations', (text) => ({ observations: [{ ...blankCause, cause: text }] })],
+  ['unchecked parts', (text) => ({ notChecked: [{ check: 'a', why: text }] })],
+  ['young objects', (text) => ({ tooYoung: [{ name: 'a', state: text }] })],
+])('a password in the %s is hidden, and nothing else changes', (_, partWith) => {
+  expect(redactedReport({ ...blank, ...partWith('hunter2') }, withPassword)).toEqual({
+    ...blank,
+    ...partWith('(hidden)'),
+    hidesValues: true,
+  })
+  expect(redactedReport({ ...blank, ...partWith('fine') }, withPassword)).toEqual({ ...blank, ...partWith('fine') })
+})
+
+test('an empty report reads no objects', () => {
+  expect(redactedReport(blank, {})).toBe(blank)
+})
+
 test('a command with a password is left out', () => {
-  const cause = reported(variable('hunter2'), 'Fix it.', { commands: ['kubectl set env pod/web B=hunter2'] })
+  const cause = reported(variable('hunter2'), 'Fix it.', { commands: ['kubectl get pods', 'kubectl set env pod/web B=hunter2'] })
 
   expect(cause).toMatchObject({ commands: [], advice: expect.stringContaining('--show-values') })
   expect(JSON.stringify(cause)).not.toContain('hunter2')
