@@ -114,7 +114,8 @@ class Election implements LeaderElection {
     this.#current?.abort(new Error('the election was stopped'))
     this.#leading.abort(new Error('leadership was released'))
     await this.ended
-    if (release && this.leader === this.#options.identity) await this.#release()
+    const lease = this.#observed?.lease
+    if (release && lease && holderOf(lease) === this.#options.identity) await this.#release(lease)
   }
 
   async #run(): Promise<'lost' | 'stopped'> {
@@ -211,8 +212,9 @@ class Election implements LeaderElection {
     }
     const lease = await this.#read(signal)
     if (!lease) return this.#write(undefined, signal)
-    this.#setObserved(observe(this.#observed, lease, clock.monotonic()))
-    if (this.#observed && holderOf(lease) !== identity && isHeld(this.#observed, clock.monotonic())) return false
+    const observed = observe(this.#observed, lease, clock.monotonic())
+    this.#setObserved(observed)
+    if (holderOf(lease) !== identity && isHeld(observed, clock.monotonic())) return false
     return this.#write(lease, signal)
   }
 
@@ -234,10 +236,8 @@ class Election implements LeaderElection {
     return true
   }
 
-  async #release(): Promise<void> {
+  async #release(lease: Lease): Promise<void> {
     const { clock, logger } = this.#options
-    const lease = this.#observed?.lease
-    if (!lease) return
     const limit = new AbortController()
     const cancel = clock.timer(this.#retryPeriodMs, () => limit.abort(new Error('the Lease request timed out')))
     try {
