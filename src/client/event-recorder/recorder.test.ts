@@ -137,11 +137,13 @@ describe('event recorder', () => {
     expect(await written()).toMatchObject([{ reason: 'Said', count: 1 }])
   })
 
-  it('drops events when its queue is full', async () => {
+  it('drops events only while its queue is full', async () => {
     const events = recorder()
     for (let i = 0; i < 1_500; i++) events.event(about(`web-${i}`), 'Normal', 'Said', 'x')
     expect(await written()).toHaveLength(1_000)
     expect(warnings).toEqual([['Dropped events because the write queue was full', { count: 500 }]])
+    events.event(about('later'), 'Normal', 'Said', 'x')
+    expect(await written()).toHaveLength(1_001)
   })
 
   it('logs dropped events while its writes still fail', async () => {

@@ -70,6 +70,7 @@ test('a recovery resolves a connection error unless it returns', () => {
   const refused = 'dial tcp db:5432: connection refused'
   const unresolved = (...lines) => unresolvedEntries(digest(lines), 3).map(({ text }) => text)
   expect(unresolved(refused, 'connected')).toEqual(['connected'])
+  expect(unresolved(refused, 'not connected')).toContain(refused)
   expect(unresolved(refused, 'connected', refused)).toHaveLength(3)
 })
 
