@@ -2,7 +2,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directories: [/, /test/stress/fuzz/fuzzer, /test/system/examples/jest]
+    directories: [/, /test/stress/fuzz/fuzzer, /test/stress/mutation/stryker, /test/system/examples/jest]
     schedule:
       interval: weekly
     cooldown:

@@ -208,6 +208,7 @@ export const guards = {
   'test/platforms/vm/': [whole('vm')],
   'test/platforms/wine/': [wine],
   'test/stress/fuzz/': [fuzz],
+  'test/stress/mutation/': [{ suite: 'mutation', options: { MUTATE: 'src/lb/virtual-ip/rules.ts' }, minutes: 2 }],
   'test/stress/history/': [soak],
   'test/stress/sequences/': [sequences],
   'test/upstream/conformance/': [whole('conformance')],

@@ -8,7 +8,7 @@ export default defineConfig({
   test: {
     include: [`${process.env.QUORATE_MUTATED_FOLDER}/*.test.ts`],
     exclude: unitSettings.exclude,
-    setupFiles: ['test/support/freeze-cached-objects.ts', 'test/support/no-etcd-download.ts'],
+    setupFiles: ['test/support/freeze-cached-objects.ts', 'test/support/no-etcd-download.ts', 'test/stress/mutation/empty-coverage.mjs'],
     globalSetup: ['test/stress/mutation/bundle.mjs'],
     runner: 'scripts/vitest/runner.mjs',
     server: { deps: { external: [/\/\.vitest\/bundle-/] } },
