@@ -8,7 +8,8 @@ const times = timesOf(defaultTimes)
 it.each<[Partial<StandbyView>, boolean]>([
   [{}, true],
   [{ quietMs: 2_999 }, false],
-  [{ steadyMs: 0 }, false],
+  [{ steadyMs: times.retryPeriodMs }, true],
+  [{ steadyMs: times.retryPeriodMs - 1 }, false],
   [{ holder: 'down', quietMs: 1_500 }, true],
   [{ holder: 'down', quietMs: 1_499 }, false],
   [{ holder: 'unready', quietMs: 2_999 }, false],

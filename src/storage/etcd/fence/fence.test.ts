@@ -10,6 +10,7 @@ import * as rpc from '../rpc.js'
 import { Fence } from './fence.js'
 import type { MemberView } from './member-view.js'
 import { recordsPrefix } from './records.js'
+import { responseOf } from './testdata/responses.js'
 import { cluster, urlOf } from './testdata/views.js'
 
 afterEach(() => void vi.restoreAllMocks())
@@ -17,19 +18,6 @@ afterEach(() => void vi.restoreAllMocks())
 const whole = cluster('1', 'abc')
 const old = cluster('1', 'ab', { lists: 'abc' })
 const split = [...old, ...cluster('2', 'c')]
-
-function responseOf(view: MemberView, path: string): Uint8Array {
-  const idOf = (id: string) => String(Number.parseInt(id, 36))
-  const bytes = (urls: readonly string[]) => urls.map((url) => Buffer.from(url))
-  const header = { clusterId: view.clusterId, memberId: idOf(view.memberId) }
-  const members = view.members.map(({ id, peerUrls, clientUrls }) => ({
-    id: idOf(id),
-    peerUrls: bytes(peerUrls),
-    clientUrls: bytes(clientUrls),
-  }))
-  if (path === rpc.methods.memberList) return rpc.memberListResponse.encode({ header, members })
-  return rpc.rangeResponse.encode({ header, kvs: [{ value: Buffer.from('00000000-0000-0000-0000-000000000000') }] })
-}
 
 /** A host without a view hangs. */
 function connect(hosts: string, views: MemberView[], { delayOfC = 0, recordsError = 0 } = {}) {
@@ -42,7 +30,7 @@ function connect(hosts: string, views: MemberView[], { delayOfC = 0, recordsErro
     await clock.sleep(view ? 1 + (this.url === urlOf('c') ? delayOfC : 0) : timeoutMs)
     if (!view) throw new RpcError(grpcCode.deadlineExceeded, 'no response', true)
     if (recordsError && Buffer.from(request).includes(recordsPrefix)) throw new RpcError(recordsError, 'rejected', true)
-    return Buffer.from(responseOf(view, path))
+    return responseOf(view, path, request)
   })
   const options = { endpoints: hosts.split('').map(urlOf), clock, logger: silentLogger }
   const fence = new Fence({ ...options, prefix: '/registry' })
@@ -112,7 +100,7 @@ it('discards the responses of an endpoint that changed its cluster between two c
   network.views = [other, ...whole]
   const stream = vi.spyOn(Channel.prototype, 'stream').mockResolvedValue(undefined as never)
   await endpoints.stream(rpc.methods.watch, {}, { message: vi.fn(), end: vi.fn() })
-  expect(() => stream.mock.calls[0][2].message(Buffer.from(responseOf(other, '')))).toThrow('belongs to etcd cluster 9')
+  expect(() => stream.mock.calls[0][2].message(responseOf(other, ''))).toThrow('belongs to etcd cluster 9')
   expect(await write(100)).toContain('belongs to etcd cluster 9')
   expect(await write(100)).toBe('acknowledged')
 })

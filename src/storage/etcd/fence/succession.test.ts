@@ -8,6 +8,9 @@ import { cluster, urlOf } from './testdata/views.js'
 const original = cluster('1', 'ab', { lists: 'abc' })
 const restoredBefore = cluster('1', 'ab', { lists: 'abc', recovered: { at: 50 } })
 const successors = (views: MemberView[]) => ['1', '2'].map((id) => replacementOf(id, views)?.successorId)
+/** Gives each member a second URL. */
+const withUrls = (views, field) =>
+  views.map((view) => ({ ...view, members: view.members.map((each) => ({ ...each, [field]: [...each[field], `https://${each.id}:1`] })) }))
 
 it.each([
   ['a restore', original, cluster('2', 'c', { recovered: { at: 9 } })],
@@ -30,6 +33,16 @@ it.each([
     cluster('2', 'a', { recovered: { at: 9 } }),
   ],
   ['a restore of fenced data', original, cluster('2', 'c', { fencedBy: { id: '7', host: 'd', of: '1' } })],
+  [
+    'a restore with a record but no member list',
+    cluster('1', 'ab', { lists: '' }),
+    cluster('2', 'c', { lists: '', recovered: { at: 9, replaced: ['1'] } }),
+  ],
+  [
+    'a restore of which one member has not loaded the data',
+    original,
+    [...cluster('2', 'c', { lists: 'cd', uid: null }), ...cluster('2', 'd', { lists: 'cd' })],
+  ],
   ['an unreachable successor', cluster('1', 'ab', { fencedBy: { id: '2', host: 'c' } }), []],
 ])('lets %s replace the old cluster, and never the reverse', (_, old, next) => {
   expect(successors([...old, ...next])).toEqual(['2', undefined])
@@ -42,6 +55,14 @@ it.each([
   ['a copy that was restored on another host', original, cluster('2', 'd', { recovered: { at: 9, former: 'abc' } })],
   ["the original cluster at a member's address", restoredBefore, cluster('2', 'c')],
   ['a cluster that also lists its hosts', original, cluster('2', 'c', { lists: 'abc' })],
+  ['a copy on another host that has no record', original, cluster('2', 'd')],
+  [
+    'an empty cluster at another address',
+    cluster('1', 'ab', { lists: 'abc', uid: null }),
+    cluster('2', 'c', { uid: null, recovered: { at: 9, former: 'c' } }),
+  ],
+  ['a later recovery without a member list', restoredBefore, cluster('2', 'd', { lists: '', recovered: { at: 99 } })],
+  ['an earlier recovery without a member list', restoredBefore, cluster('2', 'd', { lists: '', recovered: { at: 9 } })],
   ['a later time, while the shared host is down', restoredBefore, cluster('2', 'd', { lists: 'cd', recovered: { at: 99 } })],
 ])('fences neither side for %s', (_, one, other) => {
   expect(successors([...one, ...other])).toEqual([undefined, undefined])
@@ -58,6 +79,29 @@ it('never lets a fenced recovery replace its successor or another recovery', () 
   expect(replacementOf('1', [...cluster('1', 'a', { recovered: { at: 9 } }), ...fencedBy('3')])).toBeUndefined()
 })
 
+it.each([
+  [['unix:///etcd', 'https://c.example.com:2379'], 'https://c.example.com:2379'],
+  [['unix:///etcd'], urlOf('c')],
+])('a successor with the client URLs %j is reached at %s', (clientUrls, endpoint) => {
+  const [view] = cluster('2', 'c', { lists: 'dc' })
+  const members = view.members.map((member) => (member.name === 'c' ? { ...member, clientUrls } : member))
+  expect(replacementOf('1', [...original, { ...view, members }])?.endpoint).toBe(endpoint)
+})
+
+it('orders two recoveries by their times before their IDs', () => {
+  expect(successors([...cluster('1', 'c', { recovered: { at: 50 } }), ...cluster('2', 'a', { recovered: { at: 9 } })])).toEqual([
+    undefined,
+    '1',
+  ])
+})
+
+it.each([
+  ['only one member of the old cluster is known to the record', cluster('2', 'c', { uid: 'other', recovered: { at: 9, former: 'a' } })],
+  ['only one of its peer URLs is listed', withUrls(cluster('2', 'c'), 'peerUrls')],
+])('finds the successor if %s', (_, next) => {
+  expect(successors([...withUrls(original, 'clientUrls'), ...next])).toEqual(['2', undefined])
+})
+
 it('takes only a witness as proof', () => {
   expect(replacementOf('1', [...original, ...cluster('2', 'c')], original)).toBeUndefined()
 })
@@ -68,6 +112,39 @@ it.each([
   ['its cluster during an outage', [...original, ...cluster('2', 'c', { uid: 'other' })], 'ab', '1'],
   ['the cluster with objects', [...cluster('1', 'ab', { uid: null }), ...cluster('2', 'c')], '', '2'],
   ['its cluster among equals', [...cluster('2', 'a'), ...cluster('1', 'b')], '', '1'],
+  ['its cluster among equals in any order', [...cluster('1', 'a'), ...cluster('2', 'b')], '', '1'],
+  ['the cluster with objects in any order', [...cluster('2', 'c'), ...cluster('1', 'ab', { uid: null })], '', '2'],
+  ['the larger cluster', [...cluster('1', 'a'), ...cluster('2', 'bc')], '', '2'],
+  ['its cluster while it responds, despite a restore without a record', [...restoredBefore, ...cluster('2', 'c')], '', '1'],
+  ['its cluster while that restore is down too', [...restoredBefore, ...cluster('2', 'c')], 'abc', '1'],
+  [
+    'the restore, although an unrelated cluster responds too',
+    [...restoredBefore, ...cluster('2', 'c'), ...cluster('3', 'd', { uid: null })],
+    'ab',
+    '2',
+  ],
+  [
+    'the named successor, although it has other data',
+    [...cluster('1', 'a', { fencedBy: { id: '2', host: 'c' } }), ...cluster('2', 'c', { uid: 'other' })],
+    '',
+    '2',
+  ],
+  [
+    'a cluster with the same data as the fenced one',
+    [...cluster('1', 'a', { fencedBy: { id: '3', host: 'd' } }), ...cluster('2', 'c')],
+    '',
+    '2',
+  ],
+  [
+    'the successor of one of two fenced clusters',
+    [
+      ...cluster('1', 'a', { fencedBy: { id: '2', host: 'c' } }),
+      ...cluster('4', 'b', { uid: 'other', fencedBy: { id: '5', host: 'e' } }),
+      ...cluster('2', 'c'),
+    ],
+    '',
+    '2',
+  ],
   ['a restore without a record, once its cluster is down', [...restoredBefore, ...cluster('2', 'c')], 'ab', '2'],
   [
     'nothing if only an unrelated cluster is left',
