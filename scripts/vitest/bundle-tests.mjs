@@ -13,20 +13,21 @@ const external = ['vitest', 'vite', 'esbuild', 'lmdb', 'oxc-parser', 'playwright
  * @returns {Promise<(() => void) | undefined>}
  */
 export async function setup(project) {
-  const { config, state } = project.vitest
+  const { config, projects, state } = project.vitest
   // Both need Vite's graph of modules.
-  return config.watch || config.coverage.enabled ? undefined : bundleTests(project, state.getPaths())
+  if (config.watch || config.coverage.enabled) return undefined
+  return bundleTests(project, new Set([...projects.flatMap((each) => each.config.setupFiles), ...state.getPaths()]), 'linked')
 }
 
 /**
  * Returns the function that removes the bundle.
  * @param {import('vitest/node').TestProject} project
- * @param {readonly string[]} testFiles
+ * @param {Iterable<string>} files
+ * @param {'linked' | false} sourcemap
  * @returns {Promise<() => void>}
  */
-export async function bundleTests(project, testFiles) {
-  const { config, projects } = project.vitest
-  const files = new Set([...projects.flatMap((each) => each.config.setupFiles), ...testFiles])
+export async function bundleTests(project, files, sourcemap) {
+  const { config } = project.vitest
   // esbuild evaluates a module, and those that it imports, only when its import() is called.
   const loaders = [...files].map((file) => JSON.stringify(file)).map((file) => `${file}: () => import(${file})`)
   mkdirSync(join(config.root, '.vitest'), { recursive: true })
@@ -42,7 +43,7 @@ export async function bundleTests(project, testFiles) {
     external,
     banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
     plugins: [sourceImportMeta],
-    sourcemap: 'linked',
+    sourcemap,
     sourcesContent: false,
     logLevel: 'error',
   })

@@ -20,9 +20,8 @@ export default class MeasuringRunner extends TestRunner {
   /** @type {TestRunner['importFile']} */
   async importFile(file, source) {
     const bundle = inject('bundle')
-    if (!bundle) return super.importFile(file, source)
-    const { loaders } = await import(bundle)
-    return loaders[file]()
+    const load = bundle && (await import(bundle)).loaders[file]
+    return load ? load() : super.importFile(file, source)
   }
 
   /** @type {(files: string[]) => void} */

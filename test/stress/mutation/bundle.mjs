@@ -4,5 +4,7 @@ import { bundleTests } from '../../../scripts/vitest/bundle-tests.mjs'
 /** @param {import('vitest/node').TestProject} project */
 export async function setup(project) {
   const { testFiles } = await project.globTestFiles()
-  return bundleTests(project, testFiles)
+  // The hooks in Stryker's own setup file must be registered again for each test file, and a bundled module runs only once.
+  const setupFiles = project.config.setupFiles.filter((file) => !file.includes('stryker-setup'))
+  return bundleTests(project, [...setupFiles, ...testFiles], false)
 }

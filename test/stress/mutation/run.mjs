@@ -63,6 +63,8 @@ async function run(files) {
 
 // Mutants can skip a test's cleanup, or lose a part of a path.
 const scratch = mkdtempSync(join(tmpdir(), 'qm-'))
+// Stryker handles Ctrl+C by exiting.
+process.on('exit', () => rmSync(scratch, { recursive: true, force: true }))
 Object.assign(process.env, { TMPDIR: scratch, HOME: scratch })
 try {
   process.chdir(root)
@@ -70,6 +72,4 @@ try {
 } catch (error) {
   console.error(error.message)
   process.exitCode = 2
-} finally {
-  rmSync(scratch, { recursive: true, force: true })
 }

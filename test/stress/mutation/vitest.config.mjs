@@ -1,6 +1,7 @@
 // The Vitest settings under Stryker: the unit tests of the one folder that run.mjs names.
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
+import { QuickestFirst } from './sequencer.mjs'
 import { unitSettings } from './unit-tests.mjs'
 
 export default defineConfig({
@@ -12,6 +13,8 @@ export default defineConfig({
     globalSetup: ['test/stress/mutation/bundle.mjs'],
     runner: 'scripts/vitest/runner.mjs',
     server: { deps: { external: [/\/\.vitest\/bundle-/] } },
+    isolate: false,
+    sequence: { sequencer: QuickestFirst },
     testTimeout: 30_000,
   },
 })
