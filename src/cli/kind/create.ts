@@ -19,7 +19,8 @@ import { localContext } from '../local/context.js'
 import { withDistributionOptions } from '../local/distribution-options.js'
 import { chooseDriver } from '../local/driver-choice.js'
 import { silentProgress, terminalProgress } from '../local/progress.js'
-import { readKindFile, type UpFlags } from '../local/up-request.js'
+import type { UpFlags } from '../local/up-flags.js'
+import { readKindFile } from '../local/up-kind-file.js'
 import { startCluster } from '../local/up.js'
 import { waitOption } from '../local/values.js'
 import { exportContext } from './export-context.js'
@@ -76,7 +77,7 @@ async function create({ runtime, ...flags }: CreateFlags, command: Command): Pro
   const nodes = await chooseNodes(given, surroundingsOf(command), asksForLab(process.env))
   // kind waits only on request. Scripts that already use other nodes may rely on the wait.
   const wait = labFlags.controlPlane === 'compact' && command.getOptionValueSource('wait') === 'default' ? 0 : flags.wait
-  const upFlags: UpFlags = { ...flags, ...labFlags, ...nodes, wait, init: true, kindNames: true }
+  const upFlags: UpFlags = { ...flags, ...labFlags, ...nodes, wait, kindNames: true }
   const image = flags.image || firstImage(file.config)
   const wanted = image ? imageVersion(image) : undefined
   const out = isQuiet(command) ? undefined : process.stderr

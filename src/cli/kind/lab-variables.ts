@@ -2,7 +2,7 @@
 import { QuorateError } from '../../base/errors.js'
 import { parseBool } from '../../base/parse-bool.js'
 import { requestedRelease } from '../../local/upstream/choice.js'
-import type { UpFlags } from '../local/up-request.js'
+import type { UpFlags } from '../local/up-flags.js'
 
 export type LabFlags = Pick<UpFlags, 'controlPlane' | 'allowKernelModules'>
 

@@ -1,9 +1,9 @@
 /** Chooses where the nodes of `quorate kind create cluster` run. */
 import { type EngineKind, engineKinds, isEngine } from '../../local/engine/engine.js'
 import { engineNames } from '../../local/engine/info.js'
-import type { DriverFlags } from '../local/driver-choice.js'
+import type { UpFlags } from '../local/up-flags.js'
 
-export type NodeChoice = Pick<DriverFlags, 'runtime' | 'driver'>
+export type NodeChoice = Pick<UpFlags, 'runtime' | 'driver'>
 
 export interface Surroundings {
   readonly env: NodeJS.ProcessEnv

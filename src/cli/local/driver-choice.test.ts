@@ -1,11 +1,10 @@
 import { afterEach, expect, it, vi } from 'vitest'
 import type { LocalCluster } from '../../local/cluster.js'
 import { localContext } from './context.js'
-import { chooseDriver, type DriverFlags, labSubnet } from './driver-choice.js'
+import { chooseDriver, labSubnet } from './driver-choice.js'
 
 const progress = { working: () => undefined, done: () => undefined }
-const choose = (flags: DriverFlags, existing?: Partial<LocalCluster>) =>
-  chooseDriver(localContext(), flags, existing as LocalCluster, progress)
+const choose = (flags, existing?: Partial<LocalCluster>) => chooseDriver(localContext(), flags, existing as LocalCluster, progress)
 
 afterEach(() => vi.unstubAllEnvs())
 
@@ -25,7 +24,7 @@ it('rejects an unknown QUORATE_DRIVER, and ignores an empty one', async () => {
   expect(await choose({})).toBeUndefined()
 })
 
-it.each<[DriverFlags, string]>([
+it.each([
   [{ driver: 'docker', runtime: 'cri' }, '--driver conflicts with --runtime cri'],
   [{ driver: 'docker', hostRoot: '/root' }, '--host-root does not work'],
   [{ driver: 'namespaces', nodeImage: 'node' }, '--node-image works only'],

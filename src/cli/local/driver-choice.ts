@@ -3,56 +3,32 @@ import { InvalidArgumentError } from 'commander'
 import { overlap, parseCidr } from '../../api/ip.js'
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
-import type { Runtime } from '../../local/capabilities.js'
 import type { LocalCluster } from '../../local/cluster.js'
 import type { LocalContext } from '../../local/context.js'
 import { Engine, type EngineKind, engineKinds, isEngine } from '../../local/engine/engine.js'
 import { canRunLab, engineNames } from '../../local/engine/info.js'
 import { missingForHosts } from '../../local/linux/namespaces/needs.js'
 import { type DriverKind, driverKinds, type Progress } from '../../local/config/options.js'
-
-export interface DriverFlags {
-  readonly driver?: DriverKind
-  readonly runtime?: Runtime
-  readonly hostRoot?: string
-  readonly nodeImage?: string
-  readonly subnet?: string
-  readonly allowKernelModules?: true
-}
+import { checkNeeds } from '../../local/config/up-options/needs.js'
+import type { OptionValues } from '../../local/config/up-options/table.js'
 
 /** Returns undefined if the defaults or the existing cluster decide. Throws QuorateError if the flags do not fit the driver. */
 export async function chooseDriver(
   { clock }: LocalContext,
-  flags: DriverFlags,
+  flags: OptionValues,
   existing: LocalCluster | undefined,
   progress: Progress,
 ): Promise<DriverKind | undefined> {
-  const { runtime, hostRoot } = flags
-  const isOtherRuntime = runtime !== undefined && runtime !== 'hosts'
-  if (flags.driver && isOtherRuntime)
-    throw new QuorateError('BadUsage', `--driver conflicts with --runtime ${runtime}, because it creates a lab`, {
-      remedy: 'Omit one of the flags.',
-    })
-  let { driver } = flags
-  if (!existing && !isOtherRuntime && hostRoot === undefined) {
-    driver ??= driverFromEnvironment(process.env)
-    if (runtime === 'hosts') driver ??= await fallbackEngine(clock, progress)
-  }
-  checkFlags(flags, driver ?? existing?.driver)
+  checkNeeds(flags, { noDriver: flags.driver === undefined })
+  const driver = flags.driver ?? (existing ? undefined : await defaultDriver(clock, flags, progress))
+  const used = driver ?? existing?.driver
+  checkNeeds({ ...flags, driver: used }, { noEngine: !isEngine(used), engine: isEngine(used) })
   return driver
 }
 
-function checkFlags({ hostRoot, nodeImage, subnet, allowKernelModules }: DriverFlags, driver: DriverKind | undefined): void {
-  if (isEngine(driver) && hostRoot !== undefined)
-    throw new QuorateError('BadUsage', `--host-root does not work with --driver ${driver}, whose hosts start from an image`, {
-      remedy: 'Omit one of the flags.',
-    })
-  const ofEngines = { '--node-image': nodeImage, '--subnet': subnet, '--allow-kernel-modules': allowKernelModules }
-  const [flag] = Object.entries(ofEngines).find(([, value]) => value !== undefined) ?? []
-  if (!isEngine(driver) && flag)
-    throw new QuorateError('BadUsage', `${flag} works only with nodes that are containers`, {
-      remedy: `Add --driver docker or --driver podman, or omit ${flag}.`,
-    })
+async function defaultDriver(clock: Clock, { runtime, hostRoot }: OptionValues, progress: Progress): Promise<DriverKind | undefined> {
+  if ((runtime !== undefined && runtime !== 'hosts') || hostRoot !== undefined) return undefined
+  return driverFromEnvironment(process.env) ?? (runtime === 'hosts' ? await fallbackEngine(clock, progress) : undefined)
 }
 
 const privateRanges = ['10.0.0.0/8', '100.64.0.0/10', '172.16.0.0/12', '192.168.0.0/16'].flatMap((range) => parseCidr(range) ?? [])

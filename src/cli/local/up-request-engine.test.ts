@@ -8,7 +8,8 @@ import { binariesFor } from '../../local/upstream/binaries.js'
 import { releaseDirectory } from '../../local/upstream/release.js'
 import { temporaryDirectory } from '../../local/upstream/testdata/release-server.js'
 import { localContext } from './context.js'
-import { type UpFlags, upRequest } from './up-request.js'
+import type { UpFlags } from './up-flags.js'
+import { upRequest } from './up-request.js'
 
 afterEach(() => vi.restoreAllMocks())
 

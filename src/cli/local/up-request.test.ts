@@ -93,3 +93,25 @@ it.each([
 ])('rejects --control-plane compact with %j', async (flags, problem) => {
   await expect(request({}, { controlPlane: 'compact', ...flags })).rejects.toThrow(problem)
 })
+
+it.each([
+  [{ offline: true }, '--offline works only in a lab'],
+  [{ driver: 'docker', permissive: true }, '--permissive has no effect in a lab'],
+  [{ driver: 'docker', faults: true }, '--faults is not available in a lab'],
+  [{ registry: 'localhost:5001' }, '--registry needs nodes that pull images'],
+  [{ config: 'kind.yaml', workers: 1 }, '--workers conflicts with --config'],
+  [{ driver: 'namespaces', hostRoot: '/root', registry: 'localhost:5001' }, '--registry has no effect on hosts that you prepare'],
+])('checks the needs of %j against the runtime and the other flags', async (flags, message) => {
+  await expect(request({}, flags)).rejects.toThrow(message)
+})
+
+it('keeps the pod network of a lab that an earlier release created from a file with disableDefaultCNI', async () => {
+  const lab = JSON.parse(readFileSync(new URL('../../local/providers/hosts/testdata/cluster-format-2.json', import.meta.url), 'utf8'))
+  const outcome = async (settings) => {
+    const { options, ignored } = await request({ networking: { disableDefaultCNI: true } }, {}, { ...lab, settings })
+    return [options.layout.settings.noPodNetwork, ignored.some(({ field }) => field === 'networking.disableDefaultCNI')]
+  }
+
+  expect(await outcome({})).toEqual([undefined, true])
+  expect(await outcome({ noPodNetwork: true })).toEqual([true, false])
+})

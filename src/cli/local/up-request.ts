@@ -1,61 +1,30 @@
-/** Combines the flags of `quorate up` with the kind configuration that --config names. */
-import type { ClusterIpFamily } from '../../api/ip-families.js'
-import { messageOf, QuorateError } from '../../base/errors.js'
-import { readStandardInput, readTextFile } from '../../base/node/text-file.js'
-import { type Capabilities, type Runtime, capabilitiesOf } from '../../local/capabilities.js'
+/**
+ * Resolves the flags of `quorate up`, the kind configuration and the existing cluster into a request for a provider. It chooses the
+ * defaults on which the options' needs depend, validates the options and converts them. It changes no cluster.
+ */
+import { type Runtime, capabilitiesOf } from '../../local/capabilities.js'
 import type { LocalCluster } from '../../local/cluster.js'
 import { findCluster } from '../../local/clusters.js'
-import { type KindConfig, parseKindConfig } from '../../local/config/kind/config-file.js'
 import { firstImage, imageWarning } from '../../local/config/kind/node-image.js'
-import { type KindPlan, planKindCluster } from '../../local/config/kind/plan.js'
-import { replanKindCluster } from '../../local/config/kind/replan.js'
-import type { IgnoredField, ReviewOptions } from '../../local/config/kind/review.js'
+import type { KindPlan } from '../../local/config/kind/plan.js'
+import type { IgnoredField } from '../../local/config/kind/review.js'
 import { ignoredStoredSettings } from '../../local/config/kind/stored-settings.js'
-import { clusterDiffers, flagDifferences } from '../../local/config/layout/differences.js'
-import type { ClusterSettings, RegistryMirror } from '../../local/config/layout/settings.js'
-import type { ProviderOptions } from '../../local/config/options.js'
+import { clusterDiffers, storedValueDifferences } from '../../local/config/layout/differences.js'
+import type { ClusterSettings } from '../../local/config/layout/settings.js'
+import { type DriverKind, type ProviderOptions, unsetFields } from '../../local/config/options.js'
+import { fieldsFrom, settingsFrom } from '../../local/config/up-options/convert.js'
+import { checkNeeds } from '../../local/config/up-options/needs.js'
 import { defaultClusterName, type LocalContext } from '../../local/context.js'
 import { isEngine } from '../../local/engine/engine.js'
-import type { StoreKind } from '../../local/home/cluster-state.js'
-import { checkLabRelease, type LabMachine, labMachine, newestLabMinor } from '../../local/linux/upstream-needs.js'
 import { binariesFor } from '../../local/upstream/binaries.js'
-import {
-  type DistributionFlags,
-  needsOwnApiServer,
-  releaseDifferences,
-  requestedRelease,
-  unusedVariables,
-} from '../../local/upstream/choice.js'
-import { type ObtainOptions, type ReleaseRequest, resolveRelease } from '../../local/upstream/obtain.js'
-import type { UpstreamBinary } from '../../local/upstream/release.js'
-import { chooseDriver, type DriverFlags } from './driver-choice.js'
-import { checkKernelIpv6, chooseIpFamily, ipv6Obstacle } from './ip-family.js'
-
-export interface UpFlags extends DistributionFlags, DriverFlags {
-  /** The node image of `quorate kind create cluster`. */
-  readonly image?: string
-  readonly config?: string
-  readonly from?: readonly string[]
-  readonly controlPlanes?: number
-  readonly controlPlane?: 'pods' | 'services' | 'compact'
-  readonly workers?: number
-  readonly zones?: string[]
-  readonly etcd?: StoreKind
-  /** Set by `quorate kind create cluster`. */
-  readonly kindNames?: true
-  readonly ipFamily?: ClusterIpFamily
-  readonly permissive?: true
-  readonly faults?: true
-  readonly registry?: string
-  readonly registryMirror?: RegistryMirror[]
-  readonly offline?: true
-  readonly init: boolean
-  readonly podNetwork?: boolean
-  readonly apiPort?: number
-  readonly kubeconfig?: string
-  readonly wait: number
-  readonly output?: 'json'
-}
+import { releaseDifferences, requestedRelease, unusedVariables } from '../../local/upstream/choice.js'
+import { type ObtainOptions, resolveRelease } from '../../local/upstream/obtain.js'
+import type { UpstreamBinary, UpstreamRelease } from '../../local/upstream/release.js'
+import { chooseDriver } from './driver-choice.js'
+import { checkKernelIpv6, chooseIpFamily, type IpFamilyChoice, ipv6Obstacle } from './ip-family.js'
+import type { UpFlags } from './up-flags.js'
+import { type KindFile, planFile } from './up-kind-file.js'
+import { chooseLabRelease, type ReleaseChoice } from './up-release.js'
 
 export interface UpRequest {
   readonly options: Omit<ProviderOptions, 'progress' | 'signal'>
@@ -67,27 +36,26 @@ export interface UpRequest {
   readonly binaries: readonly UpstreamBinary[]
 }
 
-export interface KindFile {
-  readonly config: KindConfig
-  readonly source: string
+/** The cluster that the command acts on. */
+interface Target {
+  readonly name: string
+  readonly existing: LocalCluster | undefined
+  /** The settings of the existing cluster, which are empty for a new one. */
+  readonly stored: ClusterSettings
+  /** Undefined if the provider's default or the existing cluster decides. */
+  readonly driver: DriverKind | undefined
+  readonly hasEngine: boolean
+  /** The runtime against which the options are checked. */
+  readonly runtime: Runtime
 }
 
-const configMaxBytes = 2 ** 20
-
-/** `path` may be - for standard input. */
-export function readKindFile(path: string): KindFile {
-  const source = path === '-' ? 'standard input' : path
-  try {
-    return { source, config: parseKindConfig(path === '-' ? readStandardInput() : readTextFile(path, configMaxBytes), source) }
-  } catch (error) {
-    if (error instanceof QuorateError) throw error
-    throw new QuorateError('FileUnreadable', `--config: cannot read ${source}: ${messageOf(error)}`, {
-      remedy: 'Specify the path of a kind configuration file.',
-    })
-  }
+/** The results of the steps that combine several sources. */
+interface Choices extends ReleaseChoice {
+  readonly family: IpFamilyChoice
+  readonly plan: KindPlan | undefined
 }
 
-/** A name that is given takes precedence over the one in the file, as in kind. */
+/** A name that is given takes precedence over the one in the file, as in kind. The order of the steps decides which error is reported. */
 export async function upRequest(
   context: LocalContext,
   given: string | undefined,
@@ -95,154 +63,116 @@ export async function upRequest(
   file: KindFile | undefined,
   work: ObtainOptions,
 ): Promise<UpRequest> {
-  const name = given ?? (file?.config.name || defaultClusterName)
-  const existing = findCluster(context, name)
-  const driver = await chooseDriver(context, flags, existing, work.progress)
-  const wantedRuntime = driver ? 'hosts' : flags.runtime
-  // A lab's flags are checked against its own runtime, so that another --runtime is reported as ClusterDiffers.
-  const runtime = existing?.capabilities.hosts ? existing.runtime : (wantedRuntime ?? existing?.runtime ?? 'sim')
-  checkCombination(flags, capabilitiesOf[runtime])
-  const stored = existing?.state.settings ?? {}
+  const target = await chooseTarget(context, given ?? (file?.config.name || defaultClusterName), flags, work)
   const image = flags.image || (file && firstImage(file.config))
-  if (existing) checkUnchanged(name, flags, stored, image)
-  const family = chooseIpFamily(flags.ipFamily, file?.config ?? {}, existing && stored, ipv6Obstacle(capabilitiesOf[runtime]))
-  const hasEngine = isEngine(driver ?? existing?.driver)
-  if (!hasEngine) checkKernelIpv6(family.settings, capabilitiesOf[runtime])
-  const request = existing ? undefined : requestedRelease(flags, process.env, image)
-  if (request || stored.upstream) checkUpstream(flags)
-  const isLab = capabilitiesOf[existing?.runtime ?? runtime].hosts
-  const binaries = isLab ? binariesFor.lab : binariesFor.processes
-  const machine = request && isLab ? await labMachine(context.clock, driver) : undefined
-  const upstream = request
-    ? await resolveRelease(context, machine ? labRequest(request, machine, work) : request, binaries, work)
-    : stored.upstream
-  if (machine && upstream) checkLabRelease(upstream.version, machine)
-  const hasStackedEtcd = flags.etcd ? flags.etcd === 'stacked' : upstream !== undefined
-  const plan =
-    file && (await planFile({ ...file, config: family.config }, runtime, { hasEngine, hasStackedEtcd }, upstream?.version, existing))
-  const { noPodNetwork, ...planned } = plan?.layout.settings ?? {}
-  // Earlier releases ignored disableDefaultCNI, and their labs must still start with the same file.
-  const keepsNetwork = noPodNetwork && existing?.capabilities.kubeadm && !stored.noPodNetwork
-  const settings = {
-    ...planned,
-    ...family.settings,
-    upstream,
-    controlPlaneServices: flags.controlPlane === 'services' ? (true as const) : undefined,
-    compact: flags.controlPlane === 'compact' ? (true as const) : undefined,
-    kernelModules: flags.allowKernelModules,
-    zones: flags.zones,
-    permissive: flags.permissive,
-    faults: flags.faults,
-    registry: flags.registry,
-    mirrors: flags.registryMirror,
-    ...(flags.podNetwork === false || (noPodNetwork && !keepsNetwork) ? { noPodNetwork: true as const } : {}),
+  checkCombination(flags, target)
+  checkUnchanged(flags, target, image)
+  const family = chooseFamily(flags, target, file)
+  const release = await chooseRelease(context, flags, target, image, work)
+  const plan = file && (await planTarget({ ...file, config: family.config }, flags, target, release.upstream))
+  const choices = { ...release, family, plan }
+  const { applied = [], missingDirectories = [] } = plan ?? {}
+  return {
+    options: providerOptions(flags, target, choices),
+    ignored: await ignoredFields(flags, target, choices),
+    applied,
+    missingDirectories,
+    binaries: capabilitiesOf[target.existing?.runtime ?? target.runtime].hosts ? binariesFor.lab : binariesFor.processes,
   }
-  const options = {
-    name,
-    controlPlanes: plan?.controlPlanes ?? flags.controlPlanes,
-    workers: plan?.workers ?? flags.workers,
-    store: flags.etcd,
-    runtime: wantedRuntime,
-    driver,
-    engineInfo: machine?.engineInfo,
-    nodeImage: flags.nodeImage,
-    subnet: flags.subnet,
-    kindNames: isEngine(driver) ? flags.kindNames : undefined,
-    offline: flags.offline ?? false,
-    init: flags.init,
-    hostRoot: flags.hostRoot,
-    apiPort: flags.apiPort ?? plan?.apiPort,
-    kubeconfig: flags.kubeconfig,
-    waitMs: flags.wait,
-    layout: { ...plan?.layout, settings },
-  }
-  const kept = { field: 'networking.disableDefaultCNI', reason: 'the cluster already has the built-in pod network' }
-  const unused = plan?.ignored ?? (await ignoredStoredSettings(stored, existing?.nodes ?? [], runtime))
-  const imageReason = flags.image && imageWarning(flags.image, upstream?.version)
-  const variables = existing ? unusedVariables(flags, process.env, upstream) : []
-  const running = upstream ? `upstream Kubernetes ${upstream.version}` : "Quorate's own components"
-  const ignored = [
-    ...(imageReason ? [{ field: '--image', reason: imageReason }] : []),
-    ...variables.map((field) => ({ field, reason: `it applies only to new clusters, and "${name}" runs ${running}` })),
-    ...family.ignored,
-    ...unused,
-    ...(keepsNetwork ? [kept] : []),
-  ]
-  return { options, ignored, applied: plan?.applied ?? [], missingDirectories: plan?.missingDirectories ?? [], binaries }
 }
 
-function planFile(
-  { config, source }: KindFile,
-  runtime: Runtime,
-  options: ReviewOptions,
-  upstreamVersion?: string,
-  existing?: LocalCluster,
-): Promise<KindPlan> {
-  if (!existing) return planKindCluster(config, runtime, source, upstreamVersion, { ...options, isNew: true })
-  const [controlPlanes, workers] = [new Set(existing.controlPlanes), new Set(existing.workers)]
-  return replanKindCluster((rules) => planKindCluster(config, runtime, source, upstreamVersion, { ...options, rules }), {
-    settings: existing.state.settings,
-    controlPlanes: existing.nodes.filter(({ name }) => controlPlanes.has(name)),
-    workers: existing.nodes.filter(({ name }) => workers.has(name)),
-    realNode: existing.nodes.find(({ name }) => !controlPlanes.has(name) && !workers.has(name)),
+async function chooseTarget(context: LocalContext, name: string, flags: UpFlags, { progress }: ObtainOptions): Promise<Target> {
+  const existing = findCluster(context, name)
+  const driver = await chooseDriver(context, flags, existing, progress)
+  const wanted = wantedRuntime(flags, driver)
+  if (!existing) return { name, existing, stored: {}, driver, hasEngine: isEngine(driver), runtime: wanted ?? 'sim' }
+  // A lab's flags are checked against its own runtime, so that another --runtime is reported as ClusterDiffers.
+  const runtime = existing.capabilities.hosts ? existing.runtime : (wanted ?? existing.runtime)
+  return { name, existing, stored: existing.state.settings ?? {}, driver, hasEngine: isEngine(driver ?? existing.driver), runtime }
+}
+
+function wantedRuntime({ runtime }: UpFlags, driver: DriverKind | undefined): Runtime | undefined {
+  return driver ? 'hosts' : runtime
+}
+
+function checkCombination(flags: UpFlags, { runtime }: Target): void {
+  const { kubeadm, simulatedWorkers, faultRules, ipv6, containers } = capabilitiesOf[runtime]
+  checkNeeds(flags, {
+    lab: kubeadm,
+    simulatedPods: simulatedWorkers,
+    faultRules,
+    ipv6,
+    imagePulls: containers,
+    noConfigFile: flags.config === undefined,
+    init: flags.init !== false,
+    preparedHosts: flags.hostRoot === undefined,
   })
 }
 
-/** The providers compare the other flags. These have values that a cluster stores in another form, or not at all. */
-function checkUnchanged(name: string, flags: UpFlags, stored: ClusterSettings, image: string | undefined): void {
-  const differences = [
-    ...releaseDifferences(flags, stored.upstream, image),
-    ...flagDifferences({
-      'control-plane': [flags.controlPlane, controlPlaneOf(stored)],
-      'ip-family': [flags.ipFamily, stored.ipFamily ?? 'ipv4'],
-    }),
-  ]
+/** The providers compare the other options, under the cluster's lock. These have values that a cluster stores in another form. */
+function checkUnchanged(flags: UpFlags, { name, existing, stored }: Target, image: string | undefined): void {
+  if (!existing) return
+  const differences = [...releaseDifferences(flags, stored.upstream, image), ...storedValueDifferences(flags, stored)]
   if (differences.length > 0) throw clusterDiffers(name, differences)
 }
 
-function controlPlaneOf({ compact, controlPlaneServices }: ClusterSettings): UpFlags['controlPlane'] {
-  if (compact) return 'compact'
-  return controlPlaneServices ? 'services' : 'pods'
+function chooseFamily(flags: UpFlags, { existing, stored, hasEngine, runtime }: Target, file: KindFile | undefined): IpFamilyChoice {
+  const family = chooseIpFamily(flags.ipFamily, file?.config ?? {}, existing && stored, ipv6Obstacle(capabilitiesOf[runtime]))
+  if (!hasEngine) checkKernelIpv6(family.settings, capabilitiesOf[runtime])
+  return family
 }
 
-/** Returns the request for the binaries of the lab's machine. The default is a version whose kubelet runs there. */
-function labRequest(request: ReleaseRequest, machine: LabMachine, { progress }: ObtainOptions): ReleaseRequest {
-  const { name, target } = machine
-  const version = newestLabMinor(machine)
-  if (version === undefined || request.version !== undefined || request.directory !== undefined) return { ...request, target }
-  progress.done(`Using Kubernetes ${version}, because later kubelets need cgroup v2 and ${name} has v1`)
-  return { version, target }
+async function chooseRelease(
+  context: LocalContext,
+  flags: UpFlags,
+  { existing, stored, driver, runtime }: Target,
+  image: string | undefined,
+  work: ObtainOptions,
+): Promise<ReleaseChoice> {
+  const request = existing ? undefined : requestedRelease(flags, process.env, image)
+  checkNeeds(flags, { ownApiServer: !request && !stored.upstream })
+  if (!request) return { upstream: stored.upstream }
+  if (capabilitiesOf[runtime].hosts) return chooseLabRelease(context, request, driver, work)
+  return { upstream: await resolveRelease(context, request, binariesFor.processes, work) }
 }
 
-function checkUpstream({ faults, permissive, etcd, controlPlane }: UpFlags): void {
-  if (controlPlane === 'compact') throw needsOwnApiServer('--control-plane compact')
-  const flag = (faults && '--faults') || (permissive && '--permissive') || (etcd === 'embedded' && '--etcd embedded')
-  if (flag) throw needsOwnApiServer(flag)
+function planTarget(file: KindFile, { etcd }: UpFlags, target: Target, upstream: UpstreamRelease | undefined): Promise<KindPlan> {
+  const hasStackedEtcd = etcd ? etcd === 'stacked' : upstream !== undefined
+  return planFile(file, target.runtime, { hasEngine: target.hasEngine, hasStackedEtcd }, upstream?.version, target.existing)
 }
 
-function checkCombination(flags: UpFlags, { kubeadm, simulatedWorkers, faultRules, containers, ipv6 }: Capabilities): void {
-  const firstOf = (given: Readonly<Record<string, unknown>>): string | undefined =>
-    Object.keys(given).find((flag) => given[flag] !== undefined)
-  const reject = (flag: string | undefined, problem: string, remedy: string): void => {
-    if (flag) throw new QuorateError('BadUsage', `${flag} ${problem}`, { remedy: `${remedy}, or omit ${flag}.` })
+function providerOptions(flags: UpFlags, { name, driver }: Target, { upstream, engineInfo, family, plan }: Choices): UpRequest['options'] {
+  const { noPodNetwork, ...planned } = plan?.layout.settings ?? {}
+  const settings = { ...planned, ...family.settings, upstream, ...settingsFrom(flags), ...(noPodNetwork && { noPodNetwork }) }
+  return {
+    ...unsetFields,
+    controlPlanes: plan?.controlPlanes,
+    workers: plan?.workers,
+    apiPort: plan?.apiPort,
+    ...fieldsFrom(flags),
+    name,
+    runtime: wantedRuntime(flags, driver),
+    driver,
+    engineInfo,
+    kindNames: isEngine(driver) ? flags.kindNames : undefined,
+    waitMs: flags.wait,
+    layout: { ...plan?.layout, settings },
   }
-  const registries = { '--registry': flags.registry, '--registry-mirror': flags.registryMirror }
-  const ofInit = { '--no-pod-network': flags.podNetwork === false ? true : undefined, '--control-plane': flags.controlPlane }
-  const ofHosts = { ...ofInit, '--offline': flags.offline, '--no-init': flags.init ? undefined : true, '--host-root': flags.hostRoot }
-  const counts = { '--control-planes': flags.controlPlanes, '--workers': flags.workers }
-  if (!kubeadm) reject(firstOf(ofHosts), 'works only in a lab', 'Create one with --driver docker')
-  if (!simulatedWorkers)
-    reject(flags.permissive && '--permissive', 'has no effect in a lab, which simulates no pods', 'Create a simulated cluster')
-  if (!faultRules) reject(flags.faults && '--faults', 'is not available in a lab', 'Create a simulated cluster')
-  const ipFamily = flags.ipFamily && flags.ipFamily !== 'ipv4' ? `--ip-family ${flags.ipFamily}` : undefined
-  if (!ipv6) reject(ipFamily, "is not available with --runtime process, whose pods use this machine's network", 'Use --runtime cri')
-  if (!containers) reject(firstOf(registries), 'needs nodes that pull images', 'Add --runtime cri')
-  if (flags.config !== undefined) reject(firstOf(counts), 'conflicts with --config, which lists the nodes', 'Change the nodes in the file')
-  if (!flags.init)
-    reject(
-      firstOf({ '--config': flags.config, '--zones': flags.zones, '--ip-family': flags.ipFamily, ...ofInit }),
-      'has no effect if you run init and join yourself',
-      'Omit --no-init',
-    )
-  if (flags.hostRoot !== undefined) reject(firstOf(registries), 'has no effect on hosts that you prepare yourself', 'Omit --host-root')
+}
+
+async function ignoredFields(flags: UpFlags, target: Target, { upstream, family, plan }: Choices): Promise<IgnoredField[]> {
+  const { existing, stored, runtime } = target
+  const imageReason = flags.image && imageWarning(flags.image, upstream?.version)
+  return [
+    ...(imageReason ? [{ field: '--image', reason: imageReason }] : []),
+    ...(existing ? ignoredVariables(flags, target) : []),
+    ...family.ignored,
+    ...(plan?.ignored ?? (await ignoredStoredSettings(stored, existing?.nodes ?? [], runtime))),
+  ]
+}
+
+function ignoredVariables(flags: UpFlags, { name, stored: { upstream } }: Target): IgnoredField[] {
+  const running = upstream ? `upstream Kubernetes ${upstream.version}` : "Quorate's own components"
+  const reason = `it applies only to new clusters, and "${name}" runs ${running}`
+  return unusedVariables(flags, process.env, upstream).map((field) => ({ field, reason }))
 }

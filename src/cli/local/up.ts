@@ -1,28 +1,23 @@
-import { type Command, Option } from 'commander'
-import { clusterIpFamilies } from '../../api/ip-families.js'
+import type { Command } from 'commander'
 import { pathArgument, sh } from '../../base/shell-word.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
-import { runtimes } from '../../local/capabilities.js'
 import { upCluster } from '../../local/clusters.js'
 import { createMountSource } from '../../local/config/kind/mounts.js'
 import type { IgnoredField } from '../../local/config/kind/review.js'
-import { driverKinds } from '../../local/config/options.js'
 import { defaultClusterName } from '../../local/context.js'
-import { storeKinds, apiUrl, contextName } from '../../local/home/cluster-state.js'
+import { apiUrl, contextName } from '../../local/home/cluster-state.js'
 import type { UpOutcome } from '../../local/providers/provider.js'
 import { distributionOf } from '../../local/status/distribution.js'
 import { obtainRelease } from '../../local/upstream/obtain.js'
 import { clusterKinds } from '../help-layout.js'
-import { repeated } from '../repeated-flag.js'
 import { localContext } from './context.js'
-import { withDistributionOptions } from './distribution-options.js'
-import { labSubnet } from './driver-choice.js'
-import { registryAddress, registryMirrors, zoneList } from './layout-values.js'
 import { outputOption } from './output.js'
 import { silentProgress, terminalProgress } from './progress.js'
-import { type KindFile, readKindFile, type UpFlags, type UpRequest, upRequest } from './up-request.js'
-import { portNumber, waitOption, wholeNumber, withChoices } from './values.js'
+import { type UpFlags, withUpOptions } from './up-flags.js'
+import { type KindFile, readKindFile } from './up-kind-file.js'
+import { type UpRequest, upRequest } from './up-request.js'
+import { waitOption } from './values.js'
 
 const description = `Create or start a local cluster. There are three kinds:
 
@@ -30,8 +25,6 @@ ${clusterKinds()}
 
 Modifiers change its size, store and version. A copy always uses Quorate's own
 store and version. Most clusters need none of the advanced flags.`
-
-const modifiersHeading = 'Modifiers:'
 
 const details = `
 If the cluster already exists, this command starts any stopped processes and
@@ -44,74 +37,7 @@ export function addUp(program: Command): void {
     .summary('Create or start a local cluster')
     .description(description)
     .argument('[cluster]', 'Name of the cluster', defaultClusterName)
-    .optionsGroup('Kind of cluster:')
-    .addOption(
-      new Option(
-        '--driver <driver>',
-        'Create a lab, whose nodes are hosts with systemd and containerd. They are containers of Docker or Podman, ' +
-          'or namespaces of this machine, which need Linux and root (default: $QUORATE_DRIVER)',
-      ).choices(driverKinds),
-    )
-    .option(
-      '--from <source>',
-      'Create a simulated copy of a file, directory, archive or - for standard input (can be repeated), or else of a kubeconfig context',
-      repeated,
-    )
-    .optionsGroup(modifiersHeading)
-    .option('--control-planes <count>', 'Number of control plane nodes: 1, 3, 5, 7 or 9 (default: 3)', wholeNumber)
-    .option(
-      '--workers <count>',
-      'Number of workers, which are simulated except in a lab (default: 2, or 0 if --runtime is cri or process)',
-      wholeNumber,
-    )
-    .option('--zones <zones>', 'Number or comma-separated names of the zones to spread the nodes over', zoneList)
-    .addOption(
-      new Option(
-        '--etcd <kind>',
-        'Store for cluster data. "embedded" is Quorate\'s single-process store, "stacked" runs an etcd member on each control plane node, ' +
-          'and "external" runs three separate etcd members. The last two download etcd if it is not on your PATH (default: embedded, or stacked for labs and upstream)',
-      ).choices([...storeKinds]),
-    )
-    .option('--config <file>', 'kind configuration file that describes the cluster, or - for standard input')
-    .optionsGroup('Advanced flags for pods and images:')
-    .addOption(runtimeOption())
-    .option(
-      '--permissive',
-      'Let charts install on simulated pods: skip their webhooks, and start them although a Secret or ConfigMap is missing',
-    )
-    .option(
-      '--registry <host:port>',
-      'In a lab or with --runtime cri, a registry with plain HTTP that the nodes pull from, such as localhost:5001',
-      registryAddress,
-    )
-    .option(
-      '--registry-mirror <[registry=]url>',
-      'In a lab or with --runtime cri, a mirror of docker.io or of the named registry. Can be repeated',
-      registryMirrors,
-    )
-    .optionsGroup('Advanced flags for the network and the API:')
-    .addOption(
-      new Option(
-        '--ip-family <family>',
-        'IP family of nodes, pods and Services. "dual" gives them both IPv4 and IPv6 addresses (default: ipv4)',
-      ).choices(clusterIpFamilies),
-    )
-    .option('--api-port <port>', 'Port of the Kubernetes API on 127.0.0.1, or 0 to choose a free port (default: 0)', portNumber)
-    .option('--kubeconfig <file>', 'Kubeconfig file to add the context to (default: $KUBECONFIG or ~/.kube/config)')
-    .option('--faults', 'Serve the FaultRule resource, with which tests make API requests fail')
-    .optionsGroup('Advanced flags for labs:')
-    .option('--node-image <image>', 'With Docker or Podman, a prebuilt node image to use instead of building one')
-    .option('--subnet <cidr>', 'With Docker or Podman, the /24 network of the hosts (default: a free one in 10.89.0.0/16)', labSubnet)
-    .option(
-      '--allow-kernel-modules',
-      "With Docker or Podman, let pods have the SYS_MODULE capability, with which they can load code into the kernel of the engine's machine",
-    )
-    .addOption(controlPlaneOption())
-    .option('--no-init', 'Leave the hosts prepared but empty, so that you can run init and join yourself')
-    .option('--no-pod-network', 'Leave out the built-in pod network, so that you can install another one')
-    .option('--offline', 'Block all outbound network access of the hosts, even to pull images')
-    .option('--host-root <dir>', "With --no-init, boot the hosts from this Linux distribution's root directory")
-  withDistributionOptions(command.optionsGroup('Advanced flags for upstream Kubernetes:'), modifiersHeading)
+  withUpOptions(command)
     .optionsGroup('Options:')
     .addOption(waitOption('Maximum time without progress while waiting for all nodes to be Ready, or 0 to wait only for the control plane'))
     .addOption(outputOption())
@@ -130,32 +56,6 @@ export function addUp(program: Command): void {
     ['quorate up --driver docker --control-plane compact --control-planes 1 --workers 0', 'Start one compact node in Docker'],
     ['quorate up --runtime cri', 'Run real containers on Linux, without Docker'],
   ])
-}
-
-/** Returns --runtime. Other tools use that word for a container engine or a container runtime. */
-function runtimeOption(): Option {
-  const option = new Option(
-    '--runtime <kind>',
-    'Runtime for pods. "sim" simulates them, "cri" adds a node that runs real containers with containerd (Linux only, root is optional), ' +
-      '"process" adds a node that runs each container\'s command as a local process, ' +
-      'and "hosts" creates a lab with the first of the drivers namespaces, docker and podman that works (default: sim)',
-  )
-  return withChoices(option, runtimes, (value) => {
-    if (driverKinds.some((driver) => driver === value)) return `--driver ${value}`
-    if (['lab', 'kind', 'container', 'containers'].includes(value)) return '--driver docker'
-    if (['containerd', 'cri-o', 'crio'].includes(value)) return '--driver docker or --runtime cri, which both run containerd'
-    return undefined
-  })
-}
-
-/** Returns --control-plane. A number as its value is most likely a typo of --control-planes. */
-function controlPlaneOption(): Option {
-  const option = new Option(
-    '--control-plane <kind>',
-    'How the API server, controller manager, scheduler and kube-proxy run: as pods, as systemd services, ' +
-      'or in the process of the kubelet ("compact"), which starts fastest (default: pods)',
-  )
-  return withChoices(option, ['pods', 'services', 'compact'], (value) => (/^\d+$/.test(value) ? `--control-planes ${value}` : undefined))
 }
 
 async function runUp(name: string | undefined, flags: UpFlags, file: KindFile | undefined): Promise<void> {

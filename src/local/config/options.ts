@@ -68,22 +68,20 @@ export interface NodeAddition {
   readonly progress: Progress
 }
 
+/** The fields with which a provider keeps the values of an existing cluster, and gives a new one the defaults. */
+export const unsetFields = {
+  controlPlanes: undefined,
+  workers: undefined,
+  store: undefined,
+  runtime: undefined,
+  apiPort: undefined,
+  kubeconfig: undefined,
+  offline: false,
+  init: true,
+  hostRoot: undefined,
+} as const satisfies Partial<ProviderOptions>
+
 /** Returns the options that start an existing cluster as it is. */
 export function restartOptions({ name, mergedInto }: CommonState, waitMs: number, progress: Progress): ProviderOptions {
-  return {
-    name,
-    mustExist: true,
-    controlPlanes: undefined,
-    workers: undefined,
-    store: undefined,
-    runtime: undefined,
-    apiPort: undefined,
-    offline: false,
-    init: true,
-    hostRoot: undefined,
-    kubeconfig: mergedInto[0],
-    waitMs,
-    progress,
-    signal: new AbortController().signal,
-  }
+  return { ...unsetFields, name, mustExist: true, kubeconfig: mergedInto[0], waitMs, progress, signal: new AbortController().signal }
 }

@@ -2,6 +2,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import { zoneLabel } from '../../../api/well-known.js'
 import { QuorateError } from '../../../base/errors.js'
+import { flagOfSetting } from '../up-options/convert.js'
+import { type OptionName, type OptionValues, optionsInOrder, upOptions } from '../up-options/table.js'
 import type { ClusterSettings, Layout, NodeSettings, WithSettings } from './settings.js'
 
 interface StoredNode extends WithSettings<NodeSettings> {
@@ -14,27 +16,12 @@ export interface StoredLayout extends WithSettings<ClusterSettings> {
   readonly realNode?: StoredNode
 }
 
-/** The settings that are not listed here come from --config. */
-const flags: Partial<Record<keyof ClusterSettings, string>> = {
-  upstream: '--distribution',
-  controlPlaneServices: '--control-plane',
-  compact: '--control-plane',
-  ipFamily: '--ip-family',
-  zones: '--zones',
-  permissive: '--permissive',
-  faults: '--faults',
-  noPodNetwork: '--no-pod-network',
-  kernelModules: '--allow-kernel-modules',
-  registry: '--registry',
-  mirrors: '--registry-mirror',
-}
-
 /** Returns a phrase for each given setting that the cluster does not have. */
 export function layoutDifferences(given: Layout = {}, stored: StoredLayout): string[] {
   const keys = Object.keys(given.settings ?? {}) as (keyof ClusterSettings)[]
   const ofCluster = keys
     .filter((key) => given.settings?.[key] !== undefined && !isSame(given.settings[key], stored.settings?.[key]))
-    .map((key) => `${flags[key] ?? '--config'} does not match the cluster`)
+    .map((key) => `${flagOfSetting(key)} does not match the cluster`)
   const pairs = [
     ...(given.controlPlanes ?? []).map((settings, index) => ({ settings, node: stored.controlPlanes[index] })),
     ...(given.workers ?? []).map((settings, index) => ({ settings, node: stored.workers[index] })),
@@ -70,9 +57,16 @@ export function copyNeedsNewCluster(name: string): QuorateError {
   })
 }
 
-/** Returns a phrase for each flag that was given with another value than the cluster has. */
-export function flagDifferences(values: Readonly<Record<string, readonly [given: unknown, stored: unknown]>>): string[] {
+/** Returns a phrase for each option that was given with another value than the cluster has. */
+export function flagDifferences(values: Readonly<Partial<Record<OptionName, readonly [given: unknown, stored: unknown]>>>): string[] {
   return Object.entries(values)
     .filter(([, [given, stored]]) => given !== undefined && given !== stored)
-    .map(([flag, [given, stored]]) => `--${flag} is ${String(stored)}, not ${String(given)}`)
+    .map(([name, [given, stored]]) => `${upOptions[name as OptionName].flag} is ${String(stored)}, not ${String(given)}`)
+}
+
+/** Works as `flagDifferences` does, for the options that read their value from the stored settings. */
+export function storedValueDifferences(given: OptionValues, stored: ClusterSettings): string[] {
+  return optionsInOrder(['controlPlane']).flatMap(([name, { storedValue }]) =>
+    storedValue ? flagDifferences({ [name]: [given[name], storedValue(stored)] }) : [],
+  )
 }

@@ -17,3 +17,12 @@ test('a new upstream lab reuses the report of the engine that its release was ch
   await expect(createLab(context, { name: 'lab', driver: 'docker', engineInfo, layout })).rejects.toThrow('the checks have passed')
   expect(run.mock.calls.map(([[verb]]) => verb)).toEqual(['info', 'ps'])
 })
+
+test.each([
+  [{ store: 'embedded' }, 'a lab cannot use the embedded store'],
+  [{ hostRoot: '/missing', layout: { settings: { upstream: { version: 'v1.34.0' } } } }, 'cannot be used with --distribution upstream'],
+  [{ hostRoot: '/missing', init: true }, '--host-root needs --no-init'],
+  [{ hostRoot: '/missing', init: false }, 'is not the root of a Linux distribution'],
+])('a new lab rejects %j', async (options, message) => {
+  await expect(createLab({ home: temporaryDirectory() }, { name: 'lab', ...options })).rejects.toThrow(message)
+})

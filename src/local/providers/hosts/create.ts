@@ -3,19 +3,19 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { controlPlaneLabel } from '../../../api/well-known.js'
 import { timestamp } from '../../../base/clock.js'
-import { QuorateError } from '../../../base/errors.js'
+import { assert, QuorateError } from '../../../base/errors.js'
 import { checkPortMappings } from '../../config/layout/port-mappings.js'
 import { type NodeSettings, settingsField } from '../../config/layout/settings.js'
 import { inZones } from '../../config/layout/zones.js'
 import type { ProviderOptions } from '../../config/options.js'
+import { checkNeeds } from '../../config/up-options/needs.js'
 import type { LocalContext } from '../../context.js'
 import { reservedBlocks } from '../../home/cluster-state.js'
 import { clusterPaths } from '../../home/paths.js'
 import { portInUse, type BlockClaim, claimFreeBlock, isPortFree, loadBalancerPort } from '../../home/port-allotment.js'
 import { checkInotify } from '../../linux/inotify-needs.js'
 import { packageLayer } from '../../linux/namespaces/package-layer.js'
-import { checkLabRelease, type LabMachine, labMachine } from '../../linux/upstream-needs.js'
-import type { UpstreamRelease } from '../../upstream/release.js'
+import { checkLabRelease, labMachine } from '../../linux/upstream-needs.js'
 import { withUsableApiAddress } from './drivers/containers/api-address.js'
 import { planContainers } from './drivers/containers/plan.js'
 import { type HostRole, type LabHost, type LabState, planHosts, withRole } from './lab-state.js'
@@ -27,12 +27,11 @@ const externalEtcdMembers = 3
 /** The caller releases the claim after the gateway listens. */
 export async function createLab(context: LocalContext, options: ProviderOptions): Promise<{ lab: Lab; claim: BlockClaim }> {
   const { name, offline, init, store = 'stacked', apiPort = 0, driver = 'namespaces' } = options
-  if (store === 'embedded')
-    throw new QuorateError('BadUsage', 'a lab cannot use the embedded store, because `quorate init` uses etcd', {
-      remedy: 'Specify --etcd stacked or --etcd external, or omit the flag.',
-    })
+  checkNeeds({ etcd: store }, { embeddedStore: false })
+  assert(store !== 'embedded', 'a lab uses etcd')
   const { settings, controlPlanes, workers } = options.layout ?? {}
-  if (settings?.upstream) checkUpstream(settings.upstream, await labMachine(context.clock, driver, options.engineInfo), options)
+  if (settings?.upstream) checkLabRelease(settings.upstream.version, await labMachine(context.clock, driver, options.engineInfo))
+  checkNeeds(options, { ownComponents: !settings?.upstream })
   const plan = (role: HostRole, count: number, nodes: readonly NodeSettings[] = []): LabHost[] =>
     inZones(
       planHosts([], role, count, options.kindNames && name).map((host, index) => ({ ...host, ...settingsField(nodes[index]) })),
@@ -46,6 +45,7 @@ export async function createLab(context: LocalContext, options: ProviderOptions)
   await checkPortMappings(options.layout, driver !== 'namespaces')
   if (apiPort !== 0 && !(await isPortFree(apiPort)))
     throw portInUse(apiPort, 'the API (--api-port)', 'Specify another --api-port, or 0 to choose a free port.')
+  checkNeeds(options, { noInit: !init })
   const root = driver === 'namespaces' ? await chooseRoot(context, options) : undefined
   const claim = await claimFreeBlock(clusterPaths(context.home, name).dir, reservedBlocks(context.home))
   const state: LabState = {
@@ -96,30 +96,11 @@ function withSchedulableLoneNode(hosts: readonly LabHost[], isCompact: boolean):
   return hosts.map((host) => (host === first ? { ...host, settings: { taints, ...host.settings } } : host))
 }
 
-function checkUpstream({ version }: UpstreamRelease, machine: LabMachine, { hostRoot }: ProviderOptions): void {
-  checkLabRelease(version, machine)
-  if (hostRoot !== undefined)
-    throw new QuorateError(
-      'BadUsage',
-      '--host-root cannot be used with --distribution upstream, because Quorate installs nothing in that root',
-      {
-        remedy: "Omit one of the flags. With --host-root, you can install upstream's packages on the hosts yourself.",
-      },
-    )
-}
-
-async function chooseRoot(
-  { home }: LocalContext,
-  { hostRoot, init, offline, progress, signal }: ProviderOptions,
-): Promise<LabState['root']> {
+async function chooseRoot({ home }: LocalContext, { hostRoot, offline, progress, signal }: ProviderOptions): Promise<LabState['root']> {
   if (hostRoot === undefined) {
     const layer = await packageLayer({ cacheDir: join(home, 'cache'), needs: hostPrograms, offline, progress: progress.done, signal })
     return layer === undefined ? undefined : { layer }
   }
-  if (init)
-    throw new QuorateError('BadUsage', '--host-root needs --no-init, because Quorate installs nothing in that root', {
-      remedy: 'Add --no-init. Then prepare each host as the deployment guide describes.',
-    })
   const stock = resolve(hostRoot)
   if (!['lib/systemd/systemd', 'usr/lib/systemd/systemd'].some((path) => existsSync(join(stock, path))))
     throw new QuorateError('BadUsage', `--host-root ${stock} is not the root of a Linux distribution with systemd`, {

@@ -163,13 +163,13 @@ function checkUnchanged({ state }: Lab, options: ProviderOptions): void {
   const differences = flagDifferences({
     runtime: [options.runtime, state.runtime],
     driver: [options.driver, driverOf(state)],
-    'node-image': [options.nodeImage, state.containers?.prebuiltImage ?? 'not set'],
+    nodeImage: [options.nodeImage, state.containers?.prebuiltImage ?? 'not set'],
     subnet: [options.subnet, state.containers?.subnet],
-    'control-planes': [options.controlPlanes, withRole(state.hosts, 'control-plane').length],
+    controlPlanes: [options.controlPlanes, withRole(state.hosts, 'control-plane').length],
     workers: [options.workers, withRole(state.hosts, 'worker').length],
     etcd: [options.store, state.store],
-    'api-port': [options.apiPort || undefined, state.apiPort],
-    'host-root': [options.hostRoot && resolve(options.hostRoot), state.root && 'stock' in state.root ? state.root.stock : 'not set'],
+    apiPort: [options.apiPort || undefined, state.apiPort],
+    hostRoot: [options.hostRoot && resolve(options.hostRoot), state.root && 'stock' in state.root ? state.root.stock : 'not set'],
   })
   if (options.offline && !state.offline) differences.push('it was created without --offline')
   if (!options.init && state.init) differences.push('it was created without --no-init')

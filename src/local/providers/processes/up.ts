@@ -316,11 +316,11 @@ function storeOf({ store, layout }: UpOptions): StoreKind {
 /** Rejects flags that contradict the existing cluster. */
 function checkUnchanged({ state }: ProcessCluster, options: UpOptions): void {
   const differences = flagDifferences({
-    'control-planes': [options.controlPlanes, state.controlPlanes.length],
+    controlPlanes: [options.controlPlanes, state.controlPlanes.length],
     workers: [options.workers, state.workers.length],
     etcd: [options.store, state.store],
     runtime: [options.runtime, state.realNode?.runtime ?? 'sim'],
-    'api-port': [options.apiPort || undefined, state.apiPort],
+    apiPort: [options.apiPort || undefined, state.apiPort],
   })
   differences.push(...layoutDifferences(options.layout, state))
   if (differences.length > 0) throw clusterDiffers(state.name, differences)
