@@ -4,15 +4,14 @@ import { openEvenIfIncomplete, removeCluster } from '../../local/clusters.js'
 import { listClusterNames } from '../../local/home/cluster-state.js'
 import { existingText } from '../foreign-commands.js'
 import { warnIfKubectlDiffers } from './announce-cluster.js'
-import { clusterArgument, clusterOf } from './cluster-option.js'
+import { clusterOf, namedCluster, withClusterArgument } from './cluster-option.js'
 import { localContext } from './context.js'
 
 export function addDown(program: Command): void {
-  const command = program
-    .command('down')
+  const command = withClusterArgument(program.command('down'))
     .description('Stop a local cluster and keep its data')
-    .addArgument(clusterArgument())
-    .action(async (given: string | undefined) => {
+    .action(async () => {
+      const given = namedCluster(command)
       const context = localContext()
       const name = clusterOf(context, given)
       if (given === undefined) warnIfKubectlDiffers(context, name)
@@ -30,12 +29,11 @@ export function addDown(program: Command): void {
 }
 
 export function addDelete(program: Command): void {
-  const command = program
-    .command('delete')
+  const command = withClusterArgument(program.command('delete'))
     .summary('Delete a local cluster and its data')
     .description('Delete a local cluster, including its data and its kubeconfig context')
-    .addArgument(clusterArgument())
-    .action(async (given: string | undefined) => {
+    .action(async () => {
+      const given = namedCluster(command)
       const context = localContext()
       const name = clusterOf(context, given)
       if (given === undefined) warnIfKubectlDiffers(context, name)

@@ -10,19 +10,17 @@ import { commandOn } from '../../local/context.js'
 import { type DistributionStatus, distributionOf } from '../../local/status/distribution.js'
 import type { NodeStatus } from '../../local/status/probes.js'
 import type { ClusterStatus } from '../../local/status/status.js'
-import { clusterArgument, clusterOf } from './cluster-option.js'
+import { clusterOf, namedCluster, withClusterArgument } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
 
 export function addStatus(program: Command): void {
-  const command = program
-    .command('status')
+  const command = withClusterArgument(program.command('status'))
     .description('Show the health, leaders and failure tolerance of a local cluster')
-    .addArgument(clusterArgument())
     .addOption(outputOption())
-    .action(async (given: string | undefined, { output }: { output?: 'json' }) => {
+    .action(async (_argument, { output }: { output?: 'json' }) => {
       const context = localContext()
-      const name = clusterOf(context, given)
+      const name = clusterOf(context, namedCluster(command))
       const cluster = openCluster(context, name)
       const status = { ...(await cluster.status()), ...distributionOf(cluster.state.settings) }
       console.log(output === 'json' ? JSON.stringify(status) : statusText(status))

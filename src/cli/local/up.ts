@@ -1,4 +1,4 @@
-import type { Command } from 'commander'
+import { Argument, type Command } from 'commander'
 import { pathArgument, sh } from '../../base/shell-word.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
@@ -11,6 +11,7 @@ import type { UpOutcome } from '../../local/providers/provider.js'
 import { distributionOf } from '../../local/status/distribution.js'
 import { obtainRelease } from '../../local/upstream/obtain.js'
 import { clusterKinds } from '../help-layout.js'
+import { namedCluster, withClusterArgument } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
 import { silentProgress, terminalProgress } from './progress.js'
@@ -32,18 +33,14 @@ renews certificates that have expired or expire within 30 days. In a lab, renew
 certificates on the nodes, as in a cluster on real hosts.`
 
 export function addUp(program: Command): void {
-  const command = program
-    .command('up')
-    .summary('Create or start a local cluster')
-    .description(description)
-    .argument('[cluster]', 'Name of the cluster', defaultClusterName)
-  withUpOptions(command)
-    .optionsGroup('Options:')
+  const command = program.command('up').summary('Create or start a local cluster').description(description)
+  withUpOptions(command).optionsGroup('Options:')
+  withClusterArgument(command, new Argument('[cluster]', 'Name of the cluster').default(defaultClusterName))
     .addOption(waitOption('Maximum time without progress while waiting for all nodes to be Ready, or 0 to wait only for the control plane'))
     .addOption(outputOption())
     .addHelpText('after', details)
-    .action((name: string, flags: UpFlags, { args }: Command) =>
-      runUp(args.length > 0 ? name : undefined, flags, flags.config === undefined ? undefined : readKindFile(flags.config)),
+    .action((_argument, flags: UpFlags) =>
+      runUp(namedCluster(command), flags, flags.config === undefined ? undefined : readKindFile(flags.config)),
     )
   withExamples(command, [
     ['quorate up', 'Create a simulated cluster with three control plane nodes and two workers'],
