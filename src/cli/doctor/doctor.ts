@@ -75,7 +75,7 @@ export function addDoctor(program: Command): void {
       const flags = await resolveFrom(localContext(), given, { clusterFlags: ['kubeconfig', 'ssh', 'bundle', 'probe', 'image'] })
       const fromBundle = flags.fromBundle ?? bundleAmong(flags.from ?? [], flags)
       const { name, diagnosis } = await examine(flags, fromBundle)
-      const options = { isFromFiles: flags.from !== undefined && fromBundle === undefined, isVerbose: flags.verbose === true }
+      const options = { isFromFiles: flags.from !== undefined && fromBundle === undefined, isVerbose: flags.verbose, isProbed: flags.probe }
       console.log(flags.output === 'json' ? JSON.stringify(diagnosis) : reportText(diagnosis, name, options))
       if (diagnosis.verdict !== 'healthy') process.exitCode = 1
     })

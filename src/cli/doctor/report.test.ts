@@ -106,6 +106,11 @@ test('what was not checked takes two lines unless the report is verbose', () => 
   expect(reportText(partial, 'prod', { isVerbose: true }).match(/reason/g)).toHaveLength(20)
 })
 
+test('the report recommends --probe only if the run did not have it', () => {
+  expect(reportText(partial, 'prod')).toContain('With --probe')
+  expect(reportText(partial, 'prod', { isProbed: true })).toMatch(/\nNo traffic was tried\.$/)
+})
+
 test('an inconclusive result shows its reason among many skipped checks', () => {
   const notChecked = [...skipped, { check: 'api', why: 'throttled', remedy: 'Wait.' }]
   expect(reportText({ ...partial, verdict: 'inconclusive', notChecked }, 'prod')).toContain(

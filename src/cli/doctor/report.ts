@@ -14,13 +14,15 @@ interface ReportOptions {
   readonly isFromFiles?: boolean
   /** Lists everything that was not checked, instead of one line about it. */
   readonly isVerbose?: boolean
+  /** It is true if the user passed --probe. If no traffic was tried anyway, the skipped checks give the reason. */
+  readonly isProbed?: boolean
 }
 
 /** `name` is the display name of the cluster. */
 export function reportText(
   { verdict, causes, observations, tooYoung, recentChanges, hidesValues, notChecked, checked, trafficTried, fallback }: Diagnosis,
   name: string,
-  { isFromFiles = false, isVerbose = false }: ReportOptions = {},
+  { isFromFiles = false, isVerbose = false, isProbed = false }: ReportOptions = {},
 ): string {
   const failures = causes.filter(({ isRisk }) => !isRisk)
   const risks = causes.filter(({ isRisk }) => isRisk)
@@ -30,7 +32,7 @@ export function reportText(
     inconclusive: 'inconclusive',
   }
   const limits = isVerbose ? notCheckedList(notChecked) : notCheckedSummary(notChecked, verdict)
-  if (trafficTried === false) limits.push(isFromFiles ? filesText : noTrafficText)
+  if (trafficTried === false) limits.push(isFromFiles ? filesText : noTrafficText(isProbed))
 
   return [
     `${escapeLine(name)}: ${summary[verdict]}${risks.length > 0 ? `, ${counted(risks.length, 'risk')}` : ''} (${counted(checked, 'check')})`,
@@ -81,7 +83,8 @@ function inconclusiveText(notChecked: Diagnosis['notChecked']): string {
 const hiddenValuesText =
   'Values that could be credentials are hidden. To print them, run the doctor on the cluster or its export with --show-values.'
 
-const noTrafficText = 'No traffic was tried. With --probe, the doctor tests DNS, Services and the pod network from temporary pods.'
+const noTrafficText = (isProbed: boolean): string =>
+  `No traffic was tried.${isProbed ? '' : ' With --probe, the doctor tests DNS, Services and the pod network from temporary pods.'}`
 
 const filesText = 'Files cannot show traffic or the state of hosts. For a full diagnosis, run the doctor on the cluster.'
 

@@ -224,7 +224,7 @@ function lostTraffic({ graph, known, nowMs }: Snapshot, { caller, call: { servic
   const node = caller.spec?.nodeName ?? ''
   return {
     why: `connections from Node ${node} fail, although the Service's pods are ready`,
-    remedy: 'Check kube-proxy and the network plugin on that node, including any policies of the plugin. Pass --probe to test the traffic.',
+    remedy: 'Check kube-proxy and the network plugin on that node, including any policies of the plugin.',
     commands: [sh`kubectl get pods -n kube-system --field-selector=spec.nodeName=${node}`],
     because: [subjectOf('Service', service), networkSubject('Traffic', node), ...backends.map((pod) => subjectOf('Pod', pod))],
   }
