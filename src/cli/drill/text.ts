@@ -3,7 +3,7 @@ import { table } from '../../base/table.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { wrapText } from '../../base/wrap-text.js'
 import type { Drill } from '../../drills/drill.js'
-import { runsOnOf } from '../../drills/fit.js'
+import { runsOnText } from '../../drills/fit.js'
 import type { Done } from '../../drills/record.js'
 import { namespaceOf } from '../../drills/session.js'
 
@@ -27,7 +27,7 @@ export function listText(drills: readonly Drill[], done: Readonly<Record<string,
   const rows = drills.map((drill) => {
     const { id, area, domain, level, title } = drill
     const its = done[id]
-    return [id, area, domain, `${level}`, runsOnOf(drill), its ? durationText(its.tookMs) : '', title]
+    return [id, area, domain, `${level}`, runsOnText(drill), its ? durationText(its.tookMs) : '', title]
   })
   return table([['DRILL', 'AREA', 'DOMAIN', 'LEVEL', 'RUNS ON', 'FIXED IN', 'TITLE'], ...rows])
 }
