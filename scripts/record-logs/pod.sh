@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Gives a command its own host name, resolver files and data directory, and runs it without privileges.
 # recorder.py starts this file in new namespaces. Usage: pod.sh COMMAND
 set -eu

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Prepares the network, the clients and the databases. record.sh sources this file inside its namespaces.
 if [ $$ != 1 ]; then
   echo 'Run record.sh, which creates the namespaces that this file changes.' >&2
@@ -33,7 +34,7 @@ mount --bind /srv/resolv.conf /etc/resolv.conf
 mount --bind /srv/hosts /etc/hosts
 
 (
-  cd /srv/app
+  cd /srv/app || exit
   javac -J-XX:TieredStopAtLevel=1 -d . Client.java
   CGO_ENABLED=0 go build -o client client.go
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout tls.key -out tls.crt \

@@ -414,7 +414,7 @@ export const suites = [
     summary: 'Real clients, clusters, hosts, a browser and the examples in the docs',
     minutes: 18,
     inCi: true,
-    optionalPrograms: ['go', ...labPrograms, ...labTools, ...criPrograms, 'chromium', 'ruby'],
+    optionalPrograms: ['go', ...labPrograms, ...labTools, ...criPrograms, 'chromium', 'ruby', 'shellcheck'],
     targets: ['dist/types', 'test/system/examples/jest/node_modules/.installed'],
     steps: [
       {

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Requests from command-line clients. They are recorded as clients, and they also load the recorded servers.
 export PGPASSWORD=$PASSWORD MYSQL_PWD=$PASSWORD REDISCLI_AUTH=$PASSWORD
 INSERT="INSERT INTO orders (item) VALUES ('book')"

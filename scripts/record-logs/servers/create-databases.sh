@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Creates the data directories that each database server copies.
 set -eu
 

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Each start_ function runs a server on $ADDRESS. A proxy takes a sed script that edits its configuration.
 # A database takes additional flags, and runs $PREPARE just before it starts.
 
@@ -41,6 +42,7 @@ make_unwritable() {
 
 # Fills the pod's data volume, except for the given number of KiB.
 fill_disk() {
-  local available=$(df --output=avail /var/lib | tail -1)
+  local available
+  available=$(df --output=avail /var/lib | tail -1)
   fallocate --length "$((available - ${1:-0}))KiB" /var/lib/filler
 }

@@ -4,7 +4,7 @@ import { cachedView, failedRead, fileBytesMax, type HostEntry, type HostRunner, 
 
 /** Prints one line for each path: the file in Base64 after "=", or a word that says why it cannot be read. */
 const readFiles = `for path; do
-  if [ -f "$path" ] && [ -r "$path" ]; then printf =; tail -c ${fileBytesMax} -- "$path" | base64 -w 0; echo
+  if [ -f "$path" ] && [ -r "$path" ]; then printf '='; tail -c ${fileBytesMax} -- "$path" | base64 -w 0; echo
   elif [ -f "$path" ] || { [ -d "\${path%/*}" ] && [ ! -x "\${path%/*}" ]; }; then echo denied
   else echo absent; fi
 done`

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # The first process of an engine's namespaces. It shuts the engine down when standard input ends, so also when the test crashes.
 # It starts in the directory that stores the engine's state. Arguments: docker or podman, the socket, and NAME=ADDRESS for each registry.
 set -eu

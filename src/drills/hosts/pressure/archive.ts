@@ -66,7 +66,7 @@ done`,
 
 /** 12 days take 48 MiB, which leaves less than the threshold. */
 const hostTest = `
-[ $(df --block-size=1M --output=avail ${root} | tail -n 1) -gt ${thresholdMib} ] || echo 'is still short of a resource'
+[ "$(df --block-size=1M --output=avail ${root} | tail -n 1)" -gt ${thresholdMib} ] || echo 'is still short of a resource'
 systemctl is-active -q ${smallDisk.name} || echo 'needs the service ${smallDisk.name}, which is part of the lab'
 if systemctl is-enabled -q order-archive && ! systemctl is-active -q order-archive && [ -x /usr/local/sbin/order-archive ]; then
   if (. /etc/default/order-archive; [ "$DAYS" -ge 12 ]); then echo 'would have the same problem after a reboot'; fi

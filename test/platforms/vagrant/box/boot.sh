@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # The first process of a machine. It gives systemd the network of a VirtualBox VM: eth0 has the default route and the address 10.0.2.15
 # on every machine, and eth1 is on the private network. The container's own network namespace acts as the NAT device.
 set -eu

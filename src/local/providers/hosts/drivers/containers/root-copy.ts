@@ -91,6 +91,7 @@ copy=${copyDirectory}
 ${copyFunctions}
 
 pod_processes() { grep -ls kubepods /proc/[0-9]*/cgroup | cut -d / -f 3 || true; }
+signal_pods() { for pid in $(pod_processes); do kill "$1" "$pid" 2> /dev/null || true; done; }
 
 case $1 in
   enable)
@@ -107,14 +108,15 @@ END
   finish)
     [ "$(systemctl is-system-running)" = stopping ] || exit 0
     # An interrupted runc can leave a container frozen. In cgroup v1, nothing can kill it then, and the host never exits.
-    for state in $(find /sys/fs/cgroup/freezer -mindepth 2 -name freezer.state 2> /dev/null); do echo THAWED > "$state" || true; done
+    while read -r state; do echo THAWED > "$state" || true; done < <(find /sys/fs/cgroup/freezer -mindepth 2 -name freezer.state 2> /dev/null)
     # Pods outlive containerd, and can write to host paths until they exit.
-    kill $(pod_processes) 2> /dev/null || true
+    signal_pods -TERM
     while [ -n "$(pod_processes)" ] && [ $SECONDS -lt ${podGraceSeconds} ]; do sleep 0.2; done
-    kill -KILL $(pod_processes) 2> /dev/null || true
+    signal_pods -KILL
     "$0" save
     : > "$copy/complete" ;;
   save | restore)
+    # shellcheck disable=SC2174 # The parent is /var.
     mkdir -p -m 700 "$copy"
     exec flock "$copy/lock" unshare --mount "$0" in-root "$1" ;;
   in-root)
