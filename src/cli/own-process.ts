@@ -11,6 +11,7 @@ import { QuorateError } from '../base/errors.js'
 import { outOfMemory } from '../base/input-budget.js'
 import { spawn } from '../base/node/child-process.js'
 import { heapLimitBytes } from '../base/node/heap.js'
+import { inheritedDescriptors, namedDescriptors } from '../base/node/inherited-descriptors.js'
 import { sourceName } from '../copy/read/saved-files.js'
 import { errorText } from './safe-output.js'
 
@@ -27,7 +28,7 @@ export async function inOwnProcess<T>(paths: readonly string[], work: Work<T>, o
   if (process.env.QUORATE_WORK_PROCESS && process.send) return workForParent(work)
   const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
     env: { ...process.env, QUORATE_WORK_PROCESS: '1' },
-    stdio: stdioFor(paths),
+    stdio: childStdio(),
     serialization: 'advanced',
   })
   endWithThisProcess(child)
@@ -54,10 +55,11 @@ function endWithThisProcess(child: ChildProcess): void {
   }
 }
 
-/** Passes on standard input, and the descriptors behind paths such as /dev/fd/63, which a shell creates for `<(COMMAND)`. */
-function stdioFor(paths: readonly string[]): StdioOptions {
-  const named = paths.filter((path) => existsSync(path)).map((path) => Number(/^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(path)?.[1] ?? 0))
-  const descriptors = Array.from({ length: Math.max(...named, 0) + 1 }, (_, each) => (named.includes(each) ? each : 'ignore'))
+/** Passes on standard input and the caller's other descriptors. Only the command line reveals the low ones, which Node.js hides. */
+function childStdio(): StdioOptions {
+  const named = namedDescriptors(process.argv).filter((each) => existsSync(`/dev/fd/${each}`))
+  const passed = [...named, ...inheritedDescriptors()]
+  const descriptors = Array.from({ length: Math.max(...passed, 0) + 1 }, (_, each) => (passed.includes(each) ? each : 'ignore'))
   return ['inherit', 'ignore', 'pipe', ...descriptors.slice(3), 'ipc']
 }
 

@@ -1,8 +1,9 @@
 /** The hidden command `quorate supervise -- COMMAND ...` keeps a Quorate command running on a host without a service manager. */
-import { rmSync } from 'node:fs'
+import { closeSync, rmSync } from 'node:fs'
 import type { Command } from 'commander'
 import { spawn } from '../base/node/child-process.js'
 import { makeDirectory, writeFileAtomically } from '../base/node/files.js'
+import { inheritedDescriptors } from '../base/node/inherited-descriptors.js'
 import { closeProcessLog, logFileVariable, openProcessLog } from '../base/node/process-log.js'
 import { processStart } from '../base/node/process-start.js'
 import { realClock } from '../base/real-clock.js'
@@ -25,6 +26,8 @@ export function addSupervise(program: Command): void {
 }
 
 async function supervise(command: readonly string[], { pidFile, logFile }: { pidFile: string; logFile: string }): Promise<void> {
+  // The init script starts this process, and a shell passes on every descriptor.
+  for (const descriptor of inheritedDescriptors()) closeSync(descriptor)
   const clock = realClock()
   const stopping = new AbortController()
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stopping.abort())

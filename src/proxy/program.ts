@@ -1,8 +1,8 @@
 /** Runs the proxy's external programs without a shell, with input on stdin and a timeout. */
-import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { QuorateError } from '../base/errors.js'
 import { nextTurn } from '../base/next-turn.js'
+import { spawn } from '../base/node/child-process.js'
 import { scaled } from '../base/timeout-scale.js'
 
 /** Runs a program and returns its standard output. */

@@ -1,14 +1,16 @@
 /**
  * The functions of node:child_process, made safe for Windows. There, Node.js searches the current directory before PATH, ignores PATHEXT
- * and cannot start batch files. On other systems, these are the original functions.
+ * and cannot start batch files. `spawn` also withholds the descriptors of this process's caller, so use it for anything that may outlive
+ * a command.
  */
 import * as original from 'node:child_process'
 import { win32 } from 'node:path'
 import { QuorateError } from '../errors.js'
 import { isRecord } from '../record.js'
 import { findProgram, type ProgramHost, thisProgramHost, windowsVariable } from './find-program.js'
+import { withoutInheritedDescriptors } from './inherited-descriptors.js'
 
-export const spawn: typeof original.spawn = withProgramLookup(original.spawn)
+export const spawn: typeof original.spawn = withProgramLookup(withoutInheritedDescriptors(original.spawn))
 export const spawnSync: typeof original.spawnSync = withProgramLookup(original.spawnSync)
 export const execFile: typeof original.execFile = withProgramLookup(original.execFile)
 export const execFileSync: typeof original.execFileSync = withProgramLookup(original.execFileSync)

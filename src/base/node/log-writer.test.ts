@@ -1,9 +1,8 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { fileURLToPath } from 'node:url'
-import { buildSync } from 'esbuild'
 import { expect, it } from 'vitest'
 import { lossyWriter } from './log-writer.js'
+import { bundled } from './testdata/bundled.js'
 
 it('reports how many lines were dropped, once, when writing works again', () => {
   let isFull = true
@@ -29,9 +28,7 @@ function floodingProcess() {
       for (let line = 0; line < 8192; line++) if (!write('x'.repeat(1023) + '\\n')) dropped++
       setImmediate(() => process.stdout.write(String(dropped), () => process.exit(0)))
     })`
-  const resolveDir = fileURLToPath(new URL('.', import.meta.url))
-  const { outputFiles } = buildSync({ stdin: { contents, resolveDir }, bundle: true, platform: 'node', write: false })
-  return spawn(process.execPath, ['-e', outputFiles[0]?.text ?? ''])
+  return spawn(process.execPath, ['-e', bundled(contents)])
 }
 
 it.skipIf(process.platform === 'win32').each(['has closed', 'does not read'])(

@@ -1,7 +1,8 @@
-import { type ChildProcess, spawn } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { createInterface } from 'node:readline'
+import { spawn } from '../../base/node/child-process.js'
 import { runProgram } from '../../base/node/run-program.js'
 import type { ShutdownNotice } from '../shutdown/shutdown-manager.js'
 

@@ -1,6 +1,6 @@
-import { execFile } from 'node:child_process'
 import { readFile, realpath } from 'node:fs/promises'
 import { type MountPoint, parseMountInfo } from '../../base/mount-info.js'
+import { execFile } from '../../base/node/child-process.js'
 import { scaled } from '../../base/timeout-scale.js'
 
 /**

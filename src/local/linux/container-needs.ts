@@ -1,9 +1,9 @@
 /** Checks the requirements of `quorate up --runtime cri`, and reports all unmet ones together. */
-import { spawnSync } from 'node:child_process'
 import { accessSync, constants, existsSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { memoryControllerRemedy, missingControllers } from '../../base/cgroup-controllers.js'
+import { spawnSync } from '../../base/node/child-process.js'
 import { cniPlugins, installHint, systemFamily } from '../../base/node/install-advice.js'
 import { readIfPresent } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'

@@ -1,10 +1,11 @@
 /** Implements NetworkHost with the host's programs and /proc/sys. */
-import { type ChildProcess, spawn } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { QuorateError } from '../../base/errors.js'
 import type { Clock } from '../../base/clock.js'
+import { spawn } from '../../base/node/child-process.js'
 import { scaled } from '../../base/timeout-scale.js'
 import { CommandError, type NetworkHost } from './host.js'
 

@@ -1,10 +1,10 @@
 /** Removes the leftovers of a container host: its cgroups, and the files that belong to users of its user namespace. */
-import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
 import { parseMountInfo } from '../../../base/mount-info.js'
+import { spawn } from '../../../base/node/child-process.js'
 import { remove } from '../../../base/node/files.js'
 import { pollUntil } from '../../../base/poll.js'
 import { recordRootControllers, restoreRootControllers } from '../../../kubelet/machine/root-controllers.js'

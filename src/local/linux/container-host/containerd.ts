@@ -1,10 +1,10 @@
 /** Configures and runs the containerd of a container host, and imports the pause image. */
-import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '../../../base/clock.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
+import { spawn } from '../../../base/node/child-process.js'
 import { pollUntil } from '../../../base/poll.js'
 import { importImages } from './ctr.js'
 import { hasPauseImage, pauseImage, pauseName } from './pause-image.js'

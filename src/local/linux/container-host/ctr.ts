@@ -1,6 +1,6 @@
 /** Imports image archives with `ctr`, containerd's own client, in a way that behaves the same in containerd 1.6, 1.7 and 2.x. */
-import { spawn } from 'node:child_process'
 import { basename, dirname } from 'node:path'
+import { spawn } from '../../../base/node/child-process.js'
 import { programPath } from '../container-needs.js'
 import { imageArchitecture } from './image-archive.js'
 

@@ -2,10 +2,10 @@
  * Gets cgroups for a node without root, as a delegated scope of the user's systemd manager (https://systemd.io/CGROUP_DELEGATION/). systemd
  * leaves the cgroups in the scope alone, and removes them when the last process exits.
  */
-import { spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { posix } from 'node:path'
+import { spawnSync } from '../../../base/node/child-process.js'
 import { quotedWord } from '../../../base/shell-word.js'
 import type { Need } from '../need.js'
 

@@ -1,8 +1,8 @@
 /** Runs programs from argument lists, never through a shell, and puts a time limit on every wait. */
-import { spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import type { Clock } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
+import { spawn } from '../../../base/node/child-process.js'
 import { systemPath } from '../../command-host.js'
 import { type ChildControl, type RunOptions, type RunResult, runChild } from '../../run-child.js'
 
