@@ -50,8 +50,9 @@ export interface WriteOptions {
   readonly durable?: boolean
 }
 
-/** Replaces a file atomically. */
+/** Replaces a file atomically. A descriptor such as /dev/fd/5 cannot be replaced, so it is written in place. */
 export function writeFileAtomically(path: string, text: string | Uint8Array, options: WriteOptions = {}): void {
+  if (/^\/(?:dev\/std(?:out|err)|(?:dev|proc\/self)\/fd\/\d+)$/.test(path)) return writeInPlace(path, text)
   const { mode = 0o600 } = options
   const changedDirectories = options.durable ? upToExisting(dirname(path)) : []
   makeDirectory(dirname(path))
@@ -71,6 +72,14 @@ export function writeFileAtomically(path: string, text: string | Uint8Array, opt
     for (const directory of changedDirectories) syncDirectory(directory)
   } catch (error) {
     rmSync(temporary, { force: true })
+    throw unwritable(path, error)
+  }
+}
+
+function writeInPlace(path: string, text: string | Uint8Array): void {
+  try {
+    writeFileSync(path, text)
+  } catch (error) {
     throw unwritable(path, error)
   }
 }
