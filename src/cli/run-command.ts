@@ -1,6 +1,7 @@
 /** Runs a command in this process, and turns an error into a message on stderr and an exit code: 1 if it failed, 2 if it was misused. */
 import { setMaxListeners } from 'node:events'
 import { messageOf, QuorateError } from '../base/errors.js'
+import { guardOutput } from '../base/node/command-output.js'
 import { hostScaleFile, loadTimeoutScale } from '../base/node/timeout-scale-file.js'
 import { logSettingsIn } from '../component-base/components/component-logging.js'
 import { errorText, escapeConsole } from './safe-output.js'
@@ -16,16 +17,18 @@ export function runCommand(run: (argv: readonly string[]) => Promise<void>, want
   // One abort signal can have a listener for every watch and controller, which Node would report as a leak.
   setMaxListeners(0)
   escapeConsole(console)
-  // A reader that closes the pipe early, such as `head`, is not an error. A verdict keeps its exit code.
-  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code === 'EPIPE') process.exit()
-    throw error
-  })
+  let hasFailed = false
+  const fail = (error: unknown): void => {
+    // The command's own error must stay the last line, also if its output was lost.
+    if (!hasFailed) report(error, wantsJson())
+    hasFailed = true
+  }
+  guardOutput(fail)
   const start = async (): Promise<void> => {
     loadTimeoutScale(hostScaleFile.path)
     await run(process.argv.slice(2))
   }
-  start().catch((error: unknown) => report(error, wantsJson()))
+  start().catch(fail)
 }
 
 function report(error: unknown, asJson: boolean): void {

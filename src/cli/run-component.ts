@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
+import { endOnHangUp } from '../base/node/command-output.js'
 import { stderrWriter } from '../base/node/process-log.js'
 import { realRandom } from '../base/random.js'
 import { realClock } from '../base/real-clock.js'
@@ -22,6 +23,7 @@ export async function runComponent(
     process.stdout.write(info)
     return
   }
+  endOnHangUp()
   nameProcess(name)
   const clock = realClock(hostname())
   await untilRecorded(clock)

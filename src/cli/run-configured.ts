@@ -1,5 +1,6 @@
 import { hostname } from 'node:os'
 import type { ComponentDeps, RunningComponent } from '../base/component.js'
+import { endOnHangUp } from '../base/node/command-output.js'
 import type { LossyWrite } from '../base/node/log-writer.js'
 import { stderrWriter } from '../base/node/process-log.js'
 import { realRandom } from '../base/random.js'
@@ -14,6 +15,7 @@ export async function runConfigured(
   logFlags: readonly string[],
   start: (deps: ComponentDeps, write: LossyWrite) => Promise<RunningComponent>,
 ): Promise<void> {
+  endOnHangUp()
   const clock = realClock(hostname())
   await untilRecorded(clock)
   const write = stderrWriter()

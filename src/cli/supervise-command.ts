@@ -2,6 +2,7 @@
 import { closeSync, rmSync } from 'node:fs'
 import type { Command } from 'commander'
 import { spawn } from '../base/node/child-process.js'
+import { endOnHangUp } from '../base/node/command-output.js'
 import { makeDirectory, writeFileAtomically } from '../base/node/files.js'
 import { inheritedDescriptors } from '../base/node/inherited-descriptors.js'
 import { closeProcessLog, logFileVariable, openProcessLog } from '../base/node/process-log.js'
@@ -30,6 +31,7 @@ async function supervise(command: readonly string[], { pidFile, logFile }: { pid
   for (const descriptor of inheritedDescriptors()) closeSync(descriptor)
   const clock = realClock()
   const stopping = new AbortController()
+  endOnHangUp()
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stopping.abort())
   makeDirectory(dirname(logFile))
   writeFileAtomically(pidFile, `${process.pid} ${processStart(process.pid) ?? ''}\n`)

@@ -3,6 +3,7 @@ import { on } from 'node:events'
 import type { Command } from 'commander'
 import { writerOf } from '../base/node/backpressure.js'
 import { QuorateError } from '../base/errors.js'
+import { endWithReader } from '../base/node/command-output.js'
 import { withExamples } from '../component-base/help-examples.js'
 import type { Streams } from '../kubelet/runtime.js'
 import type { CriClient } from '../kubelet/runtimes/cri/api/client.js'
@@ -13,6 +14,9 @@ interface ExecFlags {
   readonly interactive?: boolean
   readonly tty?: boolean
 }
+
+/** The code of a program that SIGPIPE ended. The command's own code is not known yet, and 0 would report a success. */
+const brokenPipeCode = 141
 
 export function addExec(crictl: Command): void {
   const exec: Command = crictl
@@ -32,6 +36,7 @@ export function addExec(crictl: Command): void {
 async function runExec(client: CriClient, prefix: string, cmd: string[], { interactive = false, tty = false }: ExecFlags): Promise<void> {
   if (cmd.length === 0) throw new QuorateError('BadUsage', 'the command to run is missing', { remedy: 'Specify it after the ID.' })
   const { stdin, stdout, stderr } = process
+  for (const output of [stdout, stderr]) endWithReader(output, brokenPipeCode)
   const isRaw = tty && interactive
   if (isRaw && !stdin.isTTY)
     throw new QuorateError('BadUsage', 'cannot use --tty: standard input is not a terminal', { remedy: 'Run the command without --tty.' })

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Command } from 'commander'
 import { QuorateError } from '../base/errors.js'
+import { endWithReader } from '../base/node/command-output.js'
 import { realClock } from '../base/real-clock.js'
 import { escapeText } from '../base/terminal-text.js'
 import { withExamples } from '../component-base/help-examples.js'
@@ -38,6 +39,7 @@ export function addLogs(crictl: Command): void {
 }
 
 async function printLog(client: CriClient, prefix: string, { follow, previous, timestamps, tail = -1 }: LogFlags): Promise<void> {
+  endWithReader(process.stdout)
   const status = await client.containerStatus((await findContainer(client, prefix)).id)
   const path = previous ? previousLog(status) : status.logPath
   if (!path || !existsSync(path))

@@ -116,6 +116,11 @@ describe.skipIf(why !== undefined)(`a prepared host (skipped: ${why ?? 'no'})`, 
     expect(result).toMatchObject({ code: 3, stdout: 'in', stderr: 'err\n' })
   })
 
+  it.each(['seq 1000000', 'seq 1000000 >&2'])('ends crictl exec of `%s` when its reader leaves', async (flood) => {
+    const script = 'set -o pipefail; crictl exec "$0" sh -c "$1" 2>&1 | head -n 1'
+    expect(await host.exec(['bash', '-c', script, server, flood])).toMatchObject({ code: 141, stdout: '1\n' })
+  })
+
   it('prints, follows and escapes logs with crictl logs', async () => {
     const first = await runContainer('job', 0, ['printf', 'one\\ntwo\\033[2J\\n'])
     const second = await runContainer('job', 1, ['sh', '-c', 'echo start; until [ -e /tmp/end ]; do sleep 0.1; done; echo end'])

@@ -1,6 +1,7 @@
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { spawn } from '../../base/node/child-process.js'
+import { endWithReader } from '../../base/node/command-output.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { LiveCluster } from '../../dashboard/live-cluster.js'
 import { readAssets } from '../../dashboard/server/assets.js'
@@ -17,6 +18,7 @@ export interface DashboardFlags extends TargetFlags {
 
 /** Serves the dashboard until the user interrupts it. */
 export async function runDashboard(flags: DashboardFlags): Promise<void> {
+  endWithReader(process.stdout)
   const context = localContext()
   const assets = readAssets(join(realpathSync(context.launcher.entry), '../../dist/dashboard'))
   const source = await openSource(context, flags)

@@ -1,5 +1,6 @@
 /** The hidden command that envtest runs as its kube-apiserver with the upstream distribution. */
 import type { Command } from 'commander'
+import { endOnHangUp } from '../../base/node/command-output.js'
 import { stderrWriter } from '../../base/node/process-log.js'
 import { realRandom } from '../../base/random.js'
 import { realClock } from '../../base/real-clock.js'
@@ -18,6 +19,7 @@ export function addEnvtestControlPlane(program: Command): void {
 }
 
 async function run(config: ControlPlaneConfig, argv: readonly string[]): Promise<void> {
+  endOnHangUp()
   const clock = realClock()
   // envtest reads the help to find out which flags exist.
   const onlyPrints = argv.some((word) => /^(?:-h|--help|--version(?:=raw)?)$/.test(word))

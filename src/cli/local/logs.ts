@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { endWithReader } from '../../base/node/command-output.js'
 import { escapeText } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { openEvenIfIncomplete } from '../../local/clusters.js'
@@ -22,6 +23,7 @@ export function addLogs(program: Command): void {
     .addOption(clusterOption())
     .addHelpText('after', '\nThe logs are read from disk, so this command works when the API server is down.')
     .action(async (target: string, { cluster, follow, tail }: LogsFlags) => {
+      endWithReader(process.stdout)
       const context = localContext()
       const ending = new AbortController()
       process.on('SIGINT', () => ending.abort())

@@ -1,6 +1,7 @@
 /** Runs `quorate rehearse`: reads its inputs, writes its files, prints the report and sets the exit code. */
 import type { Rehearsal } from '../../availability/rehearsal.js'
 import { counted } from '../../base/counted.js'
+import { setLostOutputCode } from '../../base/node/command-output.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { withAssumedNodes } from '../../copy/assumed-nodes.js'
 import type { ClusterCopy } from '../../copy/copy.js'
@@ -34,6 +35,7 @@ const reports = { text: reportText, json: reportJson, markdown: reportMarkdown, 
 export async function runRehearse(given: RehearseFlags): Promise<void> {
   // Code 1 is a verdict on the cluster, so no error may exit with it.
   process.exitCode = 2
+  setLostOutputCode(2)
   checkFlags(given)
   const context = localContext()
   const flags = await resolveFrom(context, given, { clusterFlags: ['kubeconfig'] })

@@ -1,6 +1,7 @@
 /** Runs one of upstream's binaries for envtest, with its output on this process's. It never outlives this process. */
 import { once } from 'node:events'
 import type { Clock } from '../../../base/clock.js'
+import { relay, writerOf } from '../../../base/node/backpressure.js'
 import { spawnBound } from '../../../base/node/bound-child.js'
 
 export interface Child {
@@ -14,8 +15,9 @@ const graceMs = 10_000
 
 export function startChild(program: string, args: readonly string[], clock: Clock): Child {
   const child = spawnBound(program, args)
-  child.stdout.pipe(process.stdout)
-  child.stderr.pipe(process.stderr)
+  // `pipe` stops reading after a failed write, and the binary would then block on its log.
+  relay(child.stdout, writerOf(process.stdout))
+  relay(child.stderr, writerOf(process.stderr))
   const exited = once(child, 'close').then(([code, signal]) => (code ?? signal) as number | NodeJS.Signals)
   return {
     exited,
