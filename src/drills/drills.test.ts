@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { resources } from '../client/resources.js'
 import { domains, domainWeights } from './drill.js'
 import { drills } from './drills.js'
 import { clusterScopedState, startRehearsal, type Rehearsal } from './testdata/rehearse.js'
@@ -46,4 +47,25 @@ describe.each(drills.filter(({ id }) => rehearsed[id]))('$id', (drill) => {
     await rehearsal.end(drill, context)
     expect(await clusterScopedState(context)).toEqual(before)
   })
+})
+
+test.each([
+  ['the provisioner that standard had', undefined, []],
+  ['another provisioner', 'rancher.io/other', [expect.stringContaining('requested provisioner')]],
+])('scans grades a class with %s, although standard was deleted', async (_, other, faults) => {
+  const drill = drills.find(({ id }) => id === 'scans')
+  const context = await rehearsal.begin(drill)
+  const classes = context.client.resource(resources.storageClasses)
+  const { metadata, ...standard } = await classes.get('', 'standard')
+  const [claim] = (await context.client.resource(resources.persistentVolumeClaims).list({ namespace: context.namespace })).items
+  const created = { ...standard, metadata: { name: claim.spec.storageClassName }, volumeBindingMode: 'WaitForFirstConsumer' }
+  await classes.create(created)
+  await rehearsal.clock.advance(settleMs)
+  // The volume exists, so only the provisioner of the class can fail the check.
+  await classes.delete('', created.metadata.name)
+  await classes.create({ ...created, provisioner: other ?? standard.provisioner })
+  await classes.delete('', 'standard')
+  expect(await drill.faults(context)).toEqual(faults)
+  await classes.create({ ...standard, metadata: { name: 'standard', annotations: metadata.annotations } })
+  await rehearsal.end(drill, context)
 })
