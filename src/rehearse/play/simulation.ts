@@ -72,7 +72,6 @@ export class Simulation {
   #restAfterMs = restAfterMs
   /** While it is set, writes wait for it and then fail. */
   #writeBlock: Promise<void> | undefined
-  #compactedRevision = 0
 
   /** The seed decides all ties. */
   static async start(start: Start, seed: number): Promise<Simulation> {
@@ -217,12 +216,11 @@ export class Simulation {
     this.#restAfterMs = Math.max(this.#restAfterMs, ms + 60_000)
   }
 
-  /** The store would otherwise keep every version of every pod. */
+  /** The store would otherwise keep every version of every pod for up to ten minutes. */
   async #compact(): Promise<void> {
     const { store } = this.runtime
     const revision = await store.revision()
-    if (revision < this.#compactedRevision + revisionsMax) return
-    this.#compactedRevision = revision
+    if (revision < store.compactedRevision + revisionsMax) return
     await store.compact(revision)
   }
 

@@ -1,8 +1,8 @@
 import type { Backend, PutEvent, Recovered, RevisionRecord, WriteBatch } from '../engine/backend.js'
 
-/** Stores records in an array indexed by revision. Nothing outlives the process, so every write counts as durable immediately. */
+/** Stores records by revision. Nothing outlives the process, so every write counts as durable immediately. */
 export class MemoryBackend implements Backend {
-  readonly #records: (RevisionRecord | undefined)[] = []
+  readonly #records = new Map<number, RevisionRecord>()
   #sizeBytes = 0
 
   defer(fn: () => void): void {
@@ -11,25 +11,25 @@ export class MemoryBackend implements Backend {
 
   write(batch: WriteBatch): undefined {
     for (const record of batch.records) {
-      this.#records[record.revision] = record
+      this.#records.set(record.revision, record)
       this.#sizeBytes += valueBytes(record)
     }
     for (const revision of batch.remove ?? []) {
-      const record = this.#records[revision]
+      const record = this.#records.get(revision)
       if (record) this.#sizeBytes -= valueBytes(record)
-      this.#records[revision] = undefined
+      this.#records.delete(revision)
     }
     return undefined
   }
 
   read(revision: number, key: string): PutEvent | undefined {
-    const event = this.#records[revision]?.events.find((each) => each.key === key)
+    const event = this.#records.get(revision)?.events.find((each) => each.key === key)
     return event?.type === 'put' ? event : undefined
   }
 
   history(from: number, to: number, wants: (key: string) => boolean, visit: (record: RevisionRecord) => boolean): void {
     for (let revision = from; revision <= to; revision++) {
-      const record = this.#records[revision]
+      const record = this.#records.get(revision)
       if (record?.events.some((event) => wants(event.key)) && !visit(record)) return
     }
   }
@@ -43,7 +43,7 @@ export class MemoryBackend implements Backend {
   }
 
   async close(): Promise<void> {
-    this.#records.length = 0
+    this.#records.clear()
   }
 }
 
