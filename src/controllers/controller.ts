@@ -51,6 +51,11 @@ export interface Watch {
   toKeys(object: KubeObject, view: View, change: 'add' | 'update' | 'delete'): readonly string[]
   /** Returns false to ignore an update that cannot affect the controller. By default, every update is passed to `toKeys`. */
   changed?(object: KubeObject, old: KubeObject): boolean
+  /**
+   * Drops the state that the controller keeps under the key of a deleted object, just before the next reconcile of that key. `toKeys`
+   * must return the key. `reconcile` cannot do this itself, because it may only see a new object of the same name.
+   */
+  forget?(key: string, view: View): void
 }
 
 export interface Outcome {

@@ -158,4 +158,20 @@ describe('the attach-detach controller', () => {
     await clock.advance(120_000)
     await run.eventually(async () => expect(await attachments()).toEqual([]))
   })
+
+  it('gives a VolumeAttachment that was created again its own six minutes', async () => {
+    await podOn('n1')
+    await run.settled()
+    const status = { volumesInUse: ['kubernetes.io/csi/disk.test^h'] }
+    await nodes().patch('', 'n1', { type: 'merge', body: { status } }, { subresource: 'status' })
+    await remove('n1')
+    await run.settled()
+    await clock.advance(300_000)
+    const [{ metadata, spec }] = await attachments()
+    await run.client.resource(resources.volumeAttachments).delete('', metadata.name)
+    await run.client.resource(resources.volumeAttachments).create({ metadata: { name: metadata.name }, spec })
+    await clock.advance(120_000)
+    await run.settled()
+    expect(await attachments()).toHaveLength(1)
+  })
 })

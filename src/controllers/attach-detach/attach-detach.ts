@@ -71,6 +71,7 @@ export function attachDetachController(metrics?: VolumeMetrics): Controller {
             source: { persistentVolumeName = '' },
           } = (object as VolumeAttachment).spec
           if (change === 'add') state.requested.delete(persistentVolumeName)
+          if (change === 'delete') state.unneeded.delete(keyOf(object))
           return [nodeName, ...(change === 'delete' ? nodesThatNeed(persistentVolumeName, view) : [])]
         },
       },
@@ -127,7 +128,6 @@ async function reconcile(nodeName: string, view: View, { unneeded, requested, de
   for (const { metadata } of [...drop, ...abandonedAttachments(nodeName, view)]) {
     if (metadata.deletionTimestamp) continue
     await ignoreNotFound(view.client.resource(resources.volumeAttachments).delete('', metadata.name ?? ''))
-    unneeded.delete(metadata.name ?? '')
   }
   if (waits) return { requeueAfterMs: recheckMs }
 }

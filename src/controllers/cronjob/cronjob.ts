@@ -33,7 +33,14 @@ export function cronJobController(): Controller {
   return {
     name: 'cronjob-controller',
     watches: [
-      { resource: resources.cronJobs, toKeys: (object) => [keyOf(object)] },
+      {
+        resource: resources.cronJobs,
+        toKeys: (object) => [keyOf(object)],
+        forget(key) {
+          schedules.delete(key)
+          written.delete(key)
+        },
+      },
       { resource: resources.jobs, toKeys: (object) => keysOfJob(object as Job) },
     ],
     start(view) {
@@ -41,11 +48,7 @@ export function cronJobController(): Controller {
     },
     async reconcile(key, view) {
       const cronJob = view.lister<CronJob>(resources.cronJobs).get(key)
-      if (!cronJob) {
-        schedules.delete(key)
-        written.delete(key)
-        return
-      }
+      if (!cronJob) return
       // The cached status.active is stale. The pending watch event will requeue the key.
       if (Number(cronJob.metadata.resourceVersion) < (written.get(key) ?? 0)) return
       const text = `${cronJob.spec.timeZone ?? ''} ${cronJob.spec.schedule}`

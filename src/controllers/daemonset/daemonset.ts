@@ -30,7 +30,7 @@ export function daemonSetController(): Controller {
     name: 'daemonset-controller',
     workers: 2,
     watches: [
-      { resource: resources.daemonSets, toKeys: (object) => [keyOf(object)] },
+      { resource: resources.daemonSets, toKeys: (object) => [keyOf(object)], forget: (key, view) => stateOf(view).forget(key) },
       { resource: resources.pods, toKeys: (object, view, change) => keysOfPod(object as Pod, view, change, stateOf(view)) },
       {
         resource: resources.nodes,
@@ -47,7 +47,7 @@ export function daemonSetController(): Controller {
     },
     async reconcile(key, view) {
       const set = view.lister<DaemonSet>(resources.daemonSets).get(key)
-      if (!set) return stateOf(view).forget(key)
+      if (!set) return
       return new DaemonSetSync(key, set, view, stateOf(view)).run()
     },
   }
@@ -102,7 +102,7 @@ function keysOfPod(pod: Pod, view: View, change: 'add' | 'update' | 'delete', st
   }
   if (controller.kind !== 'DaemonSet') return []
   const key = `${namespace}/${controller.name}`
-  if (change === 'add') state.expectations.created(key)
+  if (change === 'add' && view.lister(resources.daemonSets).get(key)?.metadata.uid === controller.uid) state.expectations.created(key)
   if (change === 'delete' || pod.metadata.deletionTimestamp) state.expectations.deleted(key, name)
   return paced([key], view, state.pace)
 }
@@ -198,7 +198,8 @@ class DaemonSetSync {
     let retryMs: number | undefined
     const recordEvent = eventRecorderFor(this.#view, this.#set)
     const managed = manage(snapshot, (_pod, node) => {
-      const wait = this.#state.failed.waitMs(`${this.#set.metadata.uid}/${this.#set.status?.observedGeneration ?? 0}/${node}`)
+      const nodeUid = this.#view.lister<Node>(resources.nodes).get(node)?.metadata.uid
+      const wait = this.#state.failed.waitMs(`${this.#set.metadata.uid}/${this.#set.status?.observedGeneration ?? 0}/${nodeUid}`)
       if (wait > 0) retryMs = Math.min(wait, retryMs ?? wait)
       return wait === 0
     })

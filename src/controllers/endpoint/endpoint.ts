@@ -36,7 +36,13 @@ export function endpointController({ batchPeriodMs = 0 }: EndpointOptions = {}):
     name: 'endpoints-controller',
     eventSource: 'endpoint-controller',
     watches: [
-      { resource: resources.services, toKeys: (object) => state?.members.serviceKeys(object) ?? [] },
+      {
+        resource: resources.services,
+        toKeys: (object) => state?.members.serviceKeys(object) ?? [],
+        forget(key) {
+          if (state) for (const each of [state.members, state.times, state.pace]) each.forget(key)
+        },
+      },
       {
         resource: resources.pods,
         toKeys: (object, view) => batched(state?.members.podKeys(object as Pod) ?? [], batchPeriodMs, view),
@@ -75,7 +81,7 @@ async function reconcile(key: string, view: View, { members, times, latest, pace
   const service = view.lister<Service>(resources.services).get(key)
   const present = latest.get(key)
   if (!service) {
-    for (const state of [members, times, latest, pace]) state.forget(key)
+    latest.forget(key)
     const { namespace, name } = splitKey(key)
     if (present) await ignoreNotFound(view.client.resource(resources.endpoints).delete(namespace, name))
     return undefined

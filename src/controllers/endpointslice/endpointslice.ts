@@ -37,7 +37,13 @@ export function endpointSliceController({ endpointsPerSliceMax = 100, batchPerio
     name: 'endpointslice-controller',
     eventSource: 'endpoint-slice-controller',
     watches: [
-      { resource: resources.services, toKeys: (object) => state?.members.serviceKeys(object) ?? [] },
+      {
+        resource: resources.services,
+        toKeys: (object) => state?.members.serviceKeys(object) ?? [],
+        forget(key) {
+          if (state) for (const each of [state.members, state.times, state.routing, state.pace]) each.forget(key)
+        },
+      },
       {
         resource: resources.pods,
         toKeys: (object, view) => batched(state?.members.podKeys(object as Pod) ?? [], batchPeriodMs, view),
@@ -74,12 +80,9 @@ export function endpointSliceController({ endpointsPerSliceMax = 100, batchPerio
     },
     async reconcile(key, view): Promise<Outcome | void> {
       assert(state, 'reconcile before start')
-      const { members, times, writes, routing, pace } = state
+      const { members, writes, pace } = state
       const service = view.lister<Service>(resources.services).get(key)
-      if (!service) {
-        for (const each of [members, times, writes, routing, pace]) each.forget(key)
-        return undefined
-      }
+      if (!service) return writes.forget(key)
       if (service.spec?.type === 'ExternalName' || !service.spec?.selector) return undefined
       if (!writes.isCurrent(key, view.informer<EndpointSlice>(resources.endpointSlices))) return undefined
       const waitMs = pace.delayMs(key)

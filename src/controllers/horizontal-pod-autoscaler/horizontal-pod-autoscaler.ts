@@ -44,16 +44,16 @@ export function horizontalPodAutoscalerController(options: AutoscalerOptions): C
         toKeys: (object) => [keyOf(object)],
         // Ignore the controller's own status updates.
         changed: (object, old) => object.metadata.generation !== old.metadata.generation,
+        forget(key) {
+          past.delete(key)
+          selectors.delete(key)
+        },
       },
       { resource: resources.pods, toKeys: () => [] },
     ],
     async reconcile(key, view): Promise<Outcome | void> {
       const autoscaler = view.lister<HorizontalPodAutoscaler>(resources.horizontalPodAutoscalers).get(key)
-      if (!autoscaler) {
-        past.delete(key)
-        selectors.delete(key)
-        return undefined
-      }
+      if (!autoscaler) return undefined
       let memory = past.get(key)
       if (!memory) past.set(key, (memory = { recommendations: [], ups: [], downs: [] }))
       forget(memory, view.clock.now() - historyMsMax)

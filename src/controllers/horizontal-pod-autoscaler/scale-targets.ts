@@ -16,7 +16,7 @@ interface Resize {
 }
 
 export class ScaleTargets {
-  /** Caches resources by keys such as "apps/v1/Deployment". The mapping never changes, and failed lookups are not cached. */
+  /** Caches resources by keys such as "apps/v1/Deployment". Failed lookups are not cached. */
   readonly #resources = new Map<string, GroupVersionResource>()
 
   async resourceOf(client: Client, apiVersion: string, kind: string): Promise<GroupVersionResource> {
@@ -36,7 +36,13 @@ export class ScaleTargets {
 
   async read(client: Client, namespace: string, target: CrossVersionObjectReference): Promise<Scale> {
     const path = await this.#path(client, namespace, target)
-    return parseResponse<Scale>(await client.raw({ method: 'GET', path, headers: { accept: 'application/json' } }))
+    try {
+      return parseResponse<Scale>(await client.raw({ method: 'GET', path, headers: { accept: 'application/json' } }))
+    } catch (error) {
+      // The kind's CRD may have been created again with another plural or version.
+      if (hasReason(error, 'NotFound')) this.#resources.delete(`${target.apiVersion}/${target.kind}`)
+      throw error
+    }
   }
 
   /** Sets the target's replicas. It retries conflicts, because the target's own controller also writes the object. */

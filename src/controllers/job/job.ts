@@ -36,7 +36,11 @@ export function jobController(): Controller {
     name: 'job-controller',
     retries: { firstMs: 1_000, longestMs: 60_000 },
     watches: [
-      { resource: resources.jobs, toKeys: (object, view, change) => keysOfJob(object as Job, view, change, stateOf(view)) },
+      {
+        resource: resources.jobs,
+        toKeys: (object, view, change) => keysOfJob(object as Job, view, change, stateOf(view)),
+        forget: (key, view) => stateOf(view).forget(key),
+      },
       { resource: resources.pods, toKeys: (object, view, change) => keysOfPod(object as Pod, view, change, stateOf(view)) },
     ],
     start(view) {
@@ -46,7 +50,7 @@ export function jobController(): Controller {
     async reconcile(key, view) {
       if (key.startsWith(strayPrefix)) return syncOrphanPod(key.slice(strayPrefix.length), view)
       const cached = view.lister<Job>(resources.jobs).get(key)
-      if (!cached) return stateOf(view).forget(key)
+      if (!cached) return
       const job = stateOf(view).latest(key, cached)
       if (job.spec?.managedBy !== undefined && job.spec.managedBy !== ourName) return
       if (isJobFinished(job)) return stateOf(view).forget(key)
@@ -77,10 +81,11 @@ function keysOfPod(pod: Pod, view: View, change: Change, state: JobControllerSta
   }
   if (controller.kind !== 'Job') return []
   const key = `${namespace}/${controller.name}`
-  if (change === 'add') state.expectations.created(key)
-  if (change === 'delete' || deletionTimestamp) state.expectations.deleted(key, name)
   const job = view.lister<Job>(resources.jobs).get(key)
-  const alive = job !== undefined && job.metadata.uid === controller.uid && !isJobFinished(job)
+  const isOwned = job !== undefined && job.metadata.uid === controller.uid
+  if (change === 'add' && isOwned) state.expectations.created(key)
+  if (change === 'delete' || deletionTimestamp) state.expectations.deleted(key, name)
+  const alive = isOwned && !isJobFinished(job)
   return alive ? paced([key], view, state.pace) : [...paced([key], view, state.pace), ...stray]
 }
 

@@ -21,6 +21,7 @@ const settleMs = 2_000
 const recheckMsMin = 500
 
 interface Progress {
+  readonly uid: string | undefined
   readonly sinceMs: number
   looks: number
 }
@@ -46,7 +47,8 @@ export function namespaceController(): Controller {
         return undefined
       }
       let own = progress.get(name)
-      if (!own) progress.set(name, (own = { sinceMs: view.clock.monotonic(), looks: 0 }))
+      const { uid } = namespace.metadata
+      if (!own || own.uid !== uid) progress.set(name, (own = { uid, sinceMs: view.clock.monotonic(), looks: 0 }))
       return syncTerminatingNamespace(namespace, own, view)
     },
   }

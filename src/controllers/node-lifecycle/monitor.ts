@@ -228,7 +228,7 @@ export class Monitor {
       const nowMs = view.clock.monotonic()
       for (let name = queue.take(nowMs); name !== undefined; name = queue.take(nowMs)) {
         const node = view.lister<Node>(resources.nodes).get(name)
-        const ready = this.#known.get(name)?.ready?.status
+        const ready = this.#lastReady(node)
         if (!node || !ready || ready === 'True') continue
         this.#outdated.add(node)
         try {
@@ -275,15 +275,21 @@ export class Monitor {
     if (step.turn === 'back') for (const { health } of all) if (health) health.probedMs = nowMs
   }
 
-  isLost({ spec }: Pod): boolean {
-    const ready = spec?.nodeName ? this.#known.get(spec.nodeName)?.ready : undefined
-    return ready !== undefined && ready.status !== 'True'
+  isLost({ spec }: Pod, view: View): boolean {
+    const ready = this.#lastReady(view.lister<Node>(resources.nodes).get(spec?.nodeName ?? ''))
+    return ready !== undefined && ready !== 'True'
+  }
+
+  /** Returns the status of the Ready condition after the last pass, unless that pass saw an earlier node of the same name. */
+  #lastReady(node: Node | undefined): string | undefined {
+    const known = this.#known.get(node?.metadata.name ?? '')
+    return known?.node.metadata.uid === node?.metadata.uid ? known?.ready?.status : undefined
   }
 
   /** Marks a pod as not ready if it was bound to a node that is already unhealthy. */
   async markPod(key: string, view: View): Promise<void> {
     const pod = view.lister<Pod>(resources.pods).get(key)
-    if (pod && this.isLost(pod) && view.lister<Node>(resources.nodes).get(pod.spec?.nodeName ?? '')) await markNotReady(pod, view)
+    if (pod && this.isLost(pod, view)) await markNotReady(pod, view)
   }
 
   /** Logs errors, so that one node cannot block the others. The next pass retries. */

@@ -31,7 +31,7 @@ export function nodeLifecycleController(options: NodeLifecycleOptions = nodeLife
       { resource: resources.leases, toKeys: () => [], changed: () => false },
       {
         resource: resources.pods,
-        toKeys: (object, _view, change) => (change !== 'delete' && monitor.isLost(object as Pod) ? [`pod/${keyOf(object)}`] : []),
+        toKeys: (object, view, change) => (change !== 'delete' && monitor.isLost(object as Pod, view) ? [`pod/${keyOf(object)}`] : []),
         changed: (object, old) => (object as Pod).spec?.nodeName !== (old as Pod).spec?.nodeName,
       },
     ],

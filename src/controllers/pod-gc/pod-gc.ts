@@ -27,7 +27,15 @@ export function podGarbageCollectorController(terminatedPodThreshold = 12_500): 
     workers: 1,
     watches: [
       { resource: resources.pods, toKeys: () => [], changed: () => false },
-      { resource: resources.nodes, toKeys: () => [], changed: () => false },
+      {
+        resource: resources.nodes,
+        toKeys({ metadata }) {
+          // A node can come back and be deleted again between two passes.
+          missing.delete(metadata.name ?? '')
+          return []
+        },
+        changed: () => false,
+      },
     ],
     start: (view) => view.enqueue('look'),
     async reconcile(_key, view): Promise<Outcome> {

@@ -83,11 +83,12 @@ export function replicaController(flavor: Flavor, skipsStatus = false): Controll
       if (controller.kind !== flavor.kind.kind) return []
       const key = `${namespace}/${controller.name}`
       const wasSettled = expectations?.satisfied(key)
-      if (change === 'add') expectations?.created(key)
+      const owner = view.lister<Owner>(flavor.resource).get(key)
+      if (change === 'add' && owner?.metadata.uid === controller.uid) expectations?.created(key)
       if (change === 'delete' || pod.metadata.deletionTimestamp) expectations?.deleted(key, name)
       // The next burst can start as soon as the cache shows the last one. Earlier in a burst, a reconcile could only report the status.
       const isUrgent = expectations?.satisfied(key) && (change !== 'update' || !wasSettled)
-      const waitMs = isUrgent ? 0 : updateWaitMs(view.lister<Owner>(flavor.resource).get(key))
+      const waitMs = isUrgent ? 0 : updateWaitMs(owner)
       if (waitMs === 0) return [key]
       view.enqueue(key, waitMs)
       return []
@@ -101,7 +102,11 @@ export function replicaController(flavor: Flavor, skipsStatus = false): Controll
     name: flavor.name,
     eventSource: flavor.eventSource,
     watches: [
-      { resource: flavor.resource, toKeys: (object, view, change) => keysOfOwner(object as Owner, view, change) },
+      {
+        resource: flavor.resource,
+        toKeys: (object, view, change) => keysOfOwner(object as Owner, view, change),
+        forget: (key) => expectations?.forget(key),
+      },
       { resource: resources.pods, toKeys: (object, view, change) => keysOfPod(object as Pod, view, change) },
     ],
     start(view) {
@@ -115,7 +120,7 @@ export function replicaController(flavor: Flavor, skipsStatus = false): Controll
       assertStarted(expectations)
       assertStarted(groups)
       const owner = view.lister<Owner>(flavor.resource).get(key)
-      if (!owner) return expectations.forget(key)
+      if (!owner) return
       const settled = expectations.satisfied(key)
       const wanted = owner.spec?.replicas ?? 1
       const claim = { owner, selector: selectorOf(owner), flavor, view }

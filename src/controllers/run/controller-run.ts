@@ -1,5 +1,5 @@
 /** Runs one controller with its view, work queue and workers. */
-import type { GroupVersionResource, KubeObject } from '../../api/object.js'
+import { type GroupVersionResource, keyOf, type KubeObject } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
 import type { ComponentDeps } from '../../base/component.js'
 import { messageOf } from '../../base/errors.js'
@@ -30,6 +30,8 @@ export class ControllerRun {
   readonly #view: View
   /** Keyed by the identity of the resource object for speed, because listers are looked up on every event. */
   readonly #informers = new WeakMap<GroupVersionResource, Informer<KubeObject>>()
+  /** The keys of deleted objects whose state must be dropped. That waits for a running reconcile, which could bring the state back. */
+  readonly #deleted = new Map<string, Watch>()
   readonly #removers: (() => void)[] = []
   /** Resolves once the caches are filled and the workers run; rejects when stopped before or when `start` throws. */
   readonly started: Promise<void>
@@ -109,7 +111,11 @@ export class ControllerRun {
   #listen(watch: Watch): void {
     const view = this.#view
     const add = (object: KubeObject, change: 'add' | 'update' | 'delete') => {
-      for (const key of watch.toKeys(object, view, change)) this.#queue.add(key)
+      for (const key of watch.toKeys(object, view, change)) {
+        // A new object does not inherit the retry backoff of its name. Some controllers put a prefix before that name.
+        if (change !== 'update' && key.endsWith(keyOf(object))) this.#queue.forget(key)
+        this.#queue.add(key)
+      }
     }
     const remove = this.#informer(watch.resource).addHandler({
       onAdd: (object) => add(object, 'add'),
@@ -118,7 +124,10 @@ export class ControllerRun {
         add(old, 'update')
         add(object, 'update')
       },
-      onDelete: (object) => add(object, 'delete'),
+      onDelete: (object) => {
+        if (watch.forget) this.#deleted.set(keyOf(object), watch)
+        add(object, 'delete')
+      },
     })
     this.#removers.push(remove)
   }
@@ -161,6 +170,8 @@ export class ControllerRun {
 
   async #work(key: string): Promise<void> {
     try {
+      this.#deleted.get(key)?.forget?.(key, this.#view)
+      this.#deleted.delete(key)
       const outcome = await this.#controller.reconcile(key, this.#view)
       this.#queue.forget(key)
       if (outcome?.requeueAfterMs !== undefined) this.#queue.addAfter(key, outcome.requeueAfterMs)

@@ -14,6 +14,7 @@ import { evictionDelayMs, noExecuteTaints } from './delay.js'
 
 interface Scheduled {
   readonly uid: string | undefined
+  readonly nodeUid?: string | undefined
   /** The eviction time, on the monotonic clock. */
   readonly dueMs: number
   /** Whether the deletion was already requested, so that it cannot be canceled. */
@@ -50,7 +51,7 @@ export function taintEvictionController(): Controller {
       const node = view.lister<Node>(resources.nodes).get(pod?.spec?.nodeName ?? '')
       if (pod && !node) return undefined
       const taints = node ? noExecuteTaints(node) : []
-      return new Decision({ key, pod, taints, view, scheduled }).carryOut()
+      return new Decision({ key, pod, nodeUid: node?.metadata.uid, taints, view, scheduled }).carryOut()
     },
   }
 }
@@ -65,6 +66,7 @@ function isOnTaintedNode(pod: Pod, view: View): boolean {
 interface EvictionContext {
   readonly key: string
   readonly pod: Pod | undefined
+  readonly nodeUid: string | undefined
   readonly taints: readonly Taint[]
   readonly view: View
   readonly scheduled: Map<string, Scheduled>
@@ -78,10 +80,11 @@ class Decision {
   }
 
   async carryOut(): Promise<Outcome | void> {
-    const { key, pod, taints, view, scheduled } = this.#context
+    const { key, pod, nodeUid, taints, view, scheduled } = this.#context
     const delayMs = pod && evictionDelayMs(taints, pod.spec?.tolerations ?? [])
     const old = scheduled.get(key)
-    if (!pod || delayMs === undefined || (old && old.uid !== pod.metadata.uid)) this.#cancel()
+    const isReplaced = old && (old.uid !== pod?.metadata.uid || (!old.done && old.nodeUid !== nodeUid))
+    if (delayMs === undefined || isReplaced) this.#cancel()
     if (!pod || delayMs === undefined) return undefined
     const plan = scheduled.get(key)
     if (plan?.done) return undefined
@@ -93,7 +96,7 @@ class Decision {
     }
     // A scheduled eviction keeps its time, even if tolerationSeconds has changed.
     const dueMs = plan?.dueMs ?? nowMs + delayMs
-    if (!plan) scheduled.set(key, { uid: pod.metadata.uid, dueMs })
+    if (!plan) scheduled.set(key, { uid: pod.metadata.uid, nodeUid, dueMs })
     return dueMs <= nowMs ? this.#evict(pod) : { requeueAfterMs: dueMs - nowMs }
   }
 
@@ -103,7 +106,7 @@ class Decision {
     scheduled.delete(key)
     if (!old || old.done) return
     const { namespace, name } = splitKey(key)
-    this.#recordEvent(pod ?? { metadata: { namespace, name } }, `Cancelling deletion of Pod ${key}`)
+    this.#recordEvent(pod && pod.metadata.uid === old.uid ? pod : { metadata: { namespace, name } }, `Cancelling deletion of Pod ${key}`)
     view.logger.info('Canceled the eviction of a pod', { pod: key })
   }
 
