@@ -41,7 +41,7 @@ export class PodStatusWriter {
   /** Queues a PodScheduled=False update. A `nominatedNode` of '' clears the nomination, and undefined leaves it unchanged. */
   write(pod: Pod, reason: string, message: string, nominatedNode: string | undefined): void {
     if (isUpToDate({ pod, reason, message, nominatedNode })) return
-    const key = keyOf(pod)
+    const key = pod.metadata.uid ?? ''
     // Keep a queued nomination if the newer update does not specify one.
     const before = this.#waiting.get(key)
     this.#waiting.set(key, { pod, reason, message, nominatedNode: nominatedNode ?? before?.nominatedNode })

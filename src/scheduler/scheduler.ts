@@ -401,8 +401,10 @@ class Scheduler {
   #bound(queued: QueuedPod, profile: Profile, node: string, startedMs: number): void {
     const { clock, events } = this.#options
     const { info, attempts, firstSeenMs } = queued
-    this.#cache.finishBinding(info.key, clock.monotonic())
-    this.#queue.delete(info.key)
+    if (!this.#isReplaced(info)) {
+      this.#cache.finishBinding(info.key, clock.monotonic())
+      this.#queue.delete(info.key)
+    }
     events.event(withKind(info.pod), 'Normal', 'Scheduled', `Successfully assigned ${info.key} to ${node}`, {
       action: 'Binding',
       component: info.schedulerName,
@@ -416,13 +418,20 @@ class Scheduler {
     const { info } = queued
     const { logger } = this.#options
     profile.unreserve(info, node)
-    this.#cache.forgetPod(info.key)
+    const isReplaced = this.#isReplaced(info)
+    if (!isReplaced) this.#cache.forgetPod(info.key)
     this.#queue.event({ kind: 'AssignedPodDelete', pod: info })
+    if (isReplaced) return
     const current = this.#pods.get(info.key)
-    const isGone = hasReason(error, 'NotFound') || !current || current.metadata.uid !== info.uid
-    if (isGone || current.spec?.nodeName) return this.#queue.delete(info.key)
+    if (hasReason(error, 'NotFound') || !current || current.spec?.nodeName) return this.#queue.delete(info.key)
     logger.warn('Failed to bind a pod', { pod: info.key, node, error: messageOf(error) })
     this.#failed(queued, profile, messageOf(error), startedMs)
+  }
+
+  /** Returns true if a new pod has taken the name. The entries of the cache and the queue then belong to that pod. */
+  #isReplaced({ key, uid }: PodInfo): boolean {
+    const current = this.#pods.get(key)
+    return current !== undefined && current.metadata.uid !== uid
   }
 
   /** Reports a scheduling error and retries the pod after a backoff. */

@@ -28,6 +28,7 @@ export class VolumeBinder {
   readonly #storage: StorageListers
   readonly #deps: PluginDeps
   readonly #timeoutMs: number
+  /** Keyed by UID, because a deleted pod can still wait for its volumes when another pod takes its name. */
   readonly #byPod = new Map<string, Assumed>()
   /** Maps each assumed PV's name to the key of its PVC. */
   readonly #taken = new Map<string, string>()

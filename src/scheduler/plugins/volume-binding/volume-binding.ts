@@ -139,11 +139,11 @@ export function volumeBinding({ bindTimeoutSeconds = 600, shape }: VolumeBinding
       if (claims.waiting.length === 0) return undefined
       const choice = choose(claims.waiting, nodes.nodes[slot] as Node)
       if (isStatus(choice)) return choice
-      binder.assume(pod.key, choice.volumes, choice.provision, nodes.names[slot] as string)
+      binder.assume(pod.uid, choice.volumes, choice.provision, nodes.names[slot] as string)
       return undefined
     },
-    unreserve: (pod) => binder.forget(pod.key),
-    preBind: (pod, node, signal) => binder.bind(pod.key, node, signal),
+    unreserve: (pod) => binder.forget(pod.uid),
+    preBind: (pod, node, signal) => binder.bind(pod.uid, node, signal),
   }
 }
 
