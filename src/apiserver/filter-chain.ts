@@ -8,6 +8,7 @@ import { parseDurationMs } from '../base/duration.js'
 import type { Metrics } from '../base/metrics.js'
 import {
   badRequest,
+  hasReason,
   internalError,
   serviceUnavailable,
   StatusError,
@@ -24,6 +25,8 @@ import { asksToImpersonate, impersonate } from './authn/impersonation.js'
 import { anonymous, type Authenticator, type UserInfo } from './authn/authenticator.js'
 import type { Attributes, Authorizer, Decision } from './authz/authorizer.js'
 import { forbiddenRequest } from './authz/forbidden.js'
+import { needsLatestCrds } from './crd/crd-paths.js'
+import { unconfirmedPath } from './crd/latest-crds.js'
 import type { Admitted, FlowControl, Classification } from './flowcontrol/flow-control.js'
 import { type ApiRequest, type Headers, type Responder, sizeOf } from './handler.js'
 import type { NonResources } from './non-resources.js'
@@ -51,6 +54,8 @@ export interface FilterChainDeps {
   readonly upgradesCreate: boolean
   /** Returns false during startup, until CRDs and aggregated APIs are loaded. */
   knowsAllPaths(): boolean
+  /** Resolves to true when all established CRDs are served, or to false if the store does not respond in time. */
+  awaitLatestCrds(): Promise<boolean>
   /** Is set only if there is an audit policy. */
   readonly auditor?: Auditor
   serve(request: Omit<RestRequest, 'pacer'>): Promise<void>
@@ -79,7 +84,7 @@ interface Exchange {
   readonly once: RespondOnce
   readonly info: RequestInfo
   /** Is undefined if the path does not name a served resource. */
-  readonly served: ServedResource | undefined
+  served: ServedResource | undefined
   /** Is undefined if auditing is disabled. */
   readonly audit: RequestAudit | undefined
   /** The arrival time on the monotonic clock. */
@@ -107,7 +112,7 @@ export class FilterChain {
   /** Serves a request. Errors go to `respondWithError` with the wrapped responder, so that they are measured and audited too. */
   async run(request: ApiRequest, plain: Responder, respondWithError: (responder: Responder, error: unknown) => void): Promise<void> {
     const info = requestInfo(request.method, request.path, request.query)
-    const served = info.isResource ? this.#deps.resources.get(info.group, info.version, info.resource) : undefined
+    const served = this.#resourceOf(info)
     const audit = this.#deps.auditor?.begin(request, info)
     const once: RespondOnce = new RespondOnce(audit ? audit.watched(plain) : plain, (status, body) => {
       this.#measures.record(this.#measured(exchange), status, body && sizeOf(body))
@@ -209,9 +214,30 @@ export class FilterChain {
     return impersonate(real, headers, { request: attributesOf(real, info, request), authorizer: this.#deps.authorizer })
   }
 
-  #serve({ request, once: responder, info, served, audit, waits }: Exchange, user: UserInfo, warnings: string[]): Promise<void> {
-    const elsewhere = this.#deps.aggregation.serve(request, responder, info, user)
+  #resourceOf(info: RequestInfo): ServedResource | undefined {
+    return info.isResource ? this.#deps.resources.find(info) : undefined
+  }
+
+  #serve(exchange: Exchange, user: UserInfo, warnings: string[]): Promise<void> {
+    const { request, once, info, served } = exchange
+    const elsewhere = this.#deps.aggregation.serve(request, once, info, user)
     if (elsewhere) return elsewhere
+    const waitsForCrds = needsLatestCrds(info, served) && this.#deps.knowsAllPaths()
+    return waitsForCrds ? this.#routeByLatestCrds(exchange, user, warnings) : this.#route(exchange, user, warnings)
+  }
+
+  /** Without the store, discovery lists the resources that the server knows. */
+  async #routeByLatestCrds(exchange: Exchange, user: UserInfo, warnings: string[]): Promise<void> {
+    const isLatest = await this.#deps.awaitLatestCrds()
+    exchange.served = this.#resourceOf(exchange.info)
+    try {
+      await this.#route(exchange, user, warnings)
+    } catch (error) {
+      throw !isLatest && hasReason(error, 'NotFound') ? unconfirmedPath() : error
+    }
+  }
+
+  #route({ request, once: responder, info, served, audit, waits }: Exchange, user: UserInfo, warnings: string[]): Promise<void> {
     if (!info.isResource) return this.#deps.nonResources.serve(request, responder)
     if (!served || this.#isOff(served, user) || (info.namespace !== '' && !served.info.namespaced && info.resource !== 'namespaces'))
       throw this.#unknown(info)

@@ -35,8 +35,9 @@ import type { ServerAddress } from './bootstrap/server-endpoints.js'
 import { addBuiltinResources, type CacherDeps } from './builtin-resources.js'
 import { type Cacher, CacheStoppedError } from './cacher/cacher.js'
 import { Freshness } from './cacher/freshness.js'
-import { CustomResources } from './crd/custom-resources.js'
+import { CustomResources, definitions } from './crd/custom-resources.js'
 import { followingCrdUpdates } from './crd/follow-updates.js'
+import { latestCrds } from './crd/latest-crds.js'
 import {
   type AllocationOptions,
   type AuthenticationOptions,
@@ -244,7 +245,12 @@ export class ApiServer {
     const clientAs = (user: UserInfo): Client => restClient(this.transportOf({ user, isNested: true }), { userAgent: 'competing-writer' })
     const faults = options.faults ? new FaultInjector({ access, clock, random, logger, clientAs, resources: this.resources }) : undefined
     this.faults = faults
-    const handle = followingCrdUpdates(this.resources, (request) => dispatch(request, dispatched))
+    const awaitLatestCrds = latestCrds({
+      clock,
+      refresh: async () => this.resources.find(definitions)?.stored.cacher.fresh(),
+      serveCached: () => custom.serveCached(),
+    })
+    const handle = followingCrdUpdates(this.resources, awaitLatestCrds, (request) => dispatch(request, dispatched))
     const withFaults: Serve = faults ? (request) => faults.serve(request, handle) : handle
     const serve: Serve = intercept ? (request) => intercept(request, withFaults) : withFaults
     this.#chain = new FilterChain({
@@ -260,6 +266,7 @@ export class ApiServer {
       requestTimeoutMs: limits.requestTimeoutMs,
       upgradesCreate: isEnabled('AuthorizePodWebsocketUpgradeCreatePermission'),
       knowsAllPaths: () => this.#pathHooks.every(({ name }) => this.#stepsDone.has(name)),
+      awaitLatestCrds,
       ...(options.audit ? { auditor: new Auditor(options.audit, { clock, random, metrics: this.metrics }) } : {}),
       serve: (request) => serve(Object.assign(request, { pacer: new Pacer(rest) })),
       onResponse: options.onResponse,
@@ -293,7 +300,7 @@ export class ApiServer {
     this.#synced = async () => void (await Promise.all([authorization.synced(), access.synced()]))
     this.#stopAuthorization = () => authorization.stop()
     const call = options.webhooks ?? (() => Promise.reject(new Error('this API server is not configured to call webhooks')))
-    const custom = new CustomResources({
+    const custom: CustomResources = new CustomResources({
       ...deps,
       call,
       simulated,

@@ -25,7 +25,7 @@ import { servedVersions } from './served-versions.js'
 
 type Definition = CustomResourceDefinition
 
-const definitions = { group: 'apiextensions.k8s.io', version: 'v1', resource: 'customresourcedefinitions' }
+export const definitions = { group: 'apiextensions.k8s.io', version: 'v1', resource: 'customresourcedefinitions' }
 /** The retry delay after a failure, and while finalizers on custom resources block a CRD's deletion. */
 const retryMs = 500
 
@@ -97,6 +97,12 @@ export class CustomResources {
     }
   }
 
+  /** Serves the CRDs as the cache has them. It does not wait for their syncs, which can be stuck in a write or a finalizer. */
+  async serveCached(): Promise<void> {
+    // The sync of a CRD reports its errors.
+    await Promise.allSettled([...this.#busy.keys()].map((name) => this.#updateServing(name)))
+  }
+
   #remember(name: string, definition: Definition | undefined): Named | undefined {
     if (!definition) {
       this.#named.delete(name)
@@ -165,13 +171,9 @@ export class CustomResources {
 
   /** Syncs one CRD. Returns false if it must be synced again later. */
   async #sync(name: string): Promise<boolean> {
+    await this.#updateServing(name)
     const definition = this.#lister.get(name)
-    if (!definition) {
-      this.#withdraw(name)
-      return true
-    }
-    if (isTrue(definition, 'Established')) await this.#serve(name, definition)
-    else this.#withdraw(name)
+    if (!definition) return true
     if (definition.metadata.deletionTimestamp) return this.#finalize(definition)
     await this.#writeStatus(definition)
     return true
@@ -187,13 +189,21 @@ export class CustomResources {
     await this.#deps.access.client.resource<Definition>(definitions).updateStatus({ ...definition, status })
   }
 
-  async #serve(name: string, definition: Definition): Promise<void> {
+  /** Reads the CRD and serves it in one step, so that concurrent calls cannot bring back an older state. */
+  async #updateServing(name: string): Promise<void> {
+    const definition = this.#lister.get(name)
+    if (!definition || !isTrue(definition, 'Established')) return this.#withdraw(name)
+    if (this.#patterns) return this.#serve(name, definition, this.#patterns)
+    this.#patterns = await loadPatterns()
+    return this.#updateServing(name)
+  }
+
+  #serve(name: string, definition: Definition, patterns: PatternCompiler): void {
     const { status, metadata } = definition
     // The generation covers all changes to the spec.
     const deciding = [metadata.uid, metadata.generation, status?.acceptedNames, metadata.deletionTimestamp !== undefined]
     const hash = fingerprint(JSON.stringify(deciding))
     if (this.#serving.get(name)?.fingerprint === hash) return
-    this.#patterns ??= await loadPatterns()
     const { group, names, versions: defined } = definition.spec
     const storage = defined.find((version) => version.storage)?.name ?? ''
     const versionHash = storageVersionHash(`${group}/${storage}/${names.kind}`)
@@ -202,7 +212,7 @@ export class CustomResources {
       fingerprint: hash,
       storageVersionHash: versionHash,
       cacherDeps: this.#deps.cacherDeps,
-      patterns: this.#patterns,
+      patterns,
       converter: (webhook) => conversionWebhook(webhook, this.#deps),
     })
     this.#serving.set(name, { fingerprint: hash, versions })

@@ -81,6 +81,7 @@ export function servedVersions(definition: Definition, deps: ServingDeps): Serve
     const resource: ServedResource = {
       info,
       generation: definition.metadata.generation,
+      isTerminating: definition.metadata.deletionTimestamp !== undefined,
       stored: shared ?? seenAs(info, schema),
       codec: codecOf(schema, scale, !shared || version === storage),
       schema: { hash: deps.fingerprint, read: sourceOf(version) },

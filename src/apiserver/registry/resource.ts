@@ -74,6 +74,8 @@ export interface CustomSchema {
 export interface ServedResource {
   /** The generation of the CRD that defines a custom resource. */
   readonly generation?: number | undefined
+  /** True if the CRD that defines a custom resource is being deleted. */
+  readonly isTerminating?: boolean
   readonly info: ResourceInfo
   readonly stored: StoredResource
   readonly codec: ObjectCodec
