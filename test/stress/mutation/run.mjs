@@ -44,6 +44,7 @@ async function mutate(folder, files) {
 
 /** @param {readonly string[]} files */
 async function run(files) {
+  if (files.length === 0) console.log('No source file is selected.')
   const untested = files.find((file) => !testFolderOf(file))
   if (untested) throw new Error(`No folder above ${untested} has a unit test. Add one next to it.`)
   const mutants = []
@@ -61,14 +62,19 @@ async function run(files) {
   return passed
 }
 
-// Mutants can skip a test's cleanup, or lose a part of a path.
-const scratch = mkdtempSync(join(tmpdir(), 'qm-'))
-// Stryker handles Ctrl+C by exiting.
-process.on('exit', () => rmSync(scratch, { recursive: true, force: true }))
-Object.assign(process.env, { TMPDIR: scratch, HOME: scratch })
+/** Mutants can skip a test's cleanup, or lose a part of a path. */
+function useTemporaryHome() {
+  const scratch = mkdtempSync(join(tmpdir(), 'qm-'))
+  // Stryker handles Ctrl+C by exiting.
+  process.on('exit', () => rmSync(scratch, { recursive: true, force: true }))
+  Object.assign(process.env, { TMPDIR: scratch, HOME: scratch })
+}
+
 try {
+  const files = selectFiles(process.env)
   process.chdir(root)
-  if (!(await run(selectFiles(process.env)))) process.exitCode = 1
+  useTemporaryHome()
+  if (!(await run(files))) process.exitCode = 1
 } catch (error) {
   console.error(error.message)
   process.exitCode = 2
