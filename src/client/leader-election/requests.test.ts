@@ -128,6 +128,22 @@ it.each([
   expect(onNewLeader.mock.calls.flat()).toEqual(leaders)
 })
 
+it('counts the renew deadline from the start of a slow acquisition', async () => {
+  const create = (lease) => clock.sleep(4_000).then(() => lease)
+  const { clock, outcome } = start(undefined, { next: { create: [create], update: Array(9).fill(fail) } })
+  await clock.advance(10_000)
+  expect(await outcome()).toBe('lost')
+})
+
+it("never overwrites another's Lease that a late response has shown", async () => {
+  const get = () => clock.sleep(5_500).then(() => server.stored)
+  const { clock, server, outcome } = start(undefined)
+  await clock.advance(0)
+  Object.assign(server, { stored: heldBy('b'), next: { update: [conflicts, fail], get: [get] } })
+  await clock.advance(9_000)
+  expect([await outcome(), server.stored]).toEqual(['lost', heldBy('b')])
+})
+
 it('cancels a request that timed out, and no other', async () => {
   const { clock, server } = start(undefined, { next: { get: [hang], create: [hang], update: [hang] } })
   await clock.advance(30_000)

@@ -54,6 +54,7 @@ it.each([
   ['another empty cluster', cluster('1', 'ab', { lists: 'abc', uid: null }), cluster('2', 'c', { uid: null })],
   ['a copy that was restored on another host', original, cluster('2', 'd', { recovered: { at: 9, former: 'abc' } })],
   ["the original cluster at a member's address", restoredBefore, cluster('2', 'c')],
+  ["a cluster with only its snapshot's record", restoredBefore, cluster('2', 'c', { recovered: { at: 99, of: '7' } })],
   ['a cluster that also lists its hosts', original, cluster('2', 'c', { lists: 'abc' })],
   ['a copy on another host that has no record', original, cluster('2', 'd')],
   [
