@@ -50,7 +50,12 @@ it.each([
   expect(start(binding).verbsOn(target)).toBe(verbs)
 })
 
-const strangers = [
+it('a binding to a missing role adds nothing to the other bindings', () => {
+  const { verbsOn } = start({ name: 'first', role: 'missing' }, {}, { name: 'last', role: 'missing' })
+  expect([verbsOn('pods'), verbsOn('secrets')]).toEqual(['get', ''])
+})
+
+const others = [
   { kind: 'User', name: 'dev' },
   { kind: 'Group', name: 'jane' },
   { kind: 'User', name: 'app' },
@@ -63,7 +68,7 @@ it.each([
   [robot, undefined, toRobot, 'ClusterRoleBinding "b" of ClusterRole "reader" to ServiceAccount "app/ns"'],
   [robot, 'ns', { ...toRobot, namespace: undefined }, 'RoleBinding "b/ns" of ClusterRole "reader" to ServiceAccount "app/ns"'],
 ])('names the binding and the subject for the audit log (%#)', (user, namespace, subject, reason) => {
-  const { authorizer } = start({ namespace, subjects: [...strangers, subject] })
+  const { authorizer } = start({ namespace, subjects: [...others, subject] })
   expect(authorizer.authorize(attributes(user, 'get', 'pods ns/a'))).toEqual({ outcome: 'allow', reason: `RBAC: allowed by ${reason}` })
 })
 
