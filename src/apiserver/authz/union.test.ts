@@ -6,7 +6,7 @@ const jane = { name: 'jane', groups: ['dev'] }
 const request = attributes(jane, 'get', 'pods')
 const allow = { outcome: 'allow', reason: 'yes' }
 const deny = { outcome: 'deny', reason: 'no' }
-const abstain = (reason = '', error = undefined) => ({ outcome: 'no opinion', reason, ...(error && { error }) })
+const abstain = (reason = '', error = '') => ({ outcome: 'no opinion', reason, ...(error && { error }) })
 
 describe.each([
   ['synchronous', (decision) => ({ authorize: () => decision })],

@@ -16,7 +16,7 @@ const nodeRules = [
   { nonResourceURLs: ['/version'], verbs: ['get'] },
 ]
 
-const pod = (name, spec, metadata = {}, status = undefined) => ({ metadata: { name, namespace: 'ns', ...metadata }, spec, status })
+const pod = (name, spec, metadata, status) => ({ metadata: { name, namespace: 'ns', ...metadata }, spec, status })
 const uses = (name) => ({
   containers: [],
   serviceAccountName: name,

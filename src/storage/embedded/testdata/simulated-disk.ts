@@ -2,9 +2,9 @@
 import type { DiskFile } from '../disk-file.js'
 
 export class SimulatedFile implements DiskFile {
-  /** What a process crash leaves. */
+  /** The contents that survive a process crash. */
   cached: Buffer
-  /** What a power failure leaves. */
+  /** The contents that survive a power failure. */
   durable: Buffer
   writeBytesMax = Number.POSITIVE_INFINITY
   readonly writes: { at: number; length: number }[] = []
