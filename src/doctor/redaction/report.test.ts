@@ -74,6 +74,7 @@ describe('a message that repeats a password', () => {
 test.each([
   ['a URL from a Secret', pod({}), 'Get "https://bob:admin@db/a?k=admin": EOF', 'Get "https://(hidden)@db/a?(hidden)": EOF'],
   ['a query with a final quote', pod({}), "GET 'http://db/a?k=admin'.", "GET 'http://db/a?(hidden)'."],
+  ['a query after a longer path', pod({}), 'GET http://db/login?k=admin', 'GET http://db/login?(hidden)'],
   ['a query that follows a timeout', pod({}), 'Post "https://db/a?timeout=10s&k=x"', 'Post "https://db/a?(hidden)"'],
   ['a token in a path', request({ path: '/hook/swordfish' }), 'GET /hook/swordfish', 'GET /hook/(hidden)'],
   ['a passphrase', variable('purple monkey dishwasher'), 'bad: purple monkey dishwasher', 'bad: (hidden)'],
