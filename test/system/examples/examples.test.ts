@@ -9,7 +9,8 @@ import { isOnPath, must, run } from '../../support/programs.js'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const jest = join(root, 'test/system/examples/jest/node_modules/jest/bin/jest.js')
-const timeoutMs = 600_000
+/** Compiling the Go operator on a cold cache can take over ten minutes on two busy cores. */
+const timeoutMs = 20 * 60_000
 
 describe('the packed tarball', { timeout: timeoutMs }, () => {
   // The package is in project/node_modules. All other packages resolve through the link in the parent directory.

@@ -5,8 +5,8 @@ import { command, type TestCluster, upCluster } from '../../support/cluster.js'
 import { isOnPath, run } from '../../support/programs.js'
 
 const programs = fileURLToPath(new URL('client-go', import.meta.url))
-/** Compiling client-go on a cold cache takes minutes on two cores. */
-const timeoutMs = 10 * 60_000
+/** Compiling client-go on a cold cache can take over ten minutes on two busy cores. */
+const timeoutMs = 20 * 60_000
 
 describe.skipIf(!isOnPath('go'))('client-go (skipped where go is not on the PATH)', () => {
   let cluster: TestCluster
