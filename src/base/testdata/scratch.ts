@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
 
 /** Returns a directory with these files, which is removed when the test ends. */
-export function scratchDirectory(files: Readonly<Record<string, string>> = {}): string {
+export function scratchDirectory(files: Readonly<Record<string, string | Uint8Array>> = {}): string {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'quorate-test-')))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   for (const [path, text] of Object.entries(files)) {

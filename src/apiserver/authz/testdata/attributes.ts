@@ -20,7 +20,7 @@ export function attributes(user: UserInfo, verb: string, target: string): Attrib
 /** Returns the verbs that a synchronous authorizer allows, separated by spaces. */
 export function allowedVerbs(authorizer: Authorizer, user: UserInfo, target: string): string {
   const outcomes = verbs.map((verb) => (authorizer.authorize(attributes(user, verb, target)) as Decision).outcome)
-  const wrong = outcomes.find((outcome) => outcome !== 'allow' && outcome !== 'no opinion')
-  if (outcomes.includes(undefined) || wrong !== undefined) throw new Error(`the authorizer must leave the decision to others: ${outcomes}`)
+  if (outcomes.some((outcome) => outcome !== 'allow' && outcome !== 'no opinion'))
+    throw new Error(`the authorizer must leave the decision to others: ${outcomes}`)
   return verbs.filter((_, at) => outcomes[at] === 'allow').join(' ')
 }

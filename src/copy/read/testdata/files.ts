@@ -1,17 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
-import { onTestFinished } from 'vitest'
+import { join } from 'node:path'
+import { scratchDirectory } from '../../../base/testdata/scratch.js'
 
 /** Writes files to a temporary directory, objects as JSON. */
 export function directoryWith(files: Record<string, string | object>): string {
-  const directory = mkdtempSync(join(tmpdir(), 'quorate-manifests-'))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
-  for (const [name, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(directory, name)), { recursive: true })
-    writeFileSync(join(directory, name), typeof content === 'string' || Buffer.isBuffer(content) ? content : JSON.stringify(content))
-  }
-  return directory
+  const encoded = (content: string | object) => (typeof content === 'string' || Buffer.isBuffer(content) ? content : JSON.stringify(content))
+  return scratchDirectory(Object.fromEntries(Object.entries(files).map(([name, content]) => [name, encoded(content)])))
 }
 
 export const fileWith = (content: string | object): string => join(directoryWith({ export: content }), 'export')
