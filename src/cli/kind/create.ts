@@ -82,7 +82,7 @@ async function create({ runtime, ...flags }: CreateFlags, command: Command): Pro
   const wanted = image ? imageVersion(image) : undefined
   const out = isQuiet(command) ? undefined : process.stderr
   const versioned = await withImageVersion(upFlags, wanted, out)
-  const { cluster, text } = await startCluster(name, versioned, file, out).catch((error: unknown) => {
+  const { cluster, text } = await startCluster(name, versioned, { ...file, image }, out).catch((error: unknown) => {
     throw versioned.kubernetesVersion === flags.kubernetesVersion ? error : withDistributionHint(error)
   })
   inform(command, text)

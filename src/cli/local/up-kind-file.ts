@@ -4,6 +4,7 @@ import { readStandardInput, readTextFile } from '../../base/node/text-file.js'
 import type { Runtime } from '../../local/capabilities.js'
 import type { LocalCluster } from '../../local/cluster.js'
 import { type KindConfig, parseKindConfig } from '../../local/config/kind/config-file.js'
+import { kubeadmVersionOfImage } from '../../local/config/kind/node-image.js'
 import { type KindPlan, planKindCluster } from '../../local/config/kind/plan.js'
 import { replanKindCluster } from '../../local/config/kind/replan.js'
 import type { ReviewOptions } from '../../local/config/kind/review.js'
@@ -11,6 +12,8 @@ import type { ReviewOptions } from '../../local/config/kind/review.js'
 export interface KindFile {
   readonly config: KindConfig
   readonly source: string
+  /** The node image that replaces those of the file. */
+  readonly image?: string | undefined
 }
 
 const configMaxBytes = 2 ** 20
@@ -29,15 +32,17 @@ export function readKindFile(path: string): KindFile {
 }
 
 export async function planFile(
-  { config, source }: KindFile,
+  { config, source, image }: KindFile,
   runtime: Runtime,
   options: ReviewOptions,
   upstreamVersion: string | undefined,
   existing: LocalCluster | undefined,
 ): Promise<KindPlan> {
-  if (!existing) return planKindCluster(config, runtime, source, upstreamVersion, { ...options, isNew: true })
+  const planBy = (changes: ReviewOptions): Promise<KindPlan> =>
+    planKindCluster(config, runtime, source, upstreamVersion, { ...options, kubeadmVersion: kubeadmVersionOfImage(image), ...changes })
+  if (!existing) return planBy({ isNew: true })
   const [controlPlanes, workers] = [new Set(existing.controlPlanes), new Set(existing.workers)]
-  const plan = await replanKindCluster((rules) => planKindCluster(config, runtime, source, upstreamVersion, { ...options, rules }), {
+  const plan = await replanKindCluster(planBy, {
     settings: existing.state.settings,
     controlPlanes: existing.nodes.filter(({ name }) => controlPlanes.has(name)),
     workers: existing.nodes.filter(({ name }) => workers.has(name)),

@@ -76,7 +76,7 @@ it('does not warn if the cluster has the merged settings', async () => {
 it('still reports a changed or invalid file', async () => {
   const settings = { kubelet: { kubeReserved: { memory: '2Mi' } } }
   expect((await repeat(reserved, settings)).differences).toEqual(['--config does not match the cluster'])
-  await expect(repeat([{ maxPods: 9 }], settings)).rejects.toThrow('must have a kind')
+  await expect(repeat([apiServer({ certSANs: 9 })], settings)).rejects.toThrow('must list DNS names')
 })
 
 it.each(['dual', 'ipv6'])('gives --runtime process IPv4 for a file with ipFamily %s, but rejects the flag', async (ipFamily) => {

@@ -7,6 +7,8 @@ import { isRecord } from '../../../base/record.js'
 import { InputTooLargeError } from '../../../base/input-budget.js'
 import type { Arg } from '../layout/settings.js'
 import type { Patched } from './config-file.js'
+import { generatedDocument, versionMismatch } from './kubeadm-documents.js'
+import { matchesPatches } from './legacy-rules.js'
 import type { Review } from './review.js'
 
 export interface PatchField {
@@ -25,18 +27,10 @@ export interface PatchedArg extends Arg {
 }
 
 /** The fields of these objects are taken one by one. */
-const sections = new Set(['apiServer', 'controllerManager', 'scheduler', 'nodeRegistration'])
-
-const accumulated = /\.(?:extraArgs|kubeletExtraArgs|certSANs)$/
+const sections = new Set(['apiServer', 'controllerManager', 'scheduler', 'nodeRegistration', 'networking'])
 
 /** `prefix` is the path of the object that has the patches, with a dot at its end, or empty for the cluster. */
-export function patchFields(
-  { kubeadmConfigPatches = [], kubeadmConfigPatchesJSON6902 = [] }: Patched,
-  prefix: string,
-  review: Review,
-): PatchField[] {
-  if (kubeadmConfigPatchesJSON6902.length > 0)
-    review.ignore(`${prefix}kubeadmConfigPatchesJSON6902`, 'JSON patches are not supported. Write the change in kubeadmConfigPatches')
+export function patchFields({ kubeadmConfigPatches = [] }: Patched, prefix: string, review: Review): PatchField[] {
   return kubeadmConfigPatches.flatMap((text, index) => {
     const place = `${prefix}kubeadmConfigPatches[${index}]`
     return parsePatch(text, place, review).flatMap((document) => fieldsOf(document, place, review))
@@ -60,24 +54,42 @@ function parsePatch(text: string, place: string, review: Review): Readonly<Recor
 
 function fieldsOf(document: Readonly<Record<string, unknown>>, place: string, review: Review): PatchField[] {
   // Older files name the patched document in `metadata`.
-  const { kind, apiVersion: _, metadata: __, ...fields } = document
-  if (typeof kind !== 'string') return review.reject(place, 'must have a kind, such as ClusterConfiguration')
-  return Object.entries(fields)
-    .flatMap(([key, value]): [string, unknown][] =>
-      sections.has(key) && isRecord(value) ? Object.entries(value).map(([name, member]) => [`${key}.${name}`, member]) : [[key, value]],
-    )
-    .map(([path, value]) => ({ kind, path, value, field: `${place}.${path}` }))
+  const { kind, apiVersion, metadata: _, ...fields } = document
+  if (typeof kind !== 'string') return review.ignore(place, 'it matches no document. Add a kind, such as ClusterConfiguration')
+  const all = entriesOf(fields).map(([path, value]) => ({ kind, path, value, field: `${place}.${path}` }))
+  if (!generatedDocument(kind, {})) return all.flatMap(({ field }) => review.ignore(field, `a ${kind} cannot be patched`))
+  if (!matchesPatches(review.rules)) return all
+  const mismatch = versionMismatch(kind, apiVersion, review.kubeadmVersion)
+  if (mismatch) return review.ignore(place, mismatch)
+  return all.flatMap((each) =>
+    apiVersion && review.kubeadmVersion === 'v1beta4' && isFlagsPath(each.path) && isRecord(each.value)
+      ? review.ignore(each.field, 'kind skips a map of flags in a patch for v1beta4. List objects with a name and a value')
+      : each,
+  )
+}
+
+/** Returns the paths and values of a document's fields. */
+export function entriesOf(document: Readonly<Record<string, unknown>>): [path: string, value: unknown][] {
+  return Object.entries(document).flatMap(([key, value]): [string, unknown][] =>
+    sections.has(key) && isRecord(value) ? Object.entries(value).map(([name, member]) => [`${key}.${name}`, member]) : [[key, value]],
+  )
+}
+
+export function isFlagsPath(path: string): boolean {
+  return /\.(?:extraArgs|kubeletExtraArgs)$/.test(path)
 }
 
 /**
  * Applies the fields of one kind of document in order, as JSON merge patches: maps are merged, null removes a value, and a list replaces
  * the earlier one. kind has other rules for flags and certSANs, so every patch of those stays in the result.
  */
-export function mergedFields(fields: readonly PatchField[], { rules }: Review): PatchField[] {
+export function mergedFields(fields: readonly PatchField[], { rules, kubeadmVersion }: Review): PatchField[] {
   if (rules === 'legacy') return fields.filter(({ value }) => value !== null)
   return fields.reduce<PatchField[]>((earlier, next) => {
     const { path, value } = next
-    if (accumulated.test(path)) return value === null ? earlier : [...earlier, next]
+    // Before v1beta4, flags are an ordinary map, which null removes.
+    const removesFlags = value === null && isFlagsPath(path) && kubeadmVersion !== 'v1beta4' && matchesPatches(rules)
+    if ((isFlagsPath(path) || path.endsWith('.certSANs')) && !removesFlags) return value === null ? earlier : [...earlier, next]
     const others = earlier.filter((each) => each.path !== path && !each.path.startsWith(`${path}.`))
     if (value === null) return others
     const before = earlier.find((each) => each.path === path)?.value
@@ -100,7 +112,7 @@ export function argsOf(fields: readonly PatchField[], review: Review): PatchedAr
 }
 
 /** Flags are a map in kubeadm's v1beta3 and a list in v1beta4. Returns undefined for anything else. */
-function pairsOf(value: unknown): [name: string, text: unknown][] | undefined {
+export function pairsOf(value: unknown): [name: string, text: unknown][] | undefined {
   const entries = Array.isArray(value) ? value.map((item: unknown) => (isRecord(item) ? [item.name, item.value] : [])) : undefined
   const pairs = entries ?? (isRecord(value) ? Object.entries(value) : [[]])
   return pairs.every(([name, text]) => typeof name === 'string' && typeof (text ?? '') === 'string')

@@ -200,7 +200,8 @@ it.each([
     patches({ kind: 'ClusterConfiguration', scheduler: { extraArgs: { profiling: 'true', v: '2' } } }),
     'kubeadmConfigPatches[0].scheduler.extraArgs.profiling',
   ],
-  ['nodes: [{kubeadmConfigPatchesJSON6902: [{kind: X}]}]', 'nodes[0].kubeadmConfigPatchesJSON6902'],
+  ['nodes: [{kubeadmConfigPatchesJSON6902: [{kind: X}]}]', 'nodes[0].kubeadmConfigPatchesJSON6902[0]'],
+  [patches({ apiServer: {} }), 'kubeadmConfigPatches[0]'],
   [`nodes: [{${patches({ kind: 'JoinConfiguration', skipPhases: [] })}}]`, 'nodes[0].kubeadmConfigPatches[0].skipPhases'],
   ['networking: {ipFamily: ipv6, serviceSubnet: 10.96.0.0/16}', 'networking.serviceSubnet (10.96.0.0/16)'],
   ['networking: {podSubnet: "10.244.0.0/16,fd00::/56"}', 'networking.podSubnet (fd00::/56)'],
@@ -237,7 +238,6 @@ it.each([
   ['networking: {ipFamily: dual, serviceSubnet: "fd01::/64"}', 'must be between a /108 and a /124'],
   ['networking: {ipFamily: ipv6, podSubnet: "fd00:172:18::/56"}', 'overlaps fd00:172:18::/64'],
   ['kubeadmConfigPatches: ["a: ["]', 'kubeadmConfigPatches[0]: line'],
-  [patches({ apiServer: {} }), 'must have a kind'],
   [patches({ kind: 'ClusterConfiguration', apiServer: { extraArgs: { 'enable-admission-plugins': 'Typo' } } }), 'Typo'],
 ])('rejects %s', async (text, message) => {
   await expect(plan(text)).rejects.toMatchObject({ code: 'BadConfig', message: expect.stringContaining(message) })

@@ -1,15 +1,19 @@
 /** Turns a kind configuration into the options of `up`. Every field is honored, reported as ignored, or rejected. */
+import { kubernetesVersion } from '../../../api/version.js'
 import { checkArgs } from '../../../component-base/components/check-args.js'
 import { kubeletArgsOf, type Layout } from '../layout/settings.js'
 import { simulatedKubeletFields } from '../layout/simulated-kubelet.js'
 import { controlPlanesMax } from '../quorum.js'
 import { controlPlaneSettings, kubeletSettings } from './cluster-fields.js'
 import { reviewComponentFiles } from './component-files.js'
-import { invalidConfig, type KindConfig } from './config-file.js'
+import { invalidConfig, type KindConfig, type Patched } from './config-file.js'
 import { containerdSettings } from './containerd-patches.js'
+import { jsonPatchFields } from './json-patches.js'
+import { kubeadmVersionFor } from './kubeadm-documents.js'
 import { reviewLabMounts } from './lab-mounts.js'
 import { networkingOf } from './networking.js'
 import { nodeSettings } from './node-fields.js'
+import { firstImage, kubeadmVersionOfImage } from './node-image.js'
 import { mergedFields, type PatchField, patchFields } from './patches.js'
 import { reviewProcessMounts } from './process-mounts.js'
 import { type PlacedNode, withRealNode } from './real-node.js'
@@ -35,7 +39,6 @@ interface Nodes {
 }
 
 const clusterKinds = ['ClusterConfiguration', 'KubeletConfiguration']
-const nodeKinds = ['InitConfiguration', 'JoinConfiguration']
 
 /** Throws QuorateError BadConfig with all errors of the file. */
 export async function planKindCluster(
@@ -45,7 +48,9 @@ export async function planKindCluster(
   upstreamVersion?: string,
   options?: ReviewOptions,
 ): Promise<KindPlan> {
-  const review = new Review(runtime, upstreamVersion, options)
+  const kubeadmVersion =
+    options?.kubeadmVersion ?? kubeadmVersionOfImage(firstImage(config)) ?? kubeadmVersionFor(upstreamVersion ?? kubernetesVersion)
+  const review = new Review(runtime, upstreamVersion, { ...options, kubeadmVersion })
   const containerd = containerdSettings(config, review)
   const { controlPlanes, workers, clusterPatches } = await readNodes(config, review)
   const ofKind = (kind: string): PatchField[] =>
@@ -92,7 +97,12 @@ function asListed(controlPlanes: readonly PlacedNode[], workers: readonly Placed
 }
 
 async function readNodes(config: KindConfig, review: Review): Promise<Nodes> {
-  const shared = knownPatches(patchFields(config, '', review), review)
+  // As in kind, the cluster's patches come before a node's, and at each level the merge patches come before the JSON patches.
+  const fieldsOf = (patched: Patched, prefix: string, earlier: readonly PatchField[]): PatchField[] => {
+    const merged = patchFields(patched, prefix, review)
+    return [...merged, ...jsonPatchFields(patched, prefix, [...earlier, ...merged], config, review)]
+  }
+  const shared = fieldsOf(config, '', [])
   const nodes: Nodes = { controlPlanes: [], workers: [], clusterPatches: shared.filter(({ kind }) => clusterKinds.includes(kind)) }
   for (const [index, node] of (config.nodes?.length ? config.nodes : [{}]).entries()) {
     const field = `nodes[${index}]`
@@ -100,7 +110,7 @@ async function readNodes(config: KindConfig, review: Review): Promise<Nodes> {
     if (role !== 'control-plane' && role !== 'worker') review.reject(`${field}.role`, 'must be control-plane or worker')
     const isFirst = role === 'control-plane' && nodes.controlPlanes.length === 0
     const ownKind = isFirst ? 'InitConfiguration' : 'JoinConfiguration'
-    const own = knownPatches(patchFields(node, `${field}.`, review), review)
+    const own = fieldsOf(node, `${field}.`, shared)
     for (const patch of own.filter(({ kind }) => kind !== ownKind)) {
       if (isFirst && clusterKinds.includes(patch.kind)) nodes.clusterPatches.push(patch)
       else review.ignore(patch.field, `kubeadm does not read a ${patch.kind} on this node, which runs ${isFirst ? 'init' : 'join'}`)
@@ -116,10 +126,4 @@ async function readNodes(config: KindConfig, review: Review): Promise<Nodes> {
   if (nodes.controlPlanes.length === 0 || nodes.controlPlanes.length > controlPlanesMax)
     review.reject('nodes', `must have between 1 and ${controlPlanesMax} nodes with the role control-plane`)
   return nodes
-}
-
-function knownPatches(patches: readonly PatchField[], review: Review): PatchField[] {
-  return patches.flatMap((patch) =>
-    [...clusterKinds, ...nodeKinds].includes(patch.kind) ? patch : review.ignore(patch.field, `a ${patch.kind} cannot be patched`),
-  )
 }

@@ -1,9 +1,10 @@
 /** Plans a kind configuration for a cluster that exists, so that the file that created it with any release starts it again. */
 import { QuorateError } from '../../../base/errors.js'
 import { layoutDifferences, type StoredLayout } from '../layout/differences.js'
-import { createdWithout, type PatchRules } from './legacy-rules.js'
+import { kubeadmVersions } from './kubeadm-documents.js'
+import { createdWithout } from './legacy-rules.js'
 import type { KindPlan } from './plan.js'
-import type { IgnoredField } from './review.js'
+import type { IgnoredField, ReviewOptions } from './review.js'
 
 const unmerged: IgnoredField = {
   field: 'a part of kubeadmConfigPatches',
@@ -18,13 +19,21 @@ const laterSettings = [
   ['registryTls', 'the TLS configuration in containerdConfigPatches'],
 ] as const
 
+/** Only the file produces these settings, so a plan that lacks one has skipped a patch that the cluster got. */
+const patchedSettings = ['components', 'certSans', 'kubelet'] as const
+
 /** Returns the plan by the current rules, unless only earlier rules yield the stored settings. The provider rejects a changed file. */
-export async function replanKindCluster(planBy: (rules: PatchRules) => Promise<KindPlan>, stored: StoredLayout): Promise<KindPlan> {
-  const replan = async (rules: PatchRules): Promise<KindPlan> => withoutLaterSettings(await planBy(rules), stored)
-  const current = replan('current')
+export async function replanKindCluster(planBy: (options: ReviewOptions) => Promise<KindPlan>, stored: StoredLayout): Promise<KindPlan> {
+  const replan = async (options: ReviewOptions): Promise<KindPlan> => withoutLaterSettings(await planBy(options), stored)
+  const current = replan({})
   if (await matches(current, stored)) return current
-  for (const rules of ['0.3.0', 'legacy'] as const) {
-    const earlier = replan(rules)
+  // The command that created the cluster may have had an --image, which decided the version of the patches.
+  for (const kubeadmVersion of kubeadmVersions) {
+    const forImage = replan({ kubeadmVersion })
+    if (await matches(forImage, stored)) return forImage
+  }
+  for (const rules of ['0.4.0', '0.3.0', 'legacy'] as const) {
+    const earlier = replan({ rules })
     if (!(await matches(earlier, stored))) continue
     const plan = await earlier
     // By the legacy rules, a later patch may have replaced a field that the review lists as applied.
@@ -47,6 +56,7 @@ function withoutLaterSettings(plan: KindPlan, stored: StoredLayout): KindPlan {
 async function matches(plan: Promise<KindPlan>, stored: StoredLayout): Promise<boolean> {
   try {
     const { layout } = await plan
+    if (patchedSettings.some((key) => stored.settings?.[key] && !layout.settings?.[key])) return false
     // `up` keeps a cluster's pod network with a warning of its own.
     return layoutDifferences({ ...layout, settings: { ...layout.settings, noPodNetwork: undefined } }, stored).length === 0
   } catch (error) {

@@ -1,6 +1,7 @@
 import type { InputBudget } from '../../../base/input-budget.js'
 import { inputBudget } from '../../../base/node/heap.js'
 import { type Capabilities, type Runtime, capabilitiesOf } from '../../capabilities.js'
+import type { KubeadmVersion } from './kubeadm-documents.js'
 import type { PatchRules } from './legacy-rules.js'
 
 /** A field of a kind configuration that has no effect on the cluster. */
@@ -12,6 +13,8 @@ export interface IgnoredField {
 
 export interface ReviewOptions {
   readonly rules?: PatchRules
+  /** Defaults to the version for the file's node image, or else for the Kubernetes version that the cluster runs. */
+  readonly kubeadmVersion?: KubeadmVersion | undefined
   readonly hasEngine?: boolean
   /** Whether the cluster has yet to be created. The mounts of an existing cluster contain its own files. */
   readonly isNew?: boolean
@@ -26,6 +29,8 @@ export class Review {
   /** The version of the upstream release, if the cluster runs one. */
   readonly upstreamVersion: string | undefined
   readonly rules: PatchRules
+  /** The version of kubeadm's API that patches must have, if they name one. */
+  readonly kubeadmVersion: KubeadmVersion
   /** Whether the nodes are containers of Docker or Podman, which then publishes their ports and binds their mounts. */
   readonly hasEngine: boolean
   /** Each patch is a YAML text of its own, and all of them share these limits. */
@@ -37,11 +42,16 @@ export class Review {
   /** The sources of mounts that must be created before the nodes start. */
   readonly missingDirectories = new Set<string>()
 
-  constructor(runtime: Runtime, upstreamVersion?: string, { rules = 'current', hasEngine = false }: ReviewOptions = {}) {
+  constructor(
+    runtime: Runtime,
+    upstreamVersion?: string,
+    { rules = 'current', kubeadmVersion = 'v1beta4', hasEngine = false }: ReviewOptions = {},
+  ) {
     this.runtime = runtime
     this.capabilities = capabilitiesOf[runtime]
     this.upstreamVersion = upstreamVersion
     this.rules = rules
+    this.kubeadmVersion = kubeadmVersion
     this.hasEngine = hasEngine
   }
 
