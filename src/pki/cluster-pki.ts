@@ -29,6 +29,8 @@ export interface ControlPlaneNames {
   readonly dnsNames?: readonly string[]
   /** First address of the Service range: the `kubernetes` Service. */
   readonly serviceIp: string
+  /** Defaults to cluster.local. */
+  readonly dnsDomain?: string
 }
 
 /** PEM contents, keyed by path relative to etc/kubernetes/pki. */
@@ -57,7 +59,12 @@ export function sharedFiles({ ca, frontProxyCa, etcdCa, serviceAccount }: Cluste
 
 /** Creates the leaf certificates of one API server. */
 export async function apiServerFiles(pki: ClusterPki, names: ControlPlaneNames, nowMs: number): Promise<PkiFiles> {
-  const cluster = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc', 'kubernetes.default.svc.cluster.local']
+  const cluster = [
+    'kubernetes',
+    'kubernetes.default',
+    'kubernetes.default.svc',
+    `kubernetes.default.svc.${names.dnsDomain ?? 'cluster.local'}`,
+  ]
   return leaves(
     {
       apiserver: [

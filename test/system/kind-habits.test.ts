@@ -28,6 +28,7 @@ nodes:
   kubeadmConfigPatches:
   - |
     kind: ClusterConfiguration
+    networking: {dnsDomain: shop.test}
     apiServer:
       extraArgs: {audit-policy-file: /etc/kubernetes/audit/policy.yaml, audit-log-path: /etc/kubernetes/audit/audit.log}
 - role: worker
@@ -76,6 +77,13 @@ describe.skipIf(!isOnPath('kubectl'))('a cluster from a kind file (skipped witho
     await vi.waitFor(async () => expect((await nodeOf('worker-1')).spec?.podCIDR).toMatch(/^10\.10\./), soon)
     expect(await cluster.kubectl('get', 'service', 'kubernetes', '-o', 'jsonpath={.spec.clusterIP}')).toBe('10.11.0.1')
     expect(existsSync(join(home, 'audit.log'))).toBe(true)
+  })
+
+  it('has the domain of the file in its issuer, its kubelets and its certificate', async () => {
+    const get = (path: string, ...flags: string[]) => cluster.kubectl('get', '--raw', path, ...flags)
+    const host = 'kubernetes.default.svc.shop.test'
+    expect(JSON.parse(await get('/.well-known/openid-configuration', `--tls-server-name=${host}`)).issuer).toBe(`https://${host}`)
+    expect(JSON.parse(await get('/api/v1/nodes/cp-1/proxy/configz')).kubeletconfig.clusterDomain).toBe('shop.test')
   })
 
   it('starts again with the same file, and rejects another one', async () => {

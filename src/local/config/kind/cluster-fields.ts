@@ -9,7 +9,7 @@ import { kubeletFields } from '../../../kubelet/configuration/kubelet-fields.js'
 import { readFields } from '../../../kubelet/configuration/read.js'
 import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
 import type { ComponentExtras, ExtraVolume } from '../../../manifests/static-pod.js'
-import type { ClusterSettings } from '../layout/settings.js'
+import { type ClusterSettings, dnsDomainOf } from '../layout/settings.js'
 import type { KindConfig } from './config-file.js'
 import { acceptedArgs, needsContainers, noRuntime } from './flags.js'
 import { createdWithout, laterKubeletFields } from './legacy-rules.js'
@@ -17,7 +17,7 @@ import { argsOf, type PatchedArg, type PatchField } from './patches.js'
 import type { Review } from './review.js'
 
 const sections = { apiServer: 'kube-apiserver', controllerManager: 'kube-controller-manager', scheduler: 'kube-scheduler' } as const
-const supported = /^(?:(?:apiServer|controllerManager|scheduler)\.extra(?:Args|Volumes)|apiServer\.certSANs)$/
+const supported = /^(?:(?:apiServer|controllerManager|scheduler)\.extra(?:Args|Volumes)|apiServer\.certSANs|networking\.dnsDomain)$/
 
 const volumesShape: Shape = {
   list: { fields: { name: 'string', hostPath: 'string', mountPath: 'string', readOnly: 'boolean', pathType: 'string' } },
@@ -28,9 +28,10 @@ export async function controlPlaneSettings(
   config: KindConfig,
   fields: readonly PatchField[],
   review: Review,
-): Promise<Pick<ClusterSettings, 'components' | 'certSans'>> {
+): Promise<Pick<ClusterSettings, 'components' | 'certSans' | 'dnsDomain'>> {
   for (const { path, field } of fields)
-    if (!supported.test(path)) review.ignore(field, 'only extraArgs, extraVolumes and certSANs of a ClusterConfiguration are supported')
+    if (!supported.test(path))
+      review.ignore(field, 'only extraArgs, extraVolumes, certSANs and dnsDomain of a ClusterConfiguration are supported')
   const at = (path: string): PatchField[] => fields.filter((each) => each.path === path)
   const components: Partial<Record<ControlPlaneComponentName, ComponentExtras>> = {}
   for (const [section, component] of Object.entries(sections)) {
@@ -41,7 +42,20 @@ export async function controlPlaneSettings(
   }
   const sans = at('apiServer.certSANs').flatMap((each) => sansOf(each, review))
   const certSans = review.rules === 'legacy' ? sans : [...new Set(sans)]
-  return { ...(Object.keys(components).length > 0 ? { components } : {}), ...(certSans.length > 0 ? { certSans } : {}) }
+  return {
+    ...(Object.keys(components).length > 0 ? { components } : {}),
+    ...(certSans.length > 0 ? { certSans } : {}),
+    ...domainOf(at('networking.dnsDomain').at(-1), review),
+  }
+}
+
+function domainOf(patch: PatchField | undefined, review: Review): Pick<ClusterSettings, 'dnsDomain'> {
+  if (!patch || patch.value === '' || patch.value === dnsDomainOf()) return {}
+  const { value, field } = patch
+  if (review.rules !== 'current') review.ignore(field, createdWithout)
+  else if (typeof value === 'string' && isSubdomain(value)) return { dnsDomain: value }
+  else review.reject(field, 'must be a domain name in lowercase, such as cluster.local')
+  return {}
 }
 
 /** As in kind, all of upstream's components get the feature gates. Of Quorate's, only the API server has gates to switch. */
@@ -85,22 +99,24 @@ const reservedKubeletFields = new Set([
   'healthzBindAddress',
   'healthzPort',
   'staticPodPath',
-  'clusterDomain',
   'containerRuntimeEndpoint',
   'cgroupRoot',
   'cgroupDriver',
   'cgroupsPerQOS',
 ])
 
-/** `fields` are those of the KubeletConfiguration patches. */
+/** `given` has the fields of the KubeletConfiguration patches. */
 export async function kubeletSettings(
   config: KindConfig,
   given: readonly PatchField[],
+  dnsDomain: string,
   review: Review,
 ): Promise<Pick<ClusterSettings, 'kubelet'>> {
-  const fields = given.flatMap((each) =>
-    reservedKubeletFields.has(each.path) ? review.ignore(each.field, 'Quorate sets this field itself') : each,
-  )
+  const fields = given.flatMap((each) => {
+    if (each.path !== 'clusterDomain')
+      return reservedKubeletFields.has(each.path) ? review.ignore(each.field, 'Quorate sets this field itself') : each
+    return each.value === dnsDomain ? [] : review.ignore(each.field, 'set networking.dnsDomain in a patch of the ClusterConfiguration')
+  })
   if (review.isUpstream('kubelet')) return upstreamKubeletSettings(config, fields, review)
   const entries = fields.flatMap(({ path, value, field }) => {
     if (review.rules === 'legacy' && laterKubeletFields.has(path)) return review.ignore(field, createdWithout)

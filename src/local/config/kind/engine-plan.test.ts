@@ -148,6 +148,13 @@ describe('containerdConfigPatches', () => {
   })
 })
 
+it('takes search domains, or an empty list for none', async () => {
+  for (const dnsSearch of [[], ['Corp.example.', '_sites.example']])
+    expect(await plan({ networking: { dnsSearch } })).toMatchObject({ ignored: [], layout: { settings: { dnsSearch } } })
+  for (const domain of ['', 'a b', 'a\nnameserver', '$(id)'])
+    await expect(plan({ networking: { dnsSearch: [domain] } })).rejects.toThrow('networking.dnsSearch[0]')
+})
+
 it('does not reserve the subnet of the namespace driver', async () => {
   expect((await plan({ networking: { podSubnet: '10.89.0.0/16' } })).layout.settings?.podSubnet).toBe('10.89.0.0/16')
 })

@@ -10,11 +10,6 @@ import { sysctlsFlag } from '../layout/simulated-kubelet.js'
 
 export type PatchRules = 'current' | '0.4.0' | '0.3.0' | 'legacy'
 
-/** Returns whether these rules select and order patches as kind does. */
-export function matchesPatches(rules: PatchRules): boolean {
-  return rules === 'current'
-}
-
 export function hasSysctlsFlag(rules: PatchRules): boolean {
   return rules === 'current' || rules === '0.4.0'
 }

@@ -1,12 +1,14 @@
 /** Converts the `networking` section of a kind configuration. */
-import { isIp, isPort } from '../../../api/validation/names.js'
+import { FieldErrors } from '../../../api/validation/field-errors.js'
+import { isIp, isPort, mustBeSearchDomain } from '../../../api/validation/names.js'
 import type { ClusterSettings } from '../layout/settings.js'
 import type { Subnets } from '../layout/subnets.js'
 import type { KindNetworking } from './config-file.js'
+import { createdWithout } from './legacy-rules.js'
 import type { Review } from './review.js'
 import { kindSubnets } from './subnets.js'
 
-export interface Networking extends Subnets, Pick<ClusterSettings, 'noPodNetwork' | 'noKubeProxy' | 'apiAddress'> {
+export interface Networking extends Subnets, Pick<ClusterSettings, 'noPodNetwork' | 'noKubeProxy' | 'apiAddress' | 'dnsSearch'> {
   /** Undefined for any free port. */
   readonly apiPort: number | undefined
 }
@@ -23,6 +25,7 @@ export function networkingOf(networking: KindNetworking, nodeCount: number, revi
     ...ownNetwork,
     ...apiAddressOf(networking, review),
     ...kubeProxyOf(networking, review),
+    ...dnsSearchOf(networking, review),
     apiPort: port > 0 ? port : undefined,
   }
 }
@@ -46,11 +49,24 @@ function kubeProxyOf({ kubeProxyMode: mode }: KindNetworking, review: Review): P
   return {}
 }
 
-function reviewUnsupported({ disableDefaultCNI, dnsSearch }: KindNetworking, review: Review): void {
+function reviewUnsupported({ disableDefaultCNI }: KindNetworking, review: Review): void {
   if (disableDefaultCNI && !review.capabilities.kubeadm)
     review.ignore(
       'networking.disableDefaultCNI',
       'this runtime always provides the pod network. To install your own, use a lab (--driver docker)',
     )
-  if (dnsSearch?.length) review.ignore('networking.dnsSearch', "nodes have no search domains. Set them in a pod's dnsConfig")
+}
+
+/** As in kind, an empty list removes the search domains that the engine would give the nodes. */
+function dnsSearchOf({ dnsSearch }: KindNetworking, review: Review): Pick<Networking, 'dnsSearch'> {
+  const field = 'networking.dnsSearch'
+  if (!dnsSearch) return {}
+  if (review.rules !== 'current') review.ignore(field, createdWithout)
+  else if (review.hasEngine) {
+    for (const [index, domain] of dnsSearch.entries())
+      if (FieldErrors.collect((errors) => mustBeSearchDomain(errors, field, domain.toLowerCase())).length > 0)
+        review.reject(`${field}[${index}]`, `${JSON.stringify(domain)} is not a domain name`)
+    return { dnsSearch }
+  } else review.ignore(field, "only nodes in Docker or Podman take search domains. Use --driver docker, or set them in a pod's dnsConfig")
+  return {}
 }

@@ -112,6 +112,25 @@ describe('JSON patches', () => {
   })
 })
 
+const withDomain = (dnsDomain: unknown, ...others: object[]): KindConfig => ({
+  kubeadmConfigPatches: texts({ kind: 'ClusterConfiguration', networking: { dnsDomain } }, ...others),
+})
+
+describe('networking.dnsDomain', () => {
+  it('is stored unless it is the default, and must be valid', async () => {
+    expect(await plan(withDomain('a.test'))).toMatchObject({ ignored: [], layout: { settings: { dnsDomain: 'a.test' } } })
+    expect(await plan(withDomain('cluster.local'))).toEqual(await plan({}))
+    for (const domain of ['a b', 7]) await expect(plan(withDomain(domain))).rejects.toThrow('dnsDomain: must be a domain name')
+  })
+
+  it("decides the kubelet's clusterDomain", async () => {
+    const ignoredWith = async (clusterDomain: string) =>
+      ignoredIn(await plan(withDomain('a.test', { kind: 'KubeletConfiguration', clusterDomain })))
+    expect(await ignoredWith('a.test')).toEqual([])
+    expect(await ignoredWith('b.test')).toEqual(['kubeadmConfigPatches[1].clusterDomain'])
+  })
+})
+
 describe('an existing cluster', () => {
   const subnets = { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16' }
   const withFlags = (flags: Record<string, string>): ClusterSettings => ({
@@ -136,6 +155,13 @@ describe('an existing cluster', () => {
     }
     const result = await restart(config, withFlags({ 'event-ttl': '4h', v: '2' }))
     expect(ignoredIn(result)).toEqual(['kubeadmConfigPatchesJSON6902[0]', 'a part of kubeadmConfigPatches'])
+  })
+
+  it.each(['a.test', 'not valid'])('starts without the domain and the search domain %j that release 0.4.0 ignored', async (domain) => {
+    const result = await restart({ ...withDomain(domain), networking: { dnsSearch: [domain] } }, {})
+    expect(ignoredIn(result).join()).toMatch(/dnsDomain.*dnsSearch|dnsSearch.*dnsDomain/)
+    // Only an invalid value needs the earlier rules as a whole.
+    expect(ignoredIn(result).includes('a part of kubeadmConfigPatches')).toBe(domain === 'not valid')
   })
 
   it('does not report a patch as skipped that it has', async () => {

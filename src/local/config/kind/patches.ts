@@ -8,7 +8,6 @@ import { InputTooLargeError } from '../../../base/input-budget.js'
 import type { Arg } from '../layout/settings.js'
 import type { Patched } from './config-file.js'
 import { generatedDocument, versionMismatch } from './kubeadm-documents.js'
-import { matchesPatches } from './legacy-rules.js'
 import type { Review } from './review.js'
 
 export interface PatchField {
@@ -58,7 +57,7 @@ function fieldsOf(document: Readonly<Record<string, unknown>>, place: string, re
   if (typeof kind !== 'string') return review.ignore(place, 'it matches no document. Add a kind, such as ClusterConfiguration')
   const all = entriesOf(fields).map(([path, value]) => ({ kind, path, value, field: `${place}.${path}` }))
   if (!generatedDocument(kind, {})) return all.flatMap(({ field }) => review.ignore(field, `a ${kind} cannot be patched`))
-  if (!matchesPatches(review.rules)) return all
+  if (review.rules !== 'current') return all
   const mismatch = versionMismatch(kind, apiVersion, review.kubeadmVersion)
   if (mismatch) return review.ignore(place, mismatch)
   return all.flatMap((each) =>
@@ -88,7 +87,7 @@ export function mergedFields(fields: readonly PatchField[], { rules, kubeadmVers
   return fields.reduce<PatchField[]>((earlier, next) => {
     const { path, value } = next
     // Before v1beta4, flags are an ordinary map, which null removes.
-    const removesFlags = value === null && isFlagsPath(path) && kubeadmVersion !== 'v1beta4' && matchesPatches(rules)
+    const removesFlags = value === null && isFlagsPath(path) && kubeadmVersion !== 'v1beta4' && rules === 'current'
     if ((isFlagsPath(path) || path.endsWith('.certSANs')) && !removesFlags) return value === null ? earlier : [...earlier, next]
     const others = earlier.filter((each) => each.path !== path && !each.path.startsWith(`${path}.`))
     if (value === null) return others

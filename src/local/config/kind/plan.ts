@@ -1,7 +1,7 @@
 /** Turns a kind configuration into the options of `up`. Every field is honored, reported as ignored, or rejected. */
 import { kubernetesVersion } from '../../../api/version.js'
 import { checkArgs } from '../../../component-base/components/check-args.js'
-import { kubeletArgsOf, type Layout } from '../layout/settings.js'
+import { dnsDomainOf, kubeletArgsOf, type Layout } from '../layout/settings.js'
 import { simulatedKubeletFields } from '../layout/simulated-kubelet.js'
 import { controlPlanesMax } from '../quorum.js'
 import { controlPlaneSettings, kubeletSettings } from './cluster-fields.js'
@@ -61,11 +61,12 @@ export async function planKindCluster(
   const hasRealNode = runtime === 'cri' || runtime === 'process'
   const nodeCount = controlPlanes.length + (hasRealNode ? 1 : workers.length)
   const { apiPort, ...subnets } = networkingOf(config.networking ?? {}, nodeCount, review)
+  const controlPlane = await controlPlaneSettings(config, ofKind('ClusterConfiguration'), review)
   const settings = {
     ...subnets,
     ...containerd,
-    ...(await controlPlaneSettings(config, ofKind('ClusterConfiguration'), review)),
-    ...(await kubeletSettings(config, ofKind('KubeletConfiguration'), review)),
+    ...controlPlane,
+    ...(await kubeletSettings(config, ofKind('KubeletConfiguration'), dnsDomainOf(controlPlane), review)),
   }
   if (runtime === 'sim' && workers.length > 0)
     for (const { field, path } of ofKind('KubeletConfiguration'))

@@ -11,12 +11,14 @@ const unmerged: IgnoredField = {
   reason: 'the cluster keeps the settings that it was created with. To apply the patches as kind does, delete it and create it again',
 }
 
-/** Releases up to 0.3.0 ignored the fields from which these settings come. */
+/** Earlier releases ignored the fields from which these settings come. */
 const laterSettings = [
   ['apiAddress', 'networking.apiServerAddress'],
   ['noKubeProxy', 'networking.kubeProxyMode'],
   ['containerdPatch', 'a part of containerdConfigPatches'],
   ['registryTls', 'the TLS configuration in containerdConfigPatches'],
+  ['dnsDomain', 'networking.dnsDomain in kubeadmConfigPatches'],
+  ['dnsSearch', 'networking.dnsSearch'],
 ] as const
 
 /** Only the file produces these settings, so a plan that lacks one has skipped a patch that the cluster got. */

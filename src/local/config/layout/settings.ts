@@ -18,6 +18,10 @@ export interface ClusterSettings {
   /** A dual-stack cluster has two CIDRs in each subnet, separated by a comma. The first one has the primary family. */
   readonly podSubnet?: string
   readonly serviceSubnet?: string
+  /** The domain of Services and pods. Absent for cluster.local. */
+  readonly dnsDomain?: string
+  /** The search domains of hosts that are containers. If absent, they have the engine's. An empty list means none. */
+  readonly dnsSearch?: readonly string[]
   /** Whether the user installs the pod network, which only a lab allows. */
   readonly noPodNetwork?: true
   /** Whether a lab has no kube-proxy, because the user installs a replacement. */
@@ -105,6 +109,10 @@ export interface WithSettings<Settings> {
 }
 
 export const controlPlaneTaint: Taint = { key: controlPlaneLabel, effect: 'NoSchedule' }
+
+export function dnsDomainOf(settings?: ClusterSettings): string {
+  return settings?.dnsDomain ?? 'cluster.local'
+}
 
 /** Returns the field to spread into a node or a state. It leaves out empty settings, so that a plain cluster.json has none. */
 export function settingsField<Settings extends object>(settings: Settings | undefined): WithSettings<Settings> {

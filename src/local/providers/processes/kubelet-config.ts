@@ -2,7 +2,7 @@
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import { dnsServiceIp } from '../../../dns/manifests.js'
 import { type Document, merged } from '../../../kubelet/configuration/read.js'
-import type { ClusterSettings } from '../../config/layout/settings.js'
+import { type ClusterSettings, dnsDomainOf } from '../../config/layout/settings.js'
 import { subnetsOf } from '../../config/node-addresses.js'
 import { sharedDiskSettings } from '../../config/shared-disk.js'
 import type { ControlPlanePorts } from '../../home/port-allotment.js'
@@ -22,7 +22,7 @@ const defaults = (settings: ClusterSettings | undefined): Document => ({
   },
   authorization: { mode: 'Webhook' },
   clusterDNS: [dnsServiceIp(subnetsOf(settings).serviceSubnet)],
-  clusterDomain: 'cluster.local',
+  clusterDomain: dnsDomainOf(settings),
 })
 
 /** Returns the KubeletConfiguration of a control plane node as YAML. */

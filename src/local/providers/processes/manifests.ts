@@ -9,7 +9,7 @@ import { controlPlaneComponents, controlPlanePod, type ControlPlaneOptions } fro
 import { nativeImage } from '../../../manifests/images.js'
 import { manifestText } from '../../../manifests/static-pod.js'
 import { addOnArgs, componentExtras } from '../../config/layout/components.js'
-import type { ClusterSettings } from '../../config/layout/settings.js'
+import { type ClusterSettings, dnsDomainOf } from '../../config/layout/settings.js'
 import { subnetsOf } from '../../config/node-addresses.js'
 import { hostImageName } from './node-process/upstream/config.js'
 import type { ControlPlane } from './state.js'
@@ -51,7 +51,7 @@ export function controlPlaneManifests({ controlPlane, etcdServers, loadBalancerC
     ...subnetsOf(settings),
     certificatesDir: pki,
     clusterName: 'kubernetes',
-    dnsDomain: 'cluster.local',
+    dnsDomain: dnsDomainOf(settings),
     image: release ? (component) => `quorate/${hostImageName(component)}:${release.version.replace('+', '_')}` : nativeImage,
     extras: componentExtras({ ...own, 'kube-apiserver': apiServerArgs }, settings),
   }

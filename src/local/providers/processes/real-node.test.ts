@@ -16,3 +16,10 @@ it("runs the node's system pods without a /lib/modules volume, and keeps their o
     expect(new Set(mounted)).toEqual(new Set(volumes.map(({ name }) => name)))
   }
 })
+
+it("serves the cluster's domain", () => {
+  const state = { apiPort: 6443, realNode: plannedRealNode(20_100, 'cri'), settings: { dnsDomain: 'shop.test' } } as ClusterState
+  const text = JSON.stringify(realNodeObjects(state))
+  expect(text).toContain('kubernetes shop.test in-addr.arpa')
+  expect(text).not.toContain('cluster.local')
+})

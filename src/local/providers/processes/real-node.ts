@@ -12,7 +12,7 @@ import { nativeImage } from '../../../manifests/images.js'
 import { networkManifests } from '../../../network/manifests.js'
 import { kubeProxyManifests } from '../../../proxy/manifests.js'
 import { hostsFiles, registryRelays } from '../../config/layout/registries.js'
-import { type ClusterSettings, kubeletFlagsOf, type NodeSettings, settingsField } from '../../config/layout/settings.js'
+import { dnsDomainOf, type ClusterSettings, kubeletFlagsOf, type NodeSettings, settingsField } from '../../config/layout/settings.js'
 import { controlPlaneAddress, nodeIps, realNodeAddress, simulatedNetworks, subnetsOf } from '../../config/node-addresses.js'
 import { controlPlanesMax } from '../../config/quorum.js'
 import type { LocalContext } from '../../context.js'
@@ -152,7 +152,7 @@ export function realNodeObjects(state: ClusterState): KubeObject[] {
   const server = apiUrl(state)
   const { podSubnet, serviceSubnet } = subnetsOf(state.settings)
   return [
-    ...dnsManifests({ serviceSubnet, dnsDomain: 'cluster.local', tag: kubernetesVersion, replicas: 1 }),
+    ...dnsManifests({ serviceSubnet, dnsDomain: dnsDomainOf(state.settings), tag: kubernetesVersion, replicas: 1 }),
     ...kubeProxyManifests({ image: nativeImage('kube-proxy'), server, clusterCidr: podSubnet }),
     ...networkManifests({ image: nativeImage('network'), server, backend: 'host-gw', mtu: podMtu }),
   ].map((object) => onNode(object as KubeObject, state.realNode?.name ?? ''))

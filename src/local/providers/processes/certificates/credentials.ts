@@ -17,6 +17,7 @@ import {
 import { createKubeconfig, type Kubeconfig, kubeconfigText } from '../../../../pki/kubeconfig.js'
 import { renamed } from '../../../api/kubeconfig-merge.js'
 import { apiServiceIp } from '../../../config/layout/subnets.js'
+import { dnsDomainOf } from '../../../config/layout/settings.js'
 import { nodeIps, subnetsOf } from '../../../config/node-addresses.js'
 import { apiUrl, contextName } from '../../../home/cluster-state.js'
 import type { ClusterPaths } from '../../../home/paths.js'
@@ -79,6 +80,7 @@ export async function writeControlPlaneCredentials(
     nodeName: name,
     ipAddresses: [...nodeIps(address, state.settings), '127.0.0.1', ...certSans.filter((san) => isIP(san))],
     dnsNames: certSans.filter((san) => !isIP(san)),
+    dnsDomain: dnsDomainOf(state.settings),
     serviceIp: apiServiceIp(subnetsOf(state.settings)),
   }
   // Only Quorate's components know that the node's address leads to the loopback address.
