@@ -62,7 +62,7 @@ describe('a cluster by its name', () => {
 
   it('is rejected if it does not exist or the name is invalid', () => {
     expect(() => openProcessCluster(context, 'dev')).toThrow(/cluster "dev" does not exist/)
-    for (const name of ['', 'Dev', '../x', 'a'.repeat(41), '-a'])
+    for (const name of ['', 'Dev', '../x', 'a'.repeat(51), '-a'])
       expect(() => openProcessCluster(context, name), name).toThrow(/invalid cluster name/)
   })
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { readState } from '../providers/processes/state.js'
-import { reservedBlocks } from './cluster-state.js'
+import { checkClusterName, reservedBlocks } from './cluster-state.js'
 import { clusterPaths } from './paths.js'
 
 let home: string
@@ -35,4 +35,10 @@ it('distinguishes a newer format from damage, and respects its ports', () => {
   expect(() => readState(save('newer', '{"version": 2, "portBlock": 20300}'))).toThrow(expect.objectContaining({ code: 'StateTooNew' }))
   expect(() => readState(save('binary', Buffer.of(0x7b, 0xff)))).toThrow(expect.objectContaining({ code: 'StateDamaged' }))
   expect(reservedBlocks(home)).toEqual([20_300])
+})
+
+it('accepts the names with which kind can start a cluster', () => {
+  for (const name of ['e2e-v1.33', '1', 'cut-branch-', 'a'.repeat(50)]) expect(() => checkClusterName(name), name).not.toThrow()
+  for (const name of ['', '.', '..', '.a', 'a.', 'a..b', 'a-.b', '-a', 'a_b', 'a/b', 'a\n', 'a'.repeat(51)])
+    expect(() => checkClusterName(name), name).toThrow('invalid cluster name')
 })

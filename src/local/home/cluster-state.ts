@@ -1,5 +1,6 @@
 /** Reads and writes cluster.json, which describes a cluster's nodes and settings. The records of running processes are in run/. */
 import { readdirSync } from 'node:fs'
+import { isSubdomain } from '../../api/validation/names.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { readIfPresent, writeFileAtomically } from '../../base/node/files.js'
 import { readTextFileIfPresent } from '../../base/node/text-file.js'
@@ -26,13 +27,14 @@ export interface CommonState extends WithSettings<ClusterSettings> {
   readonly mergedInto: readonly string[]
 }
 
-/** A cluster name is a DNS label that is short enough to be part of a node name or a context name. */
-const nameRule = /^[a-z0-9]([-a-z0-9]{0,38}[a-z0-9])?$/
+/** kind's limit, with which NAME-control-plane fits in a Linux host name. */
+const nameLengthMax = 50
 
+/** Accepts the names with which kind can start a cluster. The name begins a node's name, so it can end with a hyphen but not with a dot. */
 export function checkClusterName(name: string): void {
-  if (!nameRule.test(name))
+  if (name.length > nameLengthMax || !isSubdomain(`${name}-control-plane`))
     throw new QuorateError('BadUsage', `invalid cluster name ${JSON.stringify(name)}`, {
-      remedy: 'Use at most 40 lowercase letters, digits and hyphens. Start and end the name with a letter or digit.',
+      remedy: `Use at most ${nameLengthMax} lowercase letters, digits, hyphens and dots. Put a letter or digit first, and on both sides of each dot.`,
     })
 }
 
