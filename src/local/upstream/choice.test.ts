@@ -25,6 +25,11 @@ describe('a new cluster', () => {
     expect(requestedRelease({ kubernetesDir: '/k' }, env, image)).toEqual({ version: 'v1.33', directory: '/k' })
   })
 
+  it('reads a tag without a "v", unless it is too low for Kubernetes', () => {
+    expect(requestedRelease({}, upstream, image.replace(':v', ':'))).toEqual({ version: 'v1.33.1' })
+    expect(requestedRelease({}, upstream, 'example.com/node:1.2.0')).toEqual({})
+  })
+
   it.each(['', 'latest', '1', '2.0', '1.34.', '1.034', 'v1.34.3/../x', '1.34\n'])('rejects the version %j', (text) => {
     expect(() => requestedRelease({ kubernetesVersion: text }, {})).toThrow('is not a Kubernetes version')
   })
@@ -38,6 +43,10 @@ describe('a new cluster', () => {
 })
 
 describe('an existing cluster', () => {
+  it('starts with a tag that its release did not read as a version', () => {
+    for (const tag of ['1.33.1', '1.28.0']) expect(releaseDifferences({}, { version: 'v1.34.3' }, `kindest/node:${tag}`)).toEqual([])
+  })
+
   const stored = { version: 'v1.34.30' }
 
   it('matches its minor version, but no other flags', () => {

@@ -4,7 +4,7 @@ import { kubernetesVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 import type { ReleaseRequest } from './obtain.js'
 import { type Distribution, distributions, type UpstreamRelease } from './release.js'
-import { checkSupported, imageVersion, minorOf, parseVersion, satisfies } from './version.js'
+import { checkSupported, imageTag, imageVersion, minorOf, parseVersion, satisfies } from './version.js'
 
 export interface DistributionFlags {
   readonly distribution?: Distribution
@@ -34,7 +34,9 @@ export function releaseDifferences(flags: DistributionFlags, stored: UpstreamRel
   const [given, actual] = [distributionOfFlags(flags), stored ? 'upstream' : 'quorate']
   if (given !== undefined && given !== actual) return [`--distribution is ${actual}, not ${given}`]
   if (!stored) return []
-  const ofImage = flags.kubernetesVersion === undefined ? versionOfImage(image, stored.directory) : undefined
+  // Releases up to 0.4.0 read only tags with a "v", so their clusters can have any version. Another tag's mismatch gets a warning.
+  const isBinding = flags.kubernetesVersion === undefined && imageTag(image ?? '').startsWith('v')
+  const ofImage = isBinding ? versionOfImage(image, stored.directory) : undefined
   // The image's own patch release may have been unavailable when the cluster was created.
   const version = ofImage && minorOf(ofImage) !== minorOf(stored.version) ? ofImage : versionOfFlags(flags)
   const directory = flags.kubernetesDir && resolve(flags.kubernetesDir)

@@ -43,8 +43,17 @@ export function stableVersions(versions: readonly string[]): string[] {
     .toSorted((a, b) => b.localeCompare(a, 'en', { numeric: true }))
 }
 
+/** The oldest release that has a node image. A tag such as 1.2.0 is the version of the image itself. */
+const oldestImageMinor = 11
+
 /** Returns the version in the tag of a node image, such as kindest/node:v1.34.0@sha256:DIGEST, or undefined if the tag is not one. */
 export function imageVersion(image: string): string | undefined {
-  const [, tag = ''] = /:([^:/]+)$/.exec(image.replace(/@.*/s, '')) ?? []
-  return isFullVersion(tag) ? tag : undefined
+  const tag = imageTag(image)
+  if (isFullVersion(tag)) return tag
+  return isFullVersion(`v${tag}`) && minorOf(tag) >= oldestImageMinor ? `v${tag}` : undefined
+}
+
+/** Returns an empty string if the image has no tag. */
+export function imageTag(image: string): string {
+  return /:([^:/]+)$/.exec(image.replace(/@.*/s, ''))?.[1] ?? ''
 }
