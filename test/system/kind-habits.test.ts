@@ -48,9 +48,13 @@ describe.skipIf(!isOnPath('kubectl'))('a cluster from a kind file (skipped witho
   beforeAll(async () => {
     writeFileSync(join(home, 'policy.yaml'), '{apiVersion: audit.k8s.io/v1, kind: Policy, rules: [{level: Metadata, verbs: [create]}]}')
     writeFileSync(file, `\ufeff${config.replaceAll('\n', '\r\n')}`)
+    vi.stubEnv('KIND_EXPERIMENTAL_PROVIDER', 'nerdctl')
     const created = await kind('create', 'cluster', '--config', file, '--wait', '1m', '--retain', '-v', '2', '-q')
+    vi.unstubAllEnvs()
     expect(created).toMatchObject({ code: 0, stdout: '' })
-    expect(created.stderr).toMatch(/^Warning: nodes\[0\].extraPortMappings\[0\] is not honored: simulated pods[^\n]*\n$/)
+    expect(created.stderr).toMatch(
+      /^Warning: nodes\[0\].extraPortMappings\[0\] is not honored: simulated pods[^\n]*\nWarning: KIND_EXPERIMENTAL_PROVIDER [^\n]*\n$/,
+    )
   }, 150_000)
   afterAll(async () => {
     await cluster.tryQuorate('delete', 'shop')

@@ -4,7 +4,8 @@ import { QuorateError } from '../../base/errors.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { runtimes } from '../../local/capabilities.js'
-import { removeCluster } from '../../local/clusters.js'
+import { openCluster, removeCluster } from '../../local/clusters.js'
+import { kindEntriesOwner } from '../../local/config/kind/context-entries.js'
 import { firstImage } from '../../local/config/kind/node-image.js'
 import { driverKinds } from '../../local/config/options.js'
 import { Engine } from '../../local/engine/engine.js'
@@ -18,12 +19,14 @@ import { removeIfVanished } from '../../local/vanished.js'
 import { localContext } from '../local/context.js'
 import { withDistributionOptions } from '../local/distribution-options.js'
 import { chooseDriver } from '../local/driver-choice.js'
+import { warnIgnored } from '../local/ignored-warning.js'
 import { silentProgress, terminalProgress } from '../local/progress.js'
 import type { UpFlags } from '../local/up-flags.js'
 import { readKindFile } from '../local/up-kind-file.js'
 import { startCluster } from '../local/up.js'
 import { waitOption } from '../local/values.js'
 import { exportContext } from './export-context.js'
+import { ignoredVariables } from './ignored-variables.js'
 import { obtainImageRelease, versionReport, withDistributionHint } from './image-release.js'
 import { asksForLab, labFlagsOf } from './lab-variables.js'
 import { chooseNodes, type Surroundings } from './node-choice.js'
@@ -85,6 +88,7 @@ async function create({ runtime, ...flags }: CreateFlags, command: Command): Pro
   const { cluster, text } = await startCluster(name, versioned, { ...file, image }, out).catch((error: unknown) => {
     throw versioned.kubernetesVersion === flags.kubernetesVersion ? error : withDistributionHint(error)
   })
+  warnIgnored(ignoredVariables(process.env, openCluster(localContext(), name).driver))
   inform(command, text)
   await exportContext(cluster, flags.kubeconfig, command)
   if (!image) return
@@ -138,23 +142,25 @@ export function addDelete(kind: Command): void {
   const one = kindCommand(group, 'cluster', 'Delete a cluster. It is not an error if the cluster does not exist')
     .addOption(nameOption())
     .option('--kubeconfig <file>', kubeconfigHelp)
-    .action((flags: KindFlags, command: Command) => deleteClusters([nameOf(flags)], command))
+    .action((flags: KindFlags, command: Command) => deleteClusters([nameOf(flags)], flags, command))
   withExamples(one, [['quorate kind delete cluster --name e2e', 'Delete the cluster "e2e"']])
   const several = kindCommand(group, 'clusters', 'Delete several clusters')
     .argument('[name...]', 'Names of the clusters')
     .option('-A, --all', 'Delete all local clusters, including those of `quorate up`')
     .option('--kubeconfig <file>', kubeconfigHelp)
-    .action((names: string[], { all }: { all?: true }, command: Command) => {
+    .action((names: string[], { all, ...flags }: KindFlags & { all?: true }, command: Command) => {
       if (!all && names.length === 0) throw new QuorateError('BadUsage', 'no cluster is named', { remedy: 'Specify names, or pass --all.' })
-      return deleteClusters(all ? listClusterNames(localContext().home) : names, command)
+      return deleteClusters(all ? listClusterNames(localContext().home) : names, flags, command)
     })
   withExamples(several, [['quorate kind delete clusters e2e dev', 'Delete two clusters']])
 }
 
-async function deleteClusters(names: readonly string[], command: Command): Promise<void> {
+async function deleteClusters(names: readonly string[], { kubeconfig }: KindFlags, command: Command): Promise<void> {
   const context = localContext()
   for (const name of names) {
     const existed = await removeCluster(context, name)
     inform(command, existed ? `Deleted cluster "${name}".` : `Cluster "${name}" does not exist.`)
+    if (kubeconfig && kindEntriesOwner(kubeconfig, name))
+      warnIgnored([{ field: '--kubeconfig', reason: `Quorate did not add the entries of "${name}" to ${kubeconfig}, so it leaves them` }])
   }
 }

@@ -4,35 +4,53 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import type { Command } from 'commander'
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
-import { packageVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { type ClusterFiles, ownKubeconfig } from '../../local/api/user-kubeconfig.js'
 import { openCluster } from '../../local/clusters.js'
 import { withKindEntries } from '../../local/config/kind/context-entries.js'
+import { listClusterNames } from '../../local/home/cluster-state.js'
 import { exportLogs } from '../../local/logs/export-logs.js'
 import { existingClusterNames, isVanished } from '../../local/vanished.js'
 import { announceCluster } from '../local/announce-cluster.js'
 import { localContext } from '../local/context.js'
+import { warnIgnored } from '../local/ignored-warning.js'
 import { loadWithProgress } from '../local/load.js'
 import { addCreate, addDelete } from './create.js'
 import { exportContext } from './export-context.js'
 import { inform, isQuiet, kindCommand, type KindFlags, nameOf, nameOption } from './options.js'
+import { addVersion } from './version.js'
 
 interface KubeconfigFlags extends KindFlags {
   readonly internal?: true
 }
 
-const versionText = `quorate-kind v${packageVersion}`
 const internalHelp = "Use the address at which other containers in the nodes' Docker or Podman network reach the API"
 
 export function addKind(program: Command): void {
   const kind = kindCommand(program, 'kind', "Manage local clusters with kind's commands and flags")
-  kind.version(versionText, '--version', 'Print the Quorate version')
-  for (const add of [addCreate, addDelete, addGet, addLoad, addExport]) add(kind)
-  const version = kindCommand(kind, 'version', 'Print the Quorate version').action(() => console.log(versionText))
-  withExamples(version, [['quorate kind version', 'Print the version']])
+  for (const add of [addCreate, addDelete, addGet, addLoad, addExport, addVersion, addUnsupported]) add(kind)
+  kind.hook('preAction', (_, command) => {
+    // As in kind, --quiet silences the log that --verbosity would extend.
+    if (Number(command.optsWithGlobals<{ verbosity?: string }>().verbosity ?? 0) !== 0 && !isQuiet(command))
+      warnIgnored([{ field: '--verbosity', reason: 'the commands have one level of detail. For more, run `quorate kind export logs`' }])
+  })
+}
+
+function addUnsupported(kind: Command): void {
+  const remedies = {
+    build: 'To run your own build of Kubernetes, pass --kubernetes-dir to `create cluster`, or set QUORATE_KUBERNETES_DIR.',
+    completion: 'Run `quorate completion`, whose script also completes `quorate kind`.',
+  }
+  for (const [name, remedy] of Object.entries(remedies))
+    kind
+      .command(name, { hidden: true })
+      .argument('[argument...]')
+      .allowUnknownOption()
+      .action(() => {
+        throw new QuorateError('BadUsage', `kind's ${name} command is not supported`, { remedy })
+      })
 }
 
 function addGet(kind: Command): void {
@@ -48,10 +66,13 @@ function addGet(kind: Command): void {
     .option('-A, --all-clusters', 'List the nodes of all local clusters')
     .action(async (flags: KindFlags & { allClusters?: true }, command: Command) => {
       const context = localContext()
-      if (!flags.allClusters && (await isVanished(context, nameOf(flags))))
-        return inform(command, 'The nodes of the cluster have been removed.')
-      for (const name of flags.allClusters ? await existingClusterNames(context) : [nameOf(flags)])
-        for (const node of (await openCluster(context, name).status()).nodes) console.log(node.name)
+      const given = nameOf(flags)
+      // Scripts test for a cluster by this empty list.
+      if (!flags.allClusters && (!listClusterNames(context.home).includes(given) || (await isVanished(context, given))))
+        return inform(command, escapeLine(`No kind nodes found for cluster ${JSON.stringify(given)}.`))
+      const names = flags.allClusters ? await existingClusterNames(context) : [given]
+      if (names.length === 0) inform(command, 'No kind nodes for any cluster.')
+      for (const name of names) for (const node of (await openCluster(context, name).status()).nodes) console.log(node.name)
     })
   withExamples(nodes, [['quorate kind get nodes --name e2e', 'Print the nodes of the cluster "e2e"']])
   const kubeconfig = kindCommand(get, 'kubeconfig', "Print a cluster's kubeconfig")
@@ -87,8 +108,9 @@ function addLoad(kind: Command): void {
     kindCommand(load, name, description)
       .argument(argument, isArchive ? 'Archives from `docker save`' : 'Names of the images')
       .addOption(nameOption())
-      .option('--nodes <names>', 'Accepted as in kind. Images are always loaded into every node that runs containers')
-      .action(async (sources: string[], flags: KindFlags, command: Command) => {
+      .option('--nodes <names>', 'Ignored with a warning. Images are always loaded into every node that runs containers')
+      .action(async (sources: string[], flags: KindFlags & { nodes?: string }, command: Command) => {
+        if (flags.nodes) warnIgnored([{ field: '--nodes', reason: 'images are loaded into every node that runs containers' }])
         if (!isQuiet(command)) announceCluster(localContext(), { cluster: nameOf(flags) })
         const images = await loadWithProgress(nameOf(flags), sources, () => isArchive)
         inform(command, `Loaded ${escapeLine(images.join(', '))}.`)

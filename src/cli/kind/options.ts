@@ -14,7 +14,7 @@ export function kindCommand(parent: Command, name: string, description: string):
     .command(name)
     .description(description)
     .option('-q, --quiet', 'Print no progress')
-    .option('-v, --verbosity <level>', 'Accepted as in kind. It has no effect')
+    .option('-v, --verbosity <level>', 'Ignored with a warning')
 }
 
 export function nameOption(): Option {

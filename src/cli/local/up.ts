@@ -13,6 +13,7 @@ import { obtainRelease } from '../../local/upstream/obtain.js'
 import { clusterKinds } from '../help-layout.js'
 import { namedCluster, withClusterArgument } from './cluster-option.js'
 import { localContext } from './context.js'
+import { warnIgnored } from './ignored-warning.js'
 import { outputOption } from './output.js'
 import { silentProgress, terminalProgress } from './progress.js'
 import { type UpFlags, withUpOptions } from './up-flags.js'
@@ -110,10 +111,6 @@ export async function startCluster(
     process.off('SIGTERM', interrupt)
     if (interrupted.signal.aborted) process.exitCode = 130
   }
-}
-
-function warnIgnored(fields: readonly IgnoredField[]): void {
-  for (const { field, reason } of fields) console.error(escapeLine(`Warning: ${field} is not honored: ${reason.replace(/\.$/, '')}.`))
 }
 
 /** Warns if the API is exposed, or if it does not use the requested address. In the second case, it returns the ignored field. */

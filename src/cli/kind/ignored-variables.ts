@@ -1,0 +1,20 @@
+/** Finds the variables of kind that have no effect on a new cluster. */
+import type { IgnoredField } from '../../local/config/kind/review.js'
+import type { DriverKind } from '../../local/config/options.js'
+import { isEngine } from '../../local/engine/engine.js'
+
+/** `driver` is the cluster's, or undefined if it is not a lab. */
+export function ignoredVariables(env: NodeJS.ProcessEnv, driver: DriverKind | undefined): IgnoredField[] {
+  const { KIND_EXPERIMENTAL_PROVIDER: provider, KIND_EXPERIMENTAL_CONTAINERD_SNAPSHOTTER: snapshotter } = env
+  const ignored: IgnoredField[] = []
+  if (provider && !(isEngine(provider) && provider === driver))
+    ignored.push({
+      field: 'KIND_EXPERIMENTAL_PROVIDER',
+      reason: isEngine(provider)
+        ? `the nodes do not run in that engine. To use it, pass --driver ${provider} or set QUORATE_DRIVER=${provider}`
+        : `Quorate supports docker and podman, but not ${JSON.stringify(provider)}`,
+    })
+  if (snapshotter && snapshotter !== 'overlayfs')
+    ignored.push({ field: 'KIND_EXPERIMENTAL_CONTAINERD_SNAPSHOTTER', reason: "Quorate chooses containerd's snapshotter itself" })
+  return ignored
+}

@@ -1,0 +1,22 @@
+/** Reports the version in kind's formats, because scripts and ctlptl choose their steps by it. */
+import type { Command } from 'commander'
+import { packageVersion } from '../../api/version.js'
+import { withExamples } from '../../component-base/help-examples.js'
+import { isQuiet, kindCommand } from './options.js'
+
+/** The release whose flags, fields and rules for patches Quorate follows. It is the first that writes kubeadm's v1beta4. */
+const kindVersion = '0.32.0'
+
+const goNames: Readonly<Record<string, string>> = { win32: 'windows', x64: 'amd64' }
+
+export function addVersion(kind: Command): void {
+  kind.version(`kind version ${kindVersion}`, '--version', 'Print the version of kind that Quorate matches')
+  const version = kindCommand(kind, 'version', 'Print the version of kind that Quorate matches, and the Quorate version').action(
+    (_: unknown, command: Command) => {
+      const platform = [process.platform, process.arch].map((name) => goNames[name] ?? name).join('/')
+      // Quorate's version takes the place of Go's. It has no "v", so that a search for kind's version finds only one.
+      console.log(isQuiet(command) ? kindVersion : `kind v${kindVersion} quorate/${packageVersion} ${platform}`)
+    },
+  )
+  withExamples(version, [['quorate kind version', 'Print both versions']])
+}
