@@ -10,6 +10,7 @@ import { type Capabilities, capabilitiesOf } from './capabilities.js'
 import { findCluster, removeCluster } from './clusters.js'
 import { execTests } from './contract/exec.contract.js'
 import { type ContractOptions, eventually, expectError, Fixture, name, progress, waitMs } from './contract/fixture.contract.js'
+import { kubeconfigTests } from './contract/kubeconfig.contract.js'
 import { partitionTests } from './contract/partitions.contract.js'
 import { powerTests } from './contract/power.contract.js'
 import { pauseImage } from './linux/container-host/pause-image.js'
@@ -31,6 +32,7 @@ export function clusterContract(title: string, options: ContractOptions): void {
     afterAll(() => fixture.remove(), timeout)
 
     describe('description', () => descriptionTests(fixture, options))
+    describe('kubeconfig', () => kubeconfigTests(fixture))
     describe('programs on a node', () => execTests(fixture, capabilities))
     describe('images', () => imageTests(fixture, capabilities))
     describe('logs', () => logTests(fixture))

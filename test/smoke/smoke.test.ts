@@ -1,6 +1,5 @@
 /** A short path through the built package. It needs neither root nor kubectl. The tests of the cluster depend on their order. */
 import { spawn } from 'node:child_process'
-import { createPrivateKey } from 'node:crypto'
 import { once } from 'node:events'
 import { get } from 'node:http'
 import { createInterface } from 'node:readline'
@@ -41,12 +40,6 @@ describe('a local cluster', { timeout: 120_000 }, () => {
     cluster = await upCluster('smoke')
   })
   afterAll(() => cluster?.remove())
-
-  it("gives the user an RSA key, which Java's fabric8 client can read", () => {
-    const config = new KubeConfig()
-    config.loadFromFile(cluster.kubeconfig)
-    expect(createPrivateKey(atob(config.getCurrentUser()?.keyData ?? '')).asymmetricKeyType).toBe('rsa')
-  })
 
   it('runs a Deployment after its leading control plane node is killed', async () => {
     killed = await vi.waitUntil(leader, soon)

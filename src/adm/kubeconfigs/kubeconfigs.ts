@@ -5,10 +5,12 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import { joinHostPort } from '../../base/host-port.js'
 import { type Config, currentCluster, parseKubeconfig } from '../../client/kubeconfig/config.js'
 import { EntryReader } from '../../client/kubeconfig/files.js'
+import { generateAdminKeys } from '../../pki/admin-key.js'
 import { createKubeconfig, type Kubeconfig, kubeconfigText } from '../../pki/kubeconfig.js'
 import type { CertificateDirectory, Outcome } from '../certs/directory.js'
 import { hostOf, portOf } from '../certs/specs.js'
 import { defaultBindPort } from '../config/defaults.js'
+import { hasCompactNodes } from '../config/feature-gates.js'
 import type { ApiEndpoint, ClusterConfiguration } from '../config/types.js'
 import { loadBalancerUrl } from '../endpoint/configuration.js'
 import type { NodeFiles } from '../machine/node-files.js'
@@ -94,9 +96,14 @@ export async function makeKubeconfig(
     groups,
     nowMs,
     clusterName: cluster.clusterName,
-    keys: certificates.keys,
+    keys: name === 'admin' && hasCompactKeys(cluster) ? generateAdminKeys() : certificates.keys,
     days: (parseDurationMs(cluster.certificateValidityPeriod) ?? 0) / dayMs,
   })
+}
+
+/** Returns whether the keys are ECDSA only because the nodes are compact. The user's own key must then be one that every client reads. */
+function hasCompactKeys(cluster: ClusterConfiguration): boolean {
+  return hasCompactNodes(cluster) && cluster.encryptionAlgorithm === 'ECDSA-P256' && !cluster.featureGates?.PublicKeysECDSA
 }
 
 /** Returns the user, groups and server of a kubeconfig. */

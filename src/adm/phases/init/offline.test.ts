@@ -1,4 +1,4 @@
-import { X509Certificate } from 'node:crypto'
+import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -141,6 +141,24 @@ describe('the files of a new control plane', () => {
     expect(new X509Certificate(read('etc/kubernetes/pki/apiserver.crt')).subjectAltName).toBe(before.subjectAltName)
     expect(read('etc/kubernetes/admin.conf')).toContain('server: https://api.example.internal:6443')
     await expect(renew('nothing', { ...ownerOf(made), nowMs }, made.files)).rejects.toMatchObject({ code: 'BadUsage' })
+  })
+})
+
+describe("the administrator's key", () => {
+  const keyType = ({ files }: InitContext, name: string) =>
+    createPrivateKey(atob(parse(files.read(`/etc/kubernetes/${name}.conf`) ?? '').users[0].user['client-key-data'])).asymmetricKeyType
+
+  it.each([
+    ['featureGates: { CompactNodes: true }', 'rsa'],
+    ['featureGates: { CompactNodes: true, PublicKeysECDSA: true }', 'ec'],
+    ['featureGates: { CompactNodes: true }\nencryptionAlgorithm: ECDSA-P384', 'ec'],
+    ['encryptionAlgorithm: ECDSA-P256', 'ec'],
+  ])('with %j is %s, also after renewal', async (fields, type) => {
+    const made = context(config.replace('encryptionAlgorithm: ECDSA-P256', fields))
+    await runPhases([certsPhase, kubeconfigPhase], made)
+    expect(['admin', 'super-admin', 'kubelet'].map((name) => keyType(made, name))).toEqual([type, 'ec', 'ec'])
+    await renew('admin.conf', ownerOf(made), made.files)
+    expect(keyType(made, 'admin')).toBe(type)
   })
 })
 
