@@ -9,6 +9,7 @@ import { readObject } from '../../read-object.js'
 import type { Snapshot } from '../../snapshot.js'
 import { subjectOf, subjectText } from '../../subject.js'
 import { concluded, type Conclusion } from '../conclusion.js'
+import { clusterSettings } from './addons/cluster-settings.js'
 import { serviceUsers } from './service-users.js'
 import { servicePortPatch, slicesOf } from './services.js'
 
@@ -72,8 +73,9 @@ async function brokenAlias(cluster: Snapshot, service: Service): Promise<Conclus
       confidence,
     }
   // Another domain may belong to another cluster.
-  if ((domain && !domain.startsWith('.cluster.local')) || (await readObject(cluster, `/api/v1/namespaces/${namespace}/services/${name}`)))
-    return undefined
+  const isOwn =
+    !domain || domain.startsWith('.cluster.local') || domain.replace(/^\.|\.$/g, '') === (await clusterSettings(cluster)).dnsDomain
+  if (!isOwn || (await readObject(cluster, `/api/v1/namespaces/${namespace}/services/${name}`))) return undefined
   return {
     why: `its externalName refers to Service ${namespace}/${name}, which does not exist`,
     mentions: [{ role: 'service', text: `${namespace}/${name}` }],
