@@ -34,12 +34,17 @@ export function asStored(object: UnknownObject, ledger: Ledger): UnknownObject |
 }
 
 /** Returns an object without the fields that a cluster sets. It gets no defaults, because they would overwrite an existing object. */
-export function asManifest(object: UnknownObject, ledger: Ledger): UnknownObject | undefined {
-  const { unknown } = decode(object, ledger) ?? {}
+export function asManifest(object: UnknownObject, ledger: Ledger, isPatch = false): UnknownObject | undefined {
+  const { unknown } = decode(object, ledger, isPatch) ?? {}
   if (!unknown) return undefined
   // The status of a Node declares its capacity.
   const omitted = new Set([...unknown, ...serverFields, ...(object.kind === 'Node' ? [] : ['status'])])
   return without(omitted, object, '') as UnknownObject
+}
+
+/** Returns a manifest that keeps the `$patch` directives of a strategic merge patch. The API server checks them when it is applied. */
+export function asPatch(object: UnknownObject, ledger: Ledger): UnknownObject | undefined {
+  return asManifest(object, ledger, true)
 }
 
 /** Returns a result of `asManifest` without its nulls, which can stand in place of any field. */
@@ -48,6 +53,7 @@ export function decodedManifest(manifest: UnknownObject): UnknownObject {
   return (info && kindCodec(info)?.decode(manifest as JsonValue)) ?? manifest
 }
 
+const patchDirective = /(?:^|\.)\$patch$/
 const serverFields = 'uid resourceVersion generation selfLink creationTimestamp deletionTimestamp deletionGracePeriodSeconds'
   .split(' ')
   .map((field) => `metadata.${field}`)
@@ -63,7 +69,7 @@ function without(omitted: ReadonlySet<string>, value: unknown, path: string): un
 }
 
 /** Returns the decoded object and the paths of its unknown fields. It sets the version and the namespace of `object` in place. */
-function decode(object: UnknownObject, ledger: Ledger): { decoded: UnknownObject; unknown: string[] } | undefined {
+function decode(object: UnknownObject, ledger: Ledger, isPatch = false): { decoded: UnknownObject; unknown: string[] } | undefined {
   convertToStable(object)
   const info = builtinOf(object)
   const codec = info && kindCodec(info)
@@ -73,7 +79,9 @@ function decode(object: UnknownObject, ledger: Ledger): { decoded: UnknownObject
   if (info.namespaced) object.metadata.namespace ||= 'default'
   else if ('namespace' in object.metadata) delete object.metadata.namespace
   try {
-    const decoded = codec.decode(object as JsonValue, (path) => unknown.push(path))
+    const decoded = codec.decode(object as JsonValue, (path) => {
+      if (!(isPatch && patchDirective.test(path))) unknown.push(path)
+    })
     for (const path of unknown)
       ledger.gaps.add('Field', 'Quorate does not know these fields', `${path.replace(/\[\d+]/g, '[]')} of ${kind}`, 'Check their spelling.')
     return { decoded, unknown }

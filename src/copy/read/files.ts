@@ -4,7 +4,7 @@ import { QuorateError } from '../../base/errors.js'
 import { compactObjects } from '../../client/informers/compact.js'
 import type { ClusterCopy } from '../copy.js'
 import { CallFinder } from './calls.js'
-import { asManifest, asStored, takeEach } from './decode.js'
+import { asManifest, asPatch, asStored, takeEach } from './decode.js'
 import { withOriginOf, withoutDuplicates } from './duplicates.js'
 import { latestTimeOf } from './history.js'
 import { builtinOf, copiedResources } from './kinds.js'
@@ -103,7 +103,7 @@ function setNamespace(manifests: readonly UnknownObject[], namespace: string | u
 /** Returns the converted objects, and empties `saved`. */
 function load(saved: UnknownObject[], layer: Saved['layer'], loading: Loading): UnknownObject[] {
   const { ledger, origins, uncopied, calls, versions } = loading
-  const convert = layer === 'stored' ? asStored : asManifest
+  const convert = { stored: asStored, manifest: asManifest, change: asPatch }[layer]
   const { memory } = loading.budget
   const kinds = new Set([...kindsOnlyInFiles, ...copiedResources().flatMap((stage) => stage.map(({ kind }) => kind))])
   const loaded = Array.from(takeEach(saved, memory), (each) => {

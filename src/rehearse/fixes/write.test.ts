@@ -1,10 +1,14 @@
 import { appendFileSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import type { ProvenFix } from '../../availability/rehearsal.js'
 import { scratchDirectory } from '../../base/testdata/scratch.js'
 import { reportedMode } from '../../base/testdata/windows.js'
+import { readChanges } from '../../copy/read/files.js'
+import { fileWith } from '../../copy/read/testdata/files.js'
+import { rehearse } from '../rehearse.js'
+import { app, copyOf, node, play, spread } from '../testdata/clusters.js'
 import { prepareFixDirectory, writeFixes } from './write.js'
 
 function fix(name: string): ProvenFix {
@@ -74,4 +78,41 @@ test('a renamed fix and a directory with the name of one stay', async () => {
   mkdirSync(patch)
   await writeFixes(directory, [])
   expect(readdirSync(directory).toSorted()).toEqual(['kept.patch.yaml', 'web.deployment.patch.yaml'])
+})
+
+describe('--apply', () => {
+  const cluster = [
+    node('a1'),
+    node('b1'),
+    app('web', { zone: 'a', replicas: 2, ...spread('nothing', { whenUnsatisfiable: 'ScheduleAnyway' }) }),
+  ]
+  const lose = ['zone=a']
+  const applying = async (manifest: object) => play(cluster, { lose, changes: await readChanges([fileWith(manifest)]) })
+
+  test('takes a written patch that replaces a list', async () => {
+    const { fixes, scenarios } = await rehearse(copyOf(cluster), { lose, runs: 1, provesFixes: true })
+    const [patch] = await writeFixes(scratchDirectory(), fixes)
+    expect(readFileSync(patch, 'utf8')).toMatch(/\$patch"?: replace/)
+
+    const { of } = await play(cluster, { lose, changes: await readChanges([patch]) })
+
+    expect([scenarios[0].workloads[0].outcome, of.web.outcome]).toEqual(['interrupted', 'degraded'])
+  })
+
+  test('takes the directive in a manifest with a selector', async () => {
+    const topologySpreadConstraints = [
+      ...spread('web', { matchLabelKeys: ['pod-template-hash'] }).topologySpreadConstraints,
+      { $patch: 'replace' },
+    ]
+    const { of } = await applying(app('web', { replicas: 2, topologySpreadConstraints }))
+    expect(of.web.outcome).toBe('degraded')
+  })
+
+  test.each([
+    ['deletes its object', { ...app('web'), spec: undefined, $patch: 'delete' }],
+    ['has no object to patch', app('other', { tolerations: [{ $patch: 'replace' }] })],
+    ['has an unknown directive', { ...app('web'), spec: { template: { $patch: 'swap' } } }],
+  ])('rejects a patch that %s', async (_, manifest) => {
+    await expect(applying(manifest)).rejects.toThrow('--apply failed')
+  })
 })
