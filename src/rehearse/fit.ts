@@ -1,7 +1,7 @@
 /** Rough checks of where pods fit. They only choose what to try and to advise: the scheduler decides every placement. */
 import { isReady } from '../api/conditions.js'
 import { isTolerated, requiredNodeMatcher } from '../api/selectors/node.js'
-import type { Node, Pod } from '../api/types/core-v1.js'
+import type { Node, Pod, PodSpec, TopologySpreadConstraint } from '../api/types/core-v1.js'
 import { amountOf, type PodRequests, podRequests } from '../scheduler/cache/requests.js'
 
 /** Returns the working nodes that the pod's node selector, node affinity and tolerations allow. */
@@ -10,6 +10,15 @@ export function nodesAllowedFor({ spec }: Pod, nodes: readonly Node[]): Node[] {
   const isOpen = ({ spec: { taints = [] } = {} }: Node): boolean =>
     taints.every((taint) => taint.effect === 'PreferNoSchedule' || isTolerated(spec?.tolerations, taint))
   return nodes.filter((node) => isReady(node) && matches(node) && isOpen(node))
+}
+
+export function isRequiredSpread({ whenUnsatisfiable }: TopologySpreadConstraint): boolean {
+  return whenUnsatisfiable === 'DoNotSchedule'
+}
+
+/** Returns the topology spread constraints that can keep a pod off a node. */
+export function requiredSpreadsOf(spec: PodSpec | undefined): TopologySpreadConstraint[] {
+  return spec?.topologySpreadConstraints?.filter(isRequiredSpread) ?? []
 }
 
 export function allocatableOf({ status }: Node, resource: string): number {

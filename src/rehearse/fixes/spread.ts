@@ -2,6 +2,7 @@
 import { sameJson } from '../../api/same-json.js'
 import type { TopologySpreadConstraint } from '../../api/types/core-v1.js'
 import { isOlderThan } from '../control-plane.js'
+import { isRequiredSpread } from '../fit.js'
 import { sentences } from '../phrases.js'
 import { type Change, patchOf } from './change.js'
 import { hasPortablePods, mayLoseData, unavailableInRollout } from './safety.js'
@@ -19,11 +20,11 @@ export function spreadChanges(subject: Subject, { key, excludesNodes }: Topology
   if (existing.some((constraint) => sameJson(constraint, added))) return []
   // Kubernetes v1.27 enabled matchLabelKeys.
   if (isOlderThan(27, subject.start.inventory)) return undefined
-  const isShared = existing.filter(isRequired).some((constraint) => selectsOthers(subject, constraint.labelSelector))
+  const isShared = existing.filter(isRequiredSpread).some((constraint) => selectsOthers(subject, constraint.labelSelector))
   if (isShared || !canRollOut(subject, replicas)) return undefined
 
   const others = existing.filter(({ topologyKey }) => topologyKey !== key)
-  const kept = others.map((constraint) => (isRequired(constraint) ? corrected(constraint, revisionLabel) : constraint))
+  const kept = others.map((constraint) => (isRequiredSpread(constraint) ? corrected(constraint, revisionLabel) : constraint))
   // kubectl merges this list by topologyKey, and kustomize also by whenUnsatisfiable. Only a replacement means the same to both.
   const topologySpreadConstraints = existing.length > 0 ? [added, ...kept, { $patch: 'replace' }] : [added]
   const action =
@@ -44,15 +45,11 @@ export function spreadChanges(subject: Subject, { key, excludesNodes }: Topology
 
 /** Returns whether a constraint on the key can reserve a pod for a cordoned node, which blocks that node's drain. */
 export function countsCordonedNodes(subject: Subject, key: string): boolean {
-  return constraintsOf(subject).some((each) => each.topologyKey === key && isRequired(each) && each.nodeTaintsPolicy !== 'Honor')
+  return constraintsOf(subject).some((each) => each.topologyKey === key && isRequiredSpread(each) && each.nodeTaintsPolicy !== 'Honor')
 }
 
 function constraintsOf({ object }: Subject): TopologySpreadConstraint[] {
   return object.spec?.template.spec?.topologySpreadConstraints ?? []
-}
-
-function isRequired({ whenUnsatisfiable }: TopologySpreadConstraint): boolean {
-  return whenUnsatisfiable === 'DoNotSchedule'
 }
 
 /** Without these fields, a constraint counts lost nodes and the old pods of a rollout, so all new pods can end in one domain. */

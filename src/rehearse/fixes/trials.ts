@@ -1,6 +1,8 @@
 /** Applies candidates to the copy together, and plays the scenarios again. */
 import type { ScenarioResult } from '../../availability/rehearsal.js'
+import { lazily } from '../../base/lazily.js'
 import { type Changed, withChanges } from '../baseline.js'
+import { Rivals } from '../forecast/rivals.js'
 import { rolloutCastOf } from '../forecast/rollout-cast.js'
 import { type Inventory, isServing } from '../inventory.js'
 import { defaultRuns, type PlayOptions, playScenarios } from '../play-scenarios.js'
@@ -39,6 +41,7 @@ export class Trials {
   readonly #rehearsed: Rehearsed
   readonly #unrequested: readonly Scenario[]
   readonly #allowance: Allowance
+  readonly #rivals: () => Rivals
   /** The largest numbers of runs in the search for failures, and in a trial. */
   readonly #searchRuns: number
   readonly #runs: number
@@ -55,6 +58,8 @@ export class Trials {
     this.losses = [...requested, ...this.#unrequested]
     this.#rehearsed = rehearsed
     this.#allowance = new Allowance(start.inventory, results, provesAtAnySize)
+    // Sharing a service does not affect a rollout, so this needs no groups.
+    this.#rivals = lazily(() => new Rivals(start.inventory, start.successors, new Map()))
     this.#searchRuns = play.runs ?? defaultRuns(start.inventory.pods.length, scenarios.length)
     this.#runs = Math.min(runsMax, Math.ceil(this.#searchRuns / runsPerTrialRun))
     this.#before = new Map(results.map((result) => [result.name, result]))
@@ -75,12 +80,8 @@ export class Trials {
     onProgress('Applying the patches')
     const manifests = candidates.map(fixOf).flatMap(({ patches, resources }) => [...patches, ...resources])
     const subjects = candidates.map(({ subject }) => subject)
-    const cast = play.fullSimulation
-      ? undefined
-      : rolloutCastOf(
-          start,
-          subjects.map(({ workload }) => workload),
-        )
+    const workloads = subjects.map(({ workload }) => workload)
+    const cast = play.fullSimulation ? undefined : rolloutCastOf(start, this.#rivals(), workloads)
     // The simulation's own seeds count from 0, and an equal seed would repeat the UIDs of existing objects.
     const changed = await withChanges(start, manifests, -round, cast)
     this.#allowance.spendOnRollouts()

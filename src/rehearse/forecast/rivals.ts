@@ -10,7 +10,7 @@ import { initAndRegularContainers } from '../../api/pods/containers.js'
 import { PodInfo } from '../../scheduler/cache/pod-info.js'
 import { termMatches } from '../../scheduler/cache/pod-term.js'
 import { modelPods } from '../admission/models.js'
-import { nodesAllowedFor } from '../fit.js'
+import { nodesAllowedFor, requiredSpreadsOf } from '../fit.js'
 import { type Inventory, isDaemonPod, nodeNameOf, type Workload } from '../inventory.js'
 import type { ReplicaGroup } from '../services/groups.js'
 import { Partition } from './partition.js'
@@ -85,7 +85,7 @@ export class Rivals {
         const labeled = [...namespaces].flatMap((namespace) => inventory.podsMatching(namespace, term.selector))
         return labeled.filter((each) => termMatches(term, new PodInfo(each), labelsOf))
       })
-      const spreads = pod.spec?.topologySpreadConstraints?.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule') ?? []
+      const spreads = requiredSpreadsOf(pod.spec)
       return [
         ...ofTerms,
         ...spreads.flatMap(({ labelSelector }) => inventory.podsMatching(workload.namespace, labelSelectorOf(labelSelector))),

@@ -7,7 +7,7 @@ import { objectsOfKind } from '../../copy/copy.js'
 import { type Inventory, nodeNameOf, type Workload } from '../inventory.js'
 import { unschedulableMessage } from '../play/observer.js'
 import type { Simulation, Start } from '../play/simulation.js'
-import { Rivals } from './rivals.js'
+import type { Rivals } from './rivals.js'
 import { activeWebhooksOf } from './webhooks.js'
 
 /** Returns the IDs of the workloads, and of those on which the admission of any new pod depends. */
@@ -22,9 +22,8 @@ export function withAdmissionCast(start: Start, workloads: readonly Workload[]):
 }
 
 /** Returns the IDs of the workloads that can decide where the new pods of these go. */
-export function rolloutCastOf(start: Start, changed: readonly Workload[]): Set<string> {
-  const { inventory, successors } = start
-  const rivals = new Rivals(inventory, successors, new Map())
+export function rolloutCastOf(start: Start, rivals: Rivals, changed: readonly Workload[]): Set<string> {
+  const { inventory } = start
   // A new constraint has the selector of its workload, which can match other pods too.
   const counted = changed.flatMap(({ namespace, object }) =>
     inventory.workloadsOf(inventory.podsMatching(namespace, labelSelectorOf((object as Deployment | undefined)?.spec?.selector))),

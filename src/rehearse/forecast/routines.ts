@@ -10,6 +10,7 @@ import { type ContainerScript, scriptOf } from '../../kubelet/runtimes/sim/scrip
 import { PodInfo } from '../../scheduler/cache/pod-info.js'
 import { activeRevisionsOf, hasOwnClaims } from '../controllers.js'
 import { foreignManagerOf } from '../explain/unknowns.js'
+import { requiredSpreadsOf } from '../fit.js'
 import { type Inventory, isServing, type PodController, type Workload } from '../inventory.js'
 import { shutdownSeconds } from '../shutdown.js'
 import type { Successors } from './successors.js'
@@ -109,7 +110,7 @@ function startMsOf(pod: Pod): number | undefined {
 /** Returns undefined if the constraints interact, so that the scheduler's ties decide how many replicas fit. */
 function spreadKeysOf(pod: Pod): string[] | undefined {
   const { terms, hostPorts } = new PodInfo(pod)
-  const spreads = pod.spec?.topologySpreadConstraints?.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule') ?? []
+  const spreads = requiredSpreadsOf(pod.spec)
   const keys = new Set([...spreads, ...terms.antiAffinity].map(({ topologyKey }) => topologyKey))
   if (hostPorts.length > 0) keys.add(hostnameLabel)
   const domains = [...keys].filter((key) => key !== hostnameLabel)

@@ -4,6 +4,7 @@ import type { Node, NodeSelectorTerm, PodSpec } from '../../api/types/core-v1.js
 import { controlPlaneLabel } from '../../api/well-known.js'
 import type { VersionFinding } from '../../availability/version-check.js'
 import type { Named } from '../../copy/version-facts.js'
+import { isRequiredSpread } from '../fit.js'
 import { type CheckResult, combined } from './result.js'
 import { instancesOf, type Survey } from './survey.js'
 import type { Target } from './target.js'
@@ -41,9 +42,7 @@ function requiredLabels({ nodeSelector = {}, affinity, topologySpreadConstraints
     (label) =>
       label in nodeSelector ||
       (terms.length > 0 && terms.every((term) => needs(term, label))) ||
-      topologySpreadConstraints.some(
-        ({ topologyKey, whenUnsatisfiable }) => topologyKey === label && whenUnsatisfiable === 'DoNotSchedule',
-      ),
+      topologySpreadConstraints.some((spread) => spread.topologyKey === label && isRequiredSpread(spread)),
   )
 }
 
