@@ -36,6 +36,18 @@ export interface Changed {
   readonly unfinished: ReadonlyMap<string, string>
 }
 
+interface Rollout {
+  readonly manifests: readonly UnknownObject[]
+  readonly seed: number
+  readonly cast: ReadonlySet<string> | undefined
+}
+
+interface Rest {
+  readonly start: Start
+  readonly rejected: readonly Gap[]
+  readonly rollouts: readonly UnfinishedRollout[]
+}
+
 export async function baselineOf(copy: ClusterCopy, changes: readonly UnknownObject[], fullSimulation = false): Promise<Baseline> {
   if (![copy.objects, copy.manifests, changes].flat().some(({ kind }) => kind === 'Node'))
     throw new QuorateError('BadSource', `${copy.source} has no Nodes, so there is nothing to lose or drain`, {
@@ -79,17 +91,10 @@ export async function baselineOf(copy: ClusterCopy, changes: readonly UnknownObj
 async function withoutDeploymentsAtRest(first: Start, gaps: readonly Gap[]): Promise<Baseline | undefined> {
   const cast = withAdmissionCast(first, restlessWorkloads(first.inventory))
   if (cast.size === first.inventory.workloads.size) return undefined
-  const excerpt = excerptOf({ ...first, contents: { ...first.contents, gaps } }, cast, { keepsLoad: true })
-  const simulation = await Simulation.start({ ...excerpt.start, controllers: allControllers }, 0)
-  try {
-    await simulation.advanceUntilRest()
-    const start = await startAtRest(simulation, excerpt.start, excerpt.rejoin)
-    if (hasNewPlacement(first.inventory, start.inventory) || missesPreemption(simulation, cast)) return undefined
-    const rollouts = unfinishedRollouts({ simulation, manifests: [], before: first.inventory, after: start.inventory })
-    return { start: await withSuccessors(simulation, start), rollouts, gaps }
-  } finally {
-    await simulation.stop()
-  }
+  const before = { ...first, contents: { ...first.contents, gaps } }
+  return simulateToRest(before, { manifests: [], seed: 0, cast }, async (simulation, { start, rollouts }) =>
+    hasNewPlacement(first.inventory, start.inventory) ? undefined : { start: await withSuccessors(simulation, start), rollouts, gaps },
+  )
 }
 
 /**
@@ -102,16 +107,29 @@ export async function withChanges(
   seed: number,
   cast?: ReadonlySet<string>,
 ): Promise<Changed> {
-  const excerpt = cast && excerptOf(before, cast, { keepsLoad: true })
-  const simulation = await Simulation.start({ ...(excerpt?.start ?? before), controllers: allControllers }, seed)
-  try {
-    const rejected = await install(simulation, structuredClone(manifests))
-    if (cast && missesPreemption(simulation, cast)) return await withChanges(before, manifests, seed)
-    const start = await startAtRest(simulation, excerpt?.start ?? before, excerpt?.rejoin)
-    const rollouts = unfinishedRollouts({ simulation, manifests, before: before.inventory, after: start.inventory })
+  const changed = await simulateToRest(before, { manifests, seed, cast }, async (simulation, { start, rejected, rollouts }) => {
     const caused = rollouts.filter(({ isOmitted }) => isOmitted)
     const unfinished = new Map(caused.map(({ workload, reason }) => [workload.id, reason]))
     return { start: await withSuccessors(simulation, start, cast), rejected, unfinished }
+  })
+  return changed ?? withChanges(before, manifests, seed)
+}
+
+/** Calls `finish` while the simulation still runs. Returns undefined instead if a pod could have displaced one outside the cast. */
+async function simulateToRest<T>(
+  before: Start,
+  { manifests, seed, cast }: Rollout,
+  finish: (simulation: Simulation, rest: Rest) => Promise<T>,
+): Promise<T | undefined> {
+  const excerpt = cast && excerptOf(before, cast, { keepsLoad: true })
+  const simulated = excerpt?.start ?? before
+  const simulation = await Simulation.start({ ...simulated, controllers: allControllers }, seed)
+  try {
+    const rejected = await install(simulation, structuredClone(manifests))
+    if (cast && missesPreemption(simulation, cast)) return undefined
+    const start = await startAtRest(simulation, simulated, excerpt?.rejoin)
+    const rollouts = unfinishedRollouts({ simulation, manifests, before: before.inventory, after: start.inventory })
+    return await finish(simulation, { start, rejected, rollouts })
   } finally {
     await simulation.stop()
   }
