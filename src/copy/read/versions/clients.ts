@@ -3,6 +3,7 @@ import { groupBy } from '../../../api/lists.js'
 import type { UnknownObject } from '../../../api/object.js'
 import { isRecord } from '../../../base/record.js'
 import type { ApiUse } from '../../version-facts.js'
+import { textOf } from './text.js'
 
 type Client = Pick<ApiUse, 'apiVersion' | 'evidence' | 'client'>
 
@@ -18,14 +19,13 @@ export function clientsOf(object: UnknownObject): Client[] {
 /** A manager keeps its entry for an old version after it has moved to a new one, so only its latest entries count. */
 function fieldManagers({ metadata: { managedFields } }: UnknownObject): Client[] {
   const entries: Record<string, unknown>[] = Array.isArray(managedFields) ? (managedFields as unknown[]).filter(isRecord) : []
-  const text = (value: unknown): string => (typeof value === 'string' ? value : '')
-  if (!entries.some(({ apiVersion }) => prerelease.test(text(apiVersion)))) return []
-  return [...groupBy(entries, ({ manager }) => text(manager))].flatMap(([client, own]) => {
+  if (!entries.some(({ apiVersion }) => prerelease.test(textOf(apiVersion) ?? ''))) return []
+  return [...groupBy(entries, ({ manager }) => textOf(manager) ?? '')].flatMap(([client, own]) => {
     if (ownManagers.test(client)) return []
-    const times = own.map(({ time }) => text(time))
+    const times = own.map(({ time }) => textOf(time) ?? '')
     const latest = times.toSorted().at(-1)
     const current = own.filter((_, at) => times[at] === latest || times[at] === '')
-    return current.map(({ apiVersion }): Client => ({ apiVersion: text(apiVersion), evidence: 'managed-fields', client }))
+    return current.map(({ apiVersion }): Client => ({ apiVersion: textOf(apiVersion) ?? '', evidence: 'managed-fields', client }))
   })
 }
 

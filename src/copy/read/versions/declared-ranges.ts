@@ -4,6 +4,7 @@ import { controllerOf } from '../../../api/owner.js'
 import { isRecord } from '../../../base/record.js'
 import { podTemplateOf } from '../../seed/templates.js'
 import type { DeclaredRange, Named } from '../../version-facts.js'
+import { textOf } from './text.js'
 
 const versionsAnnotation = 'quorate.dev/kubernetes-versions'
 
@@ -28,10 +29,6 @@ export function declaredRanges(object: UnknownObject, named: Named): DeclaredRan
     [openShiftMax]: openShiftRange(annotations['olm.properties']),
   }
   return Object.entries(ranges).flatMap(([origin, range]) => (range ? { ...named, range, origin, version: textOf(spec.version) } : []))
-}
-
-function textOf(value: unknown): string | undefined {
-  return typeof value === 'string' && value !== '' ? value : undefined
 }
 
 /** The value can be a number, which a JSON parser would shorten from 4.20 to 4.2. */

@@ -11,6 +11,7 @@ import { clientsOf } from './clients.js'
 import { declaredRanges } from './declared-ranges.js'
 import { helmReleaseIn } from './helm-release.js'
 import { settingsIn } from './settings.js'
+import { textOf } from './text.js'
 
 /** A later layer replaces the definition of an object in an earlier one. */
 const layers = ['stored', 'manifest', 'change'] as const
@@ -124,10 +125,9 @@ export class VersionFactFinder {
 }
 
 function nameOf({ kind, metadata }: UnknownObject, apiVersion: string, defaultNamespace: string | undefined): Named {
-  const text = (value: unknown): string | undefined => (typeof value === 'string' && value !== '' ? value : undefined)
   const isNamespaced = removedApi(apiVersion, kind)?.namespaced
-  const namespace = isNamespaced === false ? undefined : (text(metadata.namespace) ?? (isNamespaced ? defaultNamespace : undefined))
-  const name = text(metadata.name) ?? text(metadata.generateName) ?? ''
+  const namespace = isNamespaced === false ? undefined : (textOf(metadata.namespace) ?? (isNamespaced ? defaultNamespace : undefined))
+  const name = textOf(metadata.name) ?? textOf(metadata.generateName) ?? ''
   return { subject: `${kind} ${namespace ? `${namespace}/` : ''}${name}`, namespace }
 }
 

@@ -2,6 +2,7 @@
 import { gunzipSync } from 'node:zlib'
 import type { UnknownObject } from '../../../api/object.js'
 import { objectsIn, parseDocuments } from '../documents.js'
+import { textOf } from './text.js'
 
 export interface HelmRelease {
   readonly name: string
@@ -27,7 +28,6 @@ export function helmReleaseIn({ type, metadata, data }: UnknownObject): HelmRele
   const encoded = Buffer.from((data as { release: string }).release, 'base64').toString('latin1')
   const json = gunzipSync(Buffer.from(encoded, 'base64'), { maxOutputLength: releaseBytesMax }).toString()
   const { manifest, chart } = JSON.parse(json) as StoredRelease
-  const text = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined)
-  const objects = parseDocuments(text(manifest) ?? '', name).flatMap((document) => objectsIn(document, name, () => undefined))
-  return { name, version: text(chart?.metadata?.version), kubeVersion: text(chart?.metadata?.kubeVersion), objects }
+  const objects = parseDocuments(textOf(manifest) ?? '', name).flatMap((document) => objectsIn(document, name, () => undefined))
+  return { name, version: textOf(chart?.metadata?.version), kubeVersion: textOf(chart?.metadata?.kubeVersion), objects }
 }
