@@ -13,6 +13,8 @@ type Counts = (found: string, form: string) => boolean
 
 const ellipsis = ' ...'
 const distinctiveLength = 8
+/** Matches the last name or the tag of an image, and the algorithm of its digest. */
+const beforeDigest = /(?:(?<![\w.-])[\w.-]+@)?\b(sha(?:256|512))(?=:[\da-f]{64})/g
 
 export class Replacer {
   /** The replacements by their first characters, longest first. */
@@ -88,9 +90,18 @@ export class Replacer {
     const before = /[\w.-]*$/.exec(text.slice(0, from).replace(/\\[nrt]$|%[\dA-F]{2}$/, ' '))?.[0] ?? ''
     const after = /^[\w.-]*\w/.exec(text.slice(to))?.[0] ?? ''
     if ((before || after) && !found.includes(' ') && this.#isPublic(before + found + after)) return false
+    if (this.#introducesDigest(text, from, to)) return false
     if (found.length >= distinctiveLength && !isPlain(found)) return true
     const isJoined = (left: string, right: string): boolean => /[a-z\d][._-]?$/i.test(left) && /^[._-]?[a-z\d]/i.test(right)
     return !isJoined(before, found) && !isJoined(found, after)
+  }
+
+  /** The allowlist knows "web@sha256" as one word, so a value can make either half look private. */
+  #introducesDigest(text: string, from: number, to: number): boolean {
+    return [...text.matchAll(beforeDigest)].some(({ 0: word, 1: algorithm, index }) => {
+      const isInside = from >= index && to <= index + word.length
+      return isInside && (text.slice(from, to) === algorithm || this.#isPublic(word))
+    })
   }
 }
 

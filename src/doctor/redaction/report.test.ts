@@ -8,6 +8,8 @@ import { redactedReport } from './report.js'
 
 const pod = (container: object): object => crashingPod('web', container)
 const variable = (value: string): object => pod({ env: [{ name: 'A', value }] })
+const digest = `sha256:${'0a'.repeat(32)}`
+const pinned = (value: string): object => pod({ image: `example.com/zebra@${digest}`, env: [{ name: 'A', value }] })
 const request = (httpGet: object): object => pod({ livenessProbe: { httpGet } })
 
 /** Returns the cause of a finding with this text, in a cluster that has one object. */
@@ -85,6 +87,10 @@ test.each([
   ['a first argument in another role', pod({ args: ['zebra'] }), 'bad login "zebra"', 'bad login "(hidden)"'],
   ['a random value under a harmless name', pod({ args: ['--mode=x9Kq2mZ'] }), 'bad mode x9Kq2mZ', 'bad mode (hidden)'],
   ['a word under the name of a credential', pod({ args: ['--token-type=zebra'] }), 'bad type zebra', 'bad type (hidden)'],
+  ["a password in the place of an image's name", pinned('swordfish'), `pull swordfish@${digest}`, `pull (hidden)@${digest}`],
+  ["a password that is also an image's name", pinned('zebra'), `bad login zebra, zebra@${digest}`, `bad login (hidden), zebra@${digest}`],
+  ['a value that starts like an image', pinned(`zebra@${digest}x9`), `bad login zebra@${digest}x9`, 'bad login (hidden)'],
+  ['a secret hash', variable(digest), `got ${digest}`, 'got (hidden)'],
   ['a passphrase', variable('purple monkey dishwasher'), 'bad: purple monkey dishwasher', 'bad: (hidden)'],
   ['a quoted script', pod({ command: ['sh', '-c', 'cat "admin"\ntrue'] }), 'sh -c cat \\"admin\\"\\ntrue', 'sh -c cat "(hidden)" true'],
 ])('%s is hidden', (_, object, text, expected) => {
@@ -111,6 +117,8 @@ test.each([
   ['a column of a CRD', named('a', { spec: { versions: [{ columns: [{ jsonPath: '.status.zebra' }] }] } }), '.status.zebra is missing'],
   ['a known word after a cut', variable('zebra-worker'), 'there are no ... worker nodes'],
   ['the start of a word after a cut', variable('x9Kq-zebra'), 'there are no ... zebrafish'],
+  ['an image with a digest', pinned('zebra'), `cannot pull example.com/zebra@${digest}`],
+  ['the algorithm of a digest', variable(`other@sha256:${'1b'.repeat(32)}`), `cannot pull web@${digest}: no layer ${digest}`],
   ['a longer name', variable('zebra'), 'Service shop/zebra-db does not exist'],
 ])('%s stays in the report', (_, object, text) => {
   expect(reported(object, text)?.cause).toBe(text)
