@@ -3,6 +3,7 @@ import { labelSelectorOf } from '../../api/selectors/label.js'
 import type { RuleWithOperations } from '../../api/types/admissionregistration-v1.js'
 import { selectsPods } from '../../dependencies/graph.js'
 import { podPolicies } from '../admission/policies.js'
+import { coversPodRequest } from '../admission/rules.js'
 import { servedWebhooks } from '../explain/shared-services.js'
 import { isServing, type Workload } from '../inventory.js'
 import type { Start } from '../play/simulation.js'
@@ -49,10 +50,10 @@ export function activeWebhooksOf(start: Start): ActiveWebhook[] {
   })
 }
 
-/** Returns whether an admission policy can reject a request for a pod other than its creation, which the dry run has tested. */
+/** Returns whether an admission policy can reject an eviction. The dry run has tested only the creation of a pod. */
 export function hasEvictionPolicy({ inventory }: Start): boolean {
   const rules = podPolicies(inventory.objects).flatMap(({ spec }) => spec?.matchConstraints?.resourceRules ?? [])
-  return rules.some(({ resources = [] }) => resources.some((resource) => /\/(?:eviction|\*)$/.test(resource)))
+  return rules.some((rule) => coversPodRequest(rule, 'eviction'))
 }
 
 function calledResourcesOf({ apiGroups = [], resources = [] }: RuleWithOperations): string[] {
