@@ -1,11 +1,23 @@
 import { describe, expect, test } from 'vitest'
 import { hostnameLabel, zoneLabel } from '../../api/well-known.js'
 import { baselineOf } from '../baseline.js'
-import { Inventory } from '../inventory.js'
 import { scenariosOf } from '../scenarios.js'
 import { replicaGroupsOf } from '../services/groups.js'
-import { app, budget, copyOf, disk, exportOf, highPriority, mounting, node, play, spread } from '../testdata/clusters.js'
-import { restlessWorkloads } from './at-rest.js'
+import {
+  apart,
+  app,
+  budget,
+  copyOf,
+  disk,
+  exportOf,
+  highPriority,
+  mounting,
+  node,
+  play,
+  podQuota,
+  servedWebhook,
+  spread,
+} from '../testdata/clusters.js'
 import { Forecaster } from './forecast.js'
 
 const nodes = ['a1', 'a2', 'b1', 'b2', 'c1', 'c2'].map((name) => node(name))
@@ -13,10 +25,6 @@ const inA = { nodeSelector: { [zoneLabel]: 'a' } }
 const slow = (name, seconds) => ({
   containers: [{ name, image: name, readinessProbe: { tcpSocket: { port: 80 }, initialDelaySeconds: seconds } }],
 })
-const apart = (name, topologyKey = hostnameLabel) => {
-  const term = { topologyKey, labelSelector: { matchLabels: { 'k8s-app': name } } }
-  return { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } }
-}
 
 /** Returns a function that returns the doubts of a scenario, by the workload's name. */
 async function doubtsIn(manifests) {
@@ -65,11 +73,13 @@ describe('in a cluster with ample room', () => {
     },
     { name: 'shy', objects: [app('shy', { ...inA, ...apart('avoided') }), app('avoided')], loss: 'rivals', drain: 'rivals' },
   ]
-  const doubtsOf = doubtsIn([...nodes, ...rows.flatMap(({ objects }) => objects)])
+  const doubts = doubtsIn([...nodes, ...rows.flatMap(({ objects }) => objects)]).then(async (forecast) => [
+    await forecast({ lose: ['zone=a'] }),
+    await forecast({ drain: ['all'] }),
+  ])
 
   test.each(rows)('$name is in doubt in a loss: $loss, and in a drain: $drain', async ({ name, loss, drain }) => {
-    const forecast = await doubtsOf
-    expect([(await forecast({ lose: ['zone=a'] }))[name], (await forecast({ drain: ['all'] }))[name]]).toEqual([loss, drain])
+    expect((await doubts).map((each) => each[name])).toEqual([loss, drain])
   })
 })
 
@@ -92,8 +102,7 @@ test.each([
   { pods: '12', expected: {} },
   { pods: '11', expected: { web: 'rivals' } },
 ])('a quota of $pods pods for 6 leaves $expected in doubt', async ({ pods, expected }) => {
-  const quota = { apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'pods' }, spec: { hard: { pods } } }
-  const forecast = await doubtsIn([...nodes, quota, app('web', { replicas: 6 })])
+  const forecast = await doubtsIn([...nodes, podQuota(pods), app('web', { replicas: 6 })])
   expect(await forecast({ lose: ['zone=a'] })).toEqual(expected)
 })
 
@@ -102,25 +111,7 @@ test.each([
   { resource: 'pods', lose: 'zone=b', expected: {} },
   { resource: 'services', lose: 'zone=a', expected: {} },
 ])('a webhook for $resource with its server in zone a: $lose', async ({ resource, lose, expected }) => {
-  const webhook = {
-    name: 'check.example.com',
-    clientConfig: { service: { namespace: 'default', name: 'hook' } },
-    rules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: [resource] }],
-    sideEffects: 'None',
-    admissionReviewVersions: ['v1'],
-  }
-  const forecast = await doubtsIn([
-    ...nodes,
-    app('web', { replicas: 6 }),
-    app('hook', inA),
-    { apiVersion: 'v1', kind: 'Service', metadata: { name: 'hook' }, spec: { selector: { 'k8s-app': 'hook' }, ports: [{ port: 443 }] } },
-    {
-      apiVersion: 'admissionregistration.k8s.io/v1',
-      kind: 'ValidatingWebhookConfiguration',
-      metadata: { name: 'hook' },
-      webhooks: [webhook],
-    },
-  ])
+  const forecast = await doubtsIn([...nodes, app('web', { replicas: 6 }), app('hook', inA), ...servedWebhook('hook', resource)])
   expect(await forecast({ lose: [lose] })).toEqual(expected)
 })
 
@@ -152,43 +143,13 @@ test('equal workloads that race for the last room are all possibly down, however
   expect(names.map((name) => of[name].outcome)).toEqual(names.map(() => 'down'))
 })
 
-describe('before the failure', () => {
-  const manifests = [
-    node('a1'),
-    highPriority,
-    app('web', { replicas: 2, cpu: '1500m' }),
-    budget('web', { maxUnavailable: 1 }),
-    app('other'),
-  ]
-  const exported = exportOf(manifests)
-  const find = (objects, kind) => objects.find((each) => each.kind === kind && each.metadata.name.startsWith('web'))
-  const edits = {
-    nothing: () => undefined,
-    'the replicas': (objects) => Object.assign(find(objects, 'Deployment').spec, { replicas: 1 }),
-    'the template': (objects) => Object.assign(find(objects, 'Deployment').spec.template.spec, { hostname: 'new' }),
-    "the budget's spec": (objects) => Object.assign(find(objects, 'PodDisruptionBudget').spec, { maxUnavailable: 2 }),
-    "a pod's script": (objects) => Object.assign(find(objects, 'Pod').metadata, { annotations: { 'sim.quorate.dev/exit-after': '1s' } }),
-  }
-  const unscripted = async () => {
-    const objects = structuredClone((await exported).objects)
-    for (const { kind, metadata } of objects) if (kind === 'Pod') metadata.annotations = undefined
-    return objects
-  }
-
-  test.each(Object.keys(edits))('a Deployment is at rest or not after a change of %s', async (name) => {
-    const objects = await unscripted()
-    edits[name](objects)
-    expect(restlessWorkloads(new Inventory(objects)).map((workload) => workload.name)).toEqual(name === 'nothing' ? [] : ['web'])
-  })
-
-  test('a Deployment at rest still loses a pod to a pending one of a higher priority', async () => {
-    const urgent = app('urgent', { kind: 'Pod', cpu: '2', priorityClassName: 'high', priority: 100, schedulerName: 'default-scheduler' })
-    const pending = { ...urgent, metadata: { ...urgent.metadata, uid: 'urgent' }, status: { phase: 'Pending' } }
-    const { start } = await baselineOf({ ...(await exported), objects: [...(await unscripted()), pending] }, [])
-    expect([...start.inventory.workloads.values()].map(({ name, ready }) => `${name} ${ready}`).toSorted()).toEqual([
-      'other 1',
-      'urgent 1',
-      'web 1',
-    ])
-  })
+test('a Deployment at rest still loses a pod to a pending one of a higher priority', async () => {
+  const copy = await exportOf([node('a1'), highPriority, app('web', { replicas: 2, cpu: '1500m' }), app('other')])
+  // The scripts of the simulation would keep the Deployments from counting as at rest.
+  for (const { kind, metadata } of copy.objects) if (kind === 'Pod') metadata.annotations = undefined
+  const urgent = app('urgent', { kind: 'Pod', cpu: '2', priorityClassName: 'high', priority: 100, schedulerName: 'default-scheduler' })
+  const pending = { ...urgent, metadata: { ...urgent.metadata, uid: 'urgent' }, status: { phase: 'Pending' } }
+  const { start } = await baselineOf({ ...copy, objects: [...copy.objects, pending] }, [])
+  const counts = [...start.inventory.workloads.values()].map(({ name, ready }) => `${name} ${ready}`)
+  expect(counts.toSorted()).toEqual(['other 1', 'urgent 1', 'web 1'])
 })

@@ -39,7 +39,9 @@ test.each([
 })
 
 test('a large pod is safe only while eight nodes still have room for it', () => {
-  const wave = [{ cpu: '1' }, ...small(25)]
-  expect(closeCallsOf({ nodes: 7, load: { cpu: '1' }, wave: [...wave, ...small(10)] })).toContain('pod-0')
-  expect(closeCallsOf({ nodes: 12, load: { cpu: '1500m' }, wave: [...wave, ...small(10)] })).toEqual([])
+  // Every second node gets a large pod, and the others stay open.
+  const closeCallsOn = (nodes) =>
+    closeCallsOf({ nodes, load: {}, wave: Array.from({ length: nodes }, (_, at) => ({ cpu: at % 2 ? '1m' : '3' })) })
+  expect(closeCallsOn(14)).toContain('pod-0')
+  expect(closeCallsOn(16)).toEqual([])
 })

@@ -48,6 +48,34 @@ export function spread(name: string, more: object = {}): Pick<PodSpec, 'topology
   return { topologySpreadConstraints: [{ maxSkew: 1, topologyKey: zoneLabel, whenUnsatisfiable: 'DoNotSchedule', labelSelector, ...more }] }
 }
 
+/** Keeps the pods away from those of the named app. */
+export function apart(name: string, topologyKey: string = hostnameLabel): Pick<PodSpec, 'affinity'> {
+  const term = { topologyKey, labelSelector: { matchLabels: { 'k8s-app': name } } }
+  return { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } }
+}
+
+export function service(name: string, spec: object = {}): UnknownObject {
+  const metadata = { namespace: 'default', name }
+  return { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: { 'k8s-app': name }, ports: [{ port: 443 }], ...spec } }
+}
+
+/** Returns a webhook that the named app serves for each new object of a core resource, and its Service. It fails closed. */
+export function servedWebhook(name: string, resource = 'pods'): UnknownObject[] {
+  const webhook = {
+    name: 'check.example.com',
+    clientConfig: { service: { namespace: 'default', name } },
+    rules: [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: [resource] }],
+    sideEffects: 'None',
+    admissionReviewVersions: ['v1'],
+  }
+  const apiVersion = 'admissionregistration.k8s.io/v1'
+  return [service(name), { apiVersion, kind: 'ValidatingWebhookConfiguration', metadata: { name }, webhooks: [webhook] }]
+}
+
+export function podQuota(pods: string): UnknownObject {
+  return { apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'pods' }, spec: { hard: { pods } } }
+}
+
 export function budget(appName: string, spec: object, name = appName): UnknownObject {
   const selector = { matchLabels: { 'k8s-app': appName } }
   return { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata: { name }, spec: { selector, ...spec } }

@@ -4,7 +4,7 @@ import type { Container } from '../../api/types/core-v1.js'
 import { hostnameLabel, zoneLabel } from '../../api/well-known.js'
 import { type Random, seededRandom } from '../../base/random.js'
 import type { ScenarioRequest } from '../scenarios.js'
-import { type AppOptions, app, attachingDriver, budget, disk, highPriority, mounting, node, spread } from './clusters.js'
+import { type AppOptions, apart, app, attachingDriver, budget, disk, highPriority, mounting, node, podQuota, servedWebhook, spread } from './clusters.js'
 
 export interface RandomCluster {
   readonly manifests: UnknownObject[]
@@ -15,11 +15,6 @@ const zones = ['a', 'b', 'c']
 
 function oneOf<T>(random: Random, choices: readonly T[]): T {
   return choices[Math.floor(random.next() * choices.length)] as T
-}
-
-function apart(name: string, topologyKey: string): AppOptions {
-  const term = { topologyKey, labelSelector: { matchLabels: { 'k8s-app': name } } }
-  return { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } }
 }
 
 function randomWorkload(random: Random, name: string, cpus: readonly string[]): UnknownObject[] {
@@ -54,6 +49,13 @@ function randomWorkload(random: Random, name: string, cpus: readonly string[]): 
   ]
 }
 
+/** The seed selects the kinds, so that the first few clusters have both. */
+function randomAdmission(seed: number, names: readonly string[]): UnknownObject[] {
+  const random = seededRandom(seed)
+  const webhook = seed % 2 === 0 ? servedWebhook(oneOf(random, names)) : []
+  return seed % 3 === 0 ? [...webhook, podQuota(oneOf(random, ['25', '35', '200']))] : webhook
+}
+
 export function randomCluster(seed: number): RandomCluster {
   const random = seededRandom(seed)
   const nodes = Array.from({ length: oneOf(random, [3, 4, 6, 6, 9]) }, (_, at) => node(`${zones[at % 3]}${at}`))
@@ -61,7 +63,7 @@ export function randomCluster(seed: number): RandomCluster {
   const names = Array.from({ length: 10 }, (_, at) => `app-${at}`)
   const provider = oneOf(random, ['gke', 'eks', 'aks', 'karpenter', 'kubeadm', 'openshift'])
   return {
-    manifests: [...nodes, highPriority, attachingDriver, ...names.flatMap((name) => randomWorkload(random, name, cpus))],
+    manifests: [...nodes, highPriority, attachingDriver, ...names.flatMap((name) => randomWorkload(random, name, cpus)), ...randomAdmission(seed, names)],
     request: {
       lose: [`zone=${oneOf(random, zones)}`, 'node=a0'],
       drain: ['all'],

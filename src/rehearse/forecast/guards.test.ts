@@ -1,0 +1,482 @@
+/** Each row edits the objects of one cluster at rest so that exactly one condition of the forecast applies. No row needs a simulation. */
+import { describe, expect, test } from 'vitest'
+import { hostnameLabel, osLabel, unreachableTaint, zoneLabel } from '../../api/well-known.js'
+import { baselineOf } from '../baseline.js'
+import { Inventory } from '../inventory.js'
+import { scenariosOf } from '../scenarios.js'
+import { replicaGroupsOf } from '../services/groups.js'
+import { app, budget, copyOf, disk, mounting, node, spread } from '../testdata/clusters.js'
+import { restlessWorkloads } from './at-rest.js'
+import { Forecaster } from './forecast.js'
+import { Rivals } from './rivals.js'
+import { hasNewPlacement, missesPreemption, rolloutCastOf } from './rollout-cast.js'
+import { routinesOf } from './routines.js'
+
+const baseline = baselineOf(
+  copyOf([
+    ...['a1', 'a2', 'b1', 'b2', 'c1', 'c2'].map((name) => node(name)),
+    app('web', { replicas: 3 }),
+    budget('web', { maxUnavailable: 1 }),
+    app('set', { replicas: 3, kind: 'StatefulSet' }),
+    budget('set', { maxUnavailable: 1 }),
+    app('other'),
+    app('agent', { kind: 'DaemonSet' }),
+  ]),
+  [],
+)
+const places = { web: ['a1', 'b1', 'c1'], set: ['a2', 'b2', 'c2'], other: ['a1'] }
+
+/** Returns the start after an edit, which gets the parts of each workload by its name. */
+async function edited(edit) {
+  const { start } = await baseline
+  const objects = JSON.parse(JSON.stringify(start.inventory.objects))
+  const successors = new Map(JSON.parse(JSON.stringify([...start.successors])))
+  const services = []
+  const inventory = new Inventory(objects)
+  const workloads = [...inventory.workloads.values()].map(({ name, object, pods }) => {
+    const [pod] = pods
+    const controller = inventory.controllerOf(pod)
+    const successor = successors.get(controller.metadata.uid)
+    for (const each of [...pods, successor ?? pod]) each.metadata.annotations = {}
+    for (const [at, nodeName] of (places[name] ?? []).entries()) pods[at].spec.nodeName = nodeName
+    const setSpecs = (spec) => [successor, ...pods].map((each) => Object.assign(each.spec, structuredClone(spec)))
+    return [name, { object, controller, pods, pod, successor, setSpecs, budget: inventory.budgetsOf(pod)[0] }]
+  })
+  edit({ ...Object.fromEntries(workloads), nodes: Object.fromEntries(inventory.nodes), objects, services, successors })
+  return { ...start, inventory: new Inventory(objects), services, successors }
+}
+
+const { assign } = Object
+const nameOf = (id) => id.split('/')[1]
+const namesOf = (ids) => [...new Set(ids)].map(nameOf).toSorted()
+const deleted = { deletionTimestamp: '2026-01-01T00:00:00Z' }
+const termFor = (name, topologyKey = hostnameLabel) => ({ topologyKey, labelSelector: { matchLabels: { 'k8s-app': name } } })
+const required = (kind, ...terms) => ({ affinity: { [kind]: { requiredDuringSchedulingIgnoredDuringExecution: terms } } })
+const container = (fields) => ({ containers: [{ name: 'main', ...fields }] })
+const hostPort = container({ ports: [{ containerPort: 80, hostPort: 80 }] })
+const ownClaim = { volumes: [{ name: 'data', ephemeral: {} }] }
+const tolerating = (toleration) => ({ tolerations: [{ operator: 'Exists', ...toleration }] })
+const script = ({ successor }, key, value) => assign(successor.metadata.annotations, { [`sim.quorate.dev/${key}`]: value })
+const remove = (objects, object) => objects.splice(objects.indexOf(object), 1)
+const quota = (hard, used) => ({
+  apiVersion: 'v1',
+  kind: 'ResourceQuota',
+  metadata: { namespace: 'default' },
+  spec: { hard },
+  status: { used },
+})
+
+const oneOf = (key, ...values) => ({ matchExpressions: [{ key, operator: 'In', values }] })
+const shareBudget = ({ web }) => assign(web.budget.spec, { selector: oneOf('k8s-app', 'web', 'other') })
+const onNodes = (...names) => ({
+  affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [oneOf(hostnameLabel, ...names)] } } },
+})
+
+/** Gives the first pod of the StatefulSet a volume, and the node c1 a limit for such volumes. */
+function addVolume({ set, objects }, count) {
+  const [volume, claim] = disk('data')
+  assign(claim.metadata, { namespace: 'default', annotations: { 'pv.kubernetes.io/bind-completed': 'yes' } })
+  const drivers = [{ name: volume.spec.csi.driver, allocatable: { count } }]
+  objects.push(volume, claim, { apiVersion: 'storage.k8s.io/v1', kind: 'CSINode', metadata: { name: 'c1' }, spec: { drivers } })
+  assign(set.pod.spec, mounting('data'))
+}
+
+function addRevision({ web, objects }, replicas) {
+  const metadata = { ...web.controller.metadata, name: 'web-old', uid: 'web-old' }
+  objects.push({ ...web.controller, metadata, spec: { ...web.controller.spec, replicas } })
+}
+
+function addOldPod(cluster) {
+  addRevision(cluster, 0)
+  cluster.web.pods[1].metadata.ownerReferences[0].uid = 'web-old'
+}
+
+function addWebhook({ objects, services }, { server = 'other', resource = 'pods', apiGroup = '', selects = true, ...fields } = {}) {
+  const metadata = { namespace: 'default', name: server }
+  const rules = [{ apiGroups: [apiGroup], resources: [resource] }]
+  const webhooks = [{ clientConfig: { service: metadata }, rules, ...fields }]
+  objects.push({ apiVersion: 'admissionregistration.k8s.io/v1', kind: 'ValidatingWebhookConfiguration', metadata, webhooks })
+  services.push({ metadata, spec: { selector: selects ? { 'k8s-app': server } : undefined } })
+}
+
+function addPolicy({ objects }, operation, resource) {
+  const common = { apiVersion: 'admissionregistration.k8s.io/v1', metadata: { name: 'guard' } }
+  const resourceRules = [{ apiGroups: [''], operations: [operation], resources: [resource] }]
+  objects.push(
+    { ...common, kind: 'ValidatingAdmissionPolicy', spec: { matchConstraints: { resourceRules } } },
+    { ...common, kind: 'ValidatingAdmissionPolicyBinding', spec: { policyName: 'guard', validationActions: ['Deny'] } },
+  )
+}
+
+describe('a Deployment can change before the failure', () => {
+  const isRestless = async (edit) => restlessWorkloads((await edited(edit)).inventory).some(({ name }) => name === 'web')
+  const setBudget = ({ budget }, spec, status) => [assign(budget.spec, spec), assign(budget.status, status)]
+
+  test('but not without a reason', async () => {
+    expect(await isRestless(() => undefined)).toBe(false)
+  })
+
+  test.each([
+    ['other replicas', ({ web }) => assign(web.object.spec, { replicas: 1 })],
+    ['another template', ({ web }) => assign(web.object.spec.template.spec, { hostname: 'new' })],
+    ['no active revision', ({ web }) => assign(web.controller.spec, { replicas: 0 })],
+    ['two active revisions', (cluster) => addRevision(cluster, 1)],
+    ['a pod of an old revision', addOldPod],
+    ['a deletion', ({ web }) => assign(web.object.metadata, deleted)],
+    ['a deleted ReplicaSet', ({ web }) => assign(web.controller.metadata, deleted)],
+    ['a relabeled pod', ({ web }) => assign(web.pod.metadata.labels, { 'pod-template-hash': 'other' })],
+    ['a pod that is not ready', ({ web }) => assign(web.pod.status, { conditions: [] })],
+    ['a scripted pod', ({ web }) => assign(web.pod.metadata.annotations, { 'sim.quorate.dev/exit-after': '1s' })],
+    ['a volume', ({ web }) => web.setSpecs(mounting('data'))],
+    ['a missing node', ({ objects, nodes }) => remove(objects, nodes.a1)],
+    ['a node that is not ready', ({ nodes }) => assign(nodes.a1.status, { conditions: [] })],
+    ['a NoExecute taint', ({ nodes }) => assign(nodes.a1, { spec: { taints: [{ key: 'a', effect: 'NoExecute' }] } })],
+    ['a budget with a new generation', ({ web }) => assign(web.budget.metadata, { generation: 9 })],
+    ['a budget with an old goal', ({ web }) => setBudget(web, {}, { desiredHealthy: 1 })],
+    ['a budget with an old count', ({ web }) => setBudget(web, {}, { currentHealthy: 2 })],
+    ['a budget with an old allowance', ({ web }) => setBudget(web, {}, { disruptionsAllowed: 0 })],
+    ['a budget that allows nothing', ({ web }) => setBudget(web, { maxUnavailable: 0 }, { desiredHealthy: 3, disruptionsAllowed: 0 })],
+  ])('with %s', async (_, edit) => {
+    expect(await isRestless(edit)).toBe(true)
+  })
+})
+
+describe('routines', () => {
+  async function routinesAfter(edit) {
+    const { inventory, successors } = await edited(edit)
+    return routinesOf(inventory, successors)
+  }
+  const addNode = ({ objects }, os) => objects.push(node('d1', { [osLabel]: os }))
+  const addWindows = (cluster) => addNode(cluster, 'windows')
+  const onLinux = ({ web }) => web.setSpecs({ os: { name: 'linux' } })
+  const initScript = ({ web }, key, value) => [web.setSpecs({ initContainers: [{ name: 'init' }] }), script(web, `init.${key}`, value)]
+
+  test.each([
+    ['a spread constraint', ({ web }) => web.setSpecs(spread('web')), [zoneLabel]],
+    ['a preference for a spread', ({ web }) => web.setSpecs(spread('web', { whenUnsatisfiable: 'ScheduleAnyway' })), []],
+    ['a host port', ({ web }) => web.setSpecs(hostPort), [hostnameLabel]],
+    ['a lasting toleration', ({ web }) => web.setSpecs(tolerating({ key: 'a' })), []],
+    ['an operating system that all nodes have', onLinux, []],
+    ['one that a node has only as a label', (cluster) => [onLinux(cluster), addNode(cluster, 'linux')], []],
+    ['no operating system, and mixed nodes', addWindows, []],
+  ])('a workload with %s has one', async (_, edit, spreadKeys) => {
+    expect((await routinesAfter(edit)).get('Deployment default/web')?.spreadKeys).toEqual(spreadKeys)
+  })
+
+  test.each([
+    ['another scheduler', ({ web }) => web.setSpecs({ schedulerName: 'other' })],
+    ['a rejected new pod', ({ web, successors }) => successors.delete(web.controller.metadata.uid)],
+    ['a rollout', (cluster) => addRevision(cluster, 1)],
+    ['a pod of an old revision', addOldPod],
+    ['a deleted ReplicaSet', ({ web }) => assign(web.controller.metadata, deleted)],
+    ['other replicas', ({ web }) => assign(web.object.spec, { replicas: 4 })],
+    ['a pod that is not ready', ({ web }) => assign(web.pod.status, { conditions: [] })],
+    ['an operating system, and mixed nodes', (cluster) => [onLinux(cluster), addWindows(cluster)]],
+    [
+      'an operating system, and a node that reports another',
+      (cluster) => [onLinux(cluster), assign(cluster.nodes.c2.status.nodeInfo, { operatingSystem: 'windows' })],
+    ],
+    ['a new priority', ({ web }) => assign(web.successor.spec, { priority: 5 })],
+    ['a temporary toleration', ({ web }) => web.setSpecs(tolerating({ key: 'a', tolerationSeconds: 5 }))],
+    ['claims of its own', ({ web }) => web.setSpecs(ownClaim)],
+    ['a finalizer', ({ web }) => assign(web.pod.metadata, { finalizers: ['example.com/a'] })],
+    ['strict groups', ({ web }) => web.setSpecs({ securityContext: { supplementalGroupsPolicy: 'Strict' } })],
+    ['a nodeName', ({ web }) => assign(web.successor.spec, { nodeName: 'a1' })],
+    ['a missing image', ({ web }) => script(web, 'image-pull-error', 'not found')],
+    ['a container that exits', ({ web }) => script(web, 'exit-after', '1s')],
+    ['an init container that fails', (cluster) => initScript(cluster, 'exit-code', '1')],
+    ['an init container that restarts', (cluster) => [initScript(cluster, 'failures', '1'), initScript(cluster, 'exit-code', '0')]],
+    ['an affinity', ({ web }) => web.setSpecs(required('podAffinity', termFor('web')))],
+    ['two kinds of domains', ({ web }) => web.setSpecs(required('podAntiAffinity', termFor('web', zoneLabel), termFor('web', 'rack')))],
+  ])('a Deployment with %s has none', async (_, edit) => {
+    expect(namesOf((await routinesAfter(edit)).keys())).toEqual(['other', 'set'])
+  })
+
+  test.each([
+    ['a rollout', ({ set }) => assign(set.object.status, { currentRevision: 'old' })],
+    ['a pod of an old revision', ({ set }) => assign(set.pod.metadata.labels, { 'controller-revision-hash': 'old' })],
+  ])('a StatefulSet with %s has none', async (_, edit) => {
+    expect(namesOf((await routinesAfter(edit)).keys())).toEqual(['other', 'web'])
+  })
+})
+
+describe('a rollout is simulated', () => {
+  const both = ['other', 'web']
+  const all = ['agent', 'other', 'set', 'web']
+
+  test.each([
+    ['nothing', () => undefined, ['web']],
+    ['a shared host port', ({ web, other }) => [web.setSpecs(hostPort), other.setSpecs(hostPort)], both],
+    ['a shared claim', ({ web, other }) => [web.setSpecs(mounting('data')), other.setSpecs(mounting('data'))], both],
+    ['a shared budget', shareBudget, both],
+    ['an affinity', ({ other }) => other.setSpecs(required('podAffinity', termFor('web'))), both],
+    ['a spread constraint of a new pod', ({ other }) => assign(other.successor.spec, spread('web')), both],
+    ['a selector that matches other pods', ({ web }) => assign(web.object.spec, { selector: {} }), all],
+    ['a quota', ({ objects }) => objects.push(quota({ pods: '99' }, { pods: '13' })), all],
+    ['a webhook', (cluster) => addWebhook(cluster), both],
+  ])('with the workloads that %s ties to it', async (_, edit, expected) => {
+    const start = await edited(edit)
+    const { inventory, successors } = start
+    const cast = rolloutCastOf(start, new Rivals(inventory, successors, new Map()), [inventory.workloads.get('Deployment default/web')])
+    expect(namesOf(cast)).toEqual(expected)
+  })
+
+  test.each([
+    [1, 'Insufficient cpu', true],
+    [0, 'Insufficient cpu', false],
+    [1, undefined, false],
+  ])('again with all workloads if a pod of priority %i waited for "%s": %s', async (priority, unschedulable, expected) => {
+    const { inventory } = await edited(({ web }) => web.setSpecs({ priority }))
+    const id = 'Deployment default/web'
+    const simulation = { inventory, observer: { histories: new Map([[id, { unschedulable }]]) }, pods: { list: () => inventory.pods } }
+    expect(missesPreemption(simulation, new Set([id]))).toBe(expected)
+  })
+})
+
+test('only a pod that has got a node counts as a new placement', async () => {
+  const { inventory: placed } = await edited(() => undefined)
+  const { inventory: pending } = await edited(({ web }) => assign(web.pod.spec, { nodeName: undefined }))
+  expect([hasNewPlacement(pending, placed), hasNewPlacement(pending, pending), hasNewPlacement(placed, placed)]).toEqual([
+    true,
+    false,
+    false,
+  ])
+})
+
+describe('rivals', () => {
+  const id = 'Deployment default/other'
+
+  test.each([
+    ['nodes of its own', ['c2'], 'c2', ['agent', 'other']],
+    ['a node that another workload can use', ['c2', 'c1'], 'c2', ['agent', 'other', 'set', 'web']],
+    ['a pod that still runs on such a node', ['c2'], 'c1', ['agent', 'other', 'set', 'web']],
+  ])('for the room of a workload with %s', async (_, allowed, nodeName, expected) => {
+    const { inventory, successors } = await edited(({ web, set, other }) => {
+      for (const each of [web, set]) each.setSpecs({ ...onNodes('a1', 'c1'), nodeName: 'a1' })
+      other.setSpecs({ ...onNodes(...allowed), nodeName })
+    })
+    expect(namesOf(new Rivals(inventory, successors, new Map()).competitorsOf(id))).toEqual(expected)
+  })
+
+  test('include the members of one service', async () => {
+    const { inventory, successors } = await edited(() => undefined)
+    const groups = new Map([[id, { members: [{ id }, { id: 'Deployment default/web' }] }]])
+    expect(namesOf(new Rivals(inventory, successors, groups).companionsOf(id))).toEqual(['other', 'web'])
+  })
+})
+
+async function forecastAfter(edit, request) {
+  const start = await edited(edit)
+  const forecaster = new Forecaster(start, replicaGroupsOf(start, new Map()))
+  const [scenario] = scenariosOf({ lose: [], drain: [], ...request }, [...start.inventory.nodes.values()])
+  return forecaster.forecast(scenario, request.hasControlPlane ?? true)
+}
+
+async function doubtsAfter(edit, request) {
+  const { doubts } = await forecastAfter(edit, request)
+  return Object.fromEntries([...doubts].map(([id, doubt]) => [nameOf(id), doubt]))
+}
+
+const everyone = { web: 'rivals', set: 'rivals', other: 'rivals', agent: 'rivals' }
+const cpus = (cpu) => container({ resources: { requests: { cpu } } })
+
+describe('the loss of a node', () => {
+  const toleratingLoss = (tolerationSeconds) => tolerating({ key: unreachableTaint, effect: 'NoExecute', tolerationSeconds })
+  const nowhere = { namespaceSelector: { matchLabels: { team: 'none' } } }
+  const hooked = { web: 'rivals', other: 'rivals' }
+
+  function addSpareServer(cluster) {
+    const [spare, ...servers] = cluster.set.pods
+    addWebhook(cluster, { server: 'set' })
+    assign(spare.status, { conditions: [] })
+    for (const { metadata } of servers) assign(metadata.labels, { role: 'server' })
+    assign(cluster.services[0].spec.selector, { role: 'server' })
+  }
+
+  /** The service is only degraded, although the workload behind the webhook loses its one pod. */
+  function addSharedServer(cluster) {
+    const { web, other, services } = cluster
+    addWebhook(cluster)
+    shareBudget(cluster)
+    assign(services[0].spec, { clusterIP: 'None' })
+    for (const { metadata } of [...web.pods, ...other.pods]) assign(metadata.labels, { tier: 'front' })
+    services.push({ metadata: { namespace: 'default', name: 'front' }, spec: { selector: { tier: 'front' } } })
+  }
+
+  test.each([
+    ['nothing', () => undefined, {}],
+    ['a pod that stays', ({ web }) => web.setSpecs(toleratingLoss(undefined)), { web: 'unusual' }],
+    ['a pod that stays for a day', ({ web }) => web.setSpecs(toleratingLoss(86_400)), { web: 'unusual' }],
+    [
+      'a pod without an owner that stays',
+      ({ other }) => [other.setSpecs(toleratingLoss(undefined)), assign(other.pod.metadata, { ownerReferences: [] })],
+      {},
+    ],
+    ['claims that any pod can take', ({ web }) => web.setSpecs(ownClaim), everyone],
+    [
+      'such claims in a pod that nothing replaces',
+      ({ other }) => [other.setSpecs(ownClaim), assign(other.pod.metadata, { ownerReferences: [] })],
+      {},
+    ],
+    ['a rejected new pod', ({ web, successors }) => successors.delete(web.controller.metadata.uid), { web: 'unusual' }],
+    ['rivals that do not move', ({ agent, set }) => [assign(agent.pod.spec, hostPort), set.setSpecs(hostPort)], {}],
+    ['a pod that fits nowhere', ({ web }) => assign(web.successor.spec, cpus('5')), everyone],
+    ['a pod that no node allows', ({ web }) => assign(web.successor.spec, { nodeSelector: { a: 'b' } }), {}],
+    [
+      'a quota and a larger new pod',
+      ({ web, objects }) => [objects.push(quota({ cpu: '9' }, { cpu: '1' })), assign(web.successor.spec, cpus('1'))],
+      everyone,
+    ],
+    ['a quota of other things', ({ web, objects }) => [objects.push(quota({ secrets: '1' })), assign(web.successor.spec, cpus('1'))], {}],
+    ['a webhook', (cluster) => addWebhook(cluster), hooked],
+    ['a webhook for everything', (cluster) => addWebhook(cluster, { apiGroup: '*', resource: '*' }), hooked],
+    ['a webhook for other namespaces', (cluster) => addWebhook(cluster, nowhere), {}],
+    ['a webhook for nodes', (cluster) => addWebhook(cluster, { ...nowhere, resource: 'nodes' }), hooked],
+    ['a webhook outside the cluster', (cluster) => addWebhook(cluster, { selects: false }), {}],
+    ['a webhook whose server stays', (cluster) => addWebhook(cluster, { server: 'set' }), {}],
+    ['a webhook that every ready pod of its server serves', addSpareServer, {}],
+    ['a webhook with replicas', (cluster) => addWebhook(cluster, { server: 'web' }), {}],
+    [
+      'a webhook that only one of them serves',
+      (cluster) => [
+        addWebhook(cluster, { server: 'web' }),
+        assign(cluster.web.pod.metadata.labels, { role: 'a' }),
+        assign(cluster.services[0].spec.selector, { role: 'a' }),
+      ],
+      hooked,
+    ],
+    [
+      'a webhook whose server is in doubt',
+      (cluster) => [addWebhook(cluster, { server: 'web' }), cluster.web.setSpecs(toleratingLoss(undefined))],
+      hooked,
+    ],
+    [
+      'a webhook whose server is not ready',
+      (cluster) => [addWebhook(cluster, { server: 'set' }), cluster.set.pods.map(({ status }) => assign(status, { conditions: [] }))],
+      { ...hooked, set: 'rivals' },
+    ],
+    ['a webhook whose server is only one part of a service', addSharedServer, hooked],
+    ['a policy for evictions', (cluster) => addPolicy(cluster, 'CREATE', 'pods/eviction'), {}],
+  ])('with %s', async (_, edit, expected) => {
+    expect(await doubtsAfter(edit, { lose: ['node=a1'] })).toEqual(expected)
+  })
+
+  test.each([
+    ['Honor', 3],
+    ['Ignore', 2],
+  ])('leaves a spread with the taint policy %s %i replicas', async (nodeTaintsPolicy, remaining) => {
+    const { workloads } = await forecastAfter(({ web }) => web.setSpecs(spread('web', { nodeTaintsPolicy })), { lose: ['zone=a'] })
+    expect(workloads.find(({ name }) => name === 'web').timeline.at(-1).ready).toBe(remaining)
+  })
+
+  test('needs no room for the pod of a StatefulSet, which stays', async () => {
+    expect(await doubtsAfter(({ set }) => assign(set.successor.spec, cpus('5')), { lose: ['node=a2'] })).toEqual({})
+  })
+
+  test('is in doubt if the node controller stops its evictions', async () => {
+    expect(await doubtsAfter(() => undefined, { lose: ['all'] })).toEqual({ web: 'unusual', set: 'unusual', other: 'unusual' })
+  })
+
+  test('leaves nothing in doubt without a control plane', async () => {
+    const edit = (cluster) => [addWebhook(cluster), cluster.web.setSpecs(ownClaim)]
+    expect(await doubtsAfter(edit, { lose: ['node=a1'], hasControlPlane: false })).toEqual({})
+  })
+})
+
+describe('a drain', () => {
+  const [first, second] = [{ drain: ['node=a1'] }, { drain: ['node=a2'] }]
+  const karpenter = { upgrade: ['node=a1'], provider: 'karpenter' }
+  const pairs = { upgrade: ['zone=a'], provider: 'kubeadm', maxUnavailable: '2' }
+  const moving = { web: 'unusual', other: 'unusual' }
+  const allowing = ({ budget }, disruptionsAllowed) => assign(budget.status, { disruptionsAllowed })
+  const nearOthers = {
+    affinity: { podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, podAffinityTerm: termFor('set') }] } },
+  }
+  const together = ({ set }) => [allowing(set, 2), assign(set.pods[1].spec, { nodeName: 'a2' })]
+
+  test.each([
+    ['nothing', () => undefined, first, {}],
+    ['a policy for evictions', (cluster) => addPolicy(cluster, 'CREATE', 'pods/eviction'), first, moving],
+    ['a policy for everything about pods', (cluster) => addPolicy(cluster, '*', 'pods/*'), first, moving],
+    ['a policy for updates', (cluster) => addPolicy(cluster, 'UPDATE', 'pods/*'), first, {}],
+    ['a policy for new pods', (cluster) => addPolicy(cluster, 'CREATE', 'pods'), first, {}],
+    ['a pending pod', ({ set }) => assign(set.pod, { spec: cpus('1m'), status: { phase: 'Pending' } }), first, { set: 'ties' }],
+    ['a pending pod of a DaemonSet', ({ agent }) => assign(agent.pod.spec, { nodeName: undefined }), first, {}],
+    ['a pending pod that fits nowhere', ({ set }) => assign(set.pod.spec, { nodeName: undefined }, cpus('5')), first, everyone],
+    ['a new pod that fits nowhere', ({ web }) => assign(web.successor.spec, cpus('5')), first, everyone],
+    ['a new pod that no node allows', ({ web }) => assign(web.successor.spec, { nodeSelector: { a: 'b' } }), first, { web: 'unusual' }],
+    [
+      'a new pod that waits for its node, and then lacks room',
+      ({ other }) => assign(other.successor.spec, onNodes('a1'), cpus('5')),
+      first,
+      everyone,
+    ],
+    ['new nodes', () => undefined, karpenter, { agent: 'unusual' }],
+    [
+      'a pod that opts out',
+      ({ web }) => assign(web.pod.metadata.annotations, { 'karpenter.sh/do-not-disrupt': 'true' }),
+      karpenter,
+      { agent: 'unusual', web: 'unusual' },
+    ],
+    [
+      'a pod that is spared',
+      ({ web }) => web.setSpecs(tolerating({ key: 'karpenter.sh/disrupted' })),
+      karpenter,
+      { agent: 'unusual', web: 'unusual' },
+    ],
+    [
+      'two budgets',
+      ({ web, objects }) => objects.push({ ...web.budget, metadata: { namespace: 'default', name: 'second' } }),
+      first,
+      { web: 'ties' },
+    ],
+    ['a new pod outside the budget', ({ web }) => assign(web.successor.metadata, { labels: {} }), first, { web: 'unusual' }],
+    ['a shared budget for one pod', shareBudget, first, {}],
+    [
+      'that budget and a shared host port',
+      (cluster) => [shareBudget(cluster), cluster.web.setSpecs(hostPort), cluster.other.setSpecs(hostPort)],
+      first,
+      { web: 'rivals', other: 'rivals' },
+    ],
+    ['a shared budget for two pods', (cluster) => [shareBudget(cluster), allowing(cluster.web, 2)], first, { web: 'ties', other: 'ties' }],
+    ['a preference for other pods', ({ web }) => [web.setSpecs(nearOthers), allowing(web, 2)], first, { web: 'ties' }],
+    ['that preference in a single replica', ({ other }) => other.setSpecs(nearOthers), first, {}],
+    ['an ordered StatefulSet', () => undefined, second, {}],
+    ['one with minReadySeconds', ({ set }) => assign(set.object.spec, { minReadySeconds: 1 }), second, { set: 'unusual' }],
+    ['one with two pods on the node', together, second, { set: 'ties' }],
+    [
+      'a parallel one with two pods on the node',
+      (cluster) => [together(cluster), assign(cluster.set.object.spec, { podManagementPolicy: 'Parallel' })],
+      second,
+      {},
+    ],
+    ['a spread over zones', ({ web }) => web.setSpecs(spread('web')), first, {}],
+    ['that spread, and a whole zone at a time', ({ web }) => web.setSpecs(spread('web')), pairs, { web: 'ties' }],
+    ['a spare node that another order would cordon', ({ other }) => other.setSpecs(onNodes('a1', 'b1')), pairs, { other: 'unusual' }],
+    ['a blocked budget, and a spread', ({ web }) => [allowing(web, 0), web.setSpecs(spread('web'))], first, { web: 'ties' }],
+    ['a host port', ({ web }) => web.setSpecs(hostPort), first, {}],
+    [
+      'an anti-affinity to others',
+      ({ other }) => other.setSpecs(required('podAntiAffinity', termFor('set'))),
+      first,
+      { other: 'rivals', set: 'rivals' },
+    ],
+    ['a slow Deployment', ({ web }) => [allowing(web, 2), script(web, 'ready-after', '90s')], first, {}],
+    ['a slow StatefulSet whose pods leave one by one', ({ set }) => script(set, 'ready-after', '90s'), second, {}],
+    ['a slow StatefulSet whose pods need not', ({ set }) => [allowing(set, 2), script(set, 'ready-after', '90s')], second, { set: 'ties' }],
+    [
+      'minReadySeconds for a single replica',
+      ({ set, objects }) => [
+        assign(set.object.spec, { replicas: 1, minReadySeconds: 1 }),
+        set.pods.slice(1).map((pod) => remove(objects, pod)),
+      ],
+      second,
+      {},
+    ],
+    ['a volume', (cluster) => addVolume(cluster, 1), second, {}],
+    ['a volume, and a node that cannot attach it', (cluster) => addVolume(cluster, 0), second, everyone],
+    ['a blocked budget, and several nodes at a time', ({ web }) => allowing(web, 0), pairs, { web: 'ties' }],
+  ])('with %s', async (_, edit, request, expected) => {
+    expect(await doubtsAfter(edit, request)).toEqual(expected)
+  })
+})
