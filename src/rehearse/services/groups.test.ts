@@ -56,7 +56,7 @@ test.each([
   ['an autoscaler without a range', [autoscaler('a', 4, 4)], 3],
   ["another workload's autoscaler", [autoscaler('b', 2, 6)], 3],
   ['a budget that also counts other pods', [pods('b', { kind: 'ReplicaSet' }), budget({ minAvailable: 1 })], 3],
-])('with %s as evidence, four peers need the right number', (_, objects, needed) => {
+])('the need of four peers with %s as evidence', (_, objects, needed) => {
   expect(groupsOf([pods('a', { replicas: 4 }), ...objects])[0]).toMatchObject({ total: 4, needed })
 })
 
@@ -128,6 +128,7 @@ test.each([
     },
     2,
   ],
+  ['store', { image: 'registry.k8s.io/etcd-arm64:3.5.0' }, 2],
   ['kafka-controller', { image: 'bitnami/kafka' }, 2],
   ['data-search-master', { image: 'opensearch' }, 2],
   ['search', { image: 'elasticsearch' }, 2],

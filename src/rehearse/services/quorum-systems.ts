@@ -2,6 +2,7 @@
 import { controllerOf } from '../../api/owner.js'
 import { parseLabelSelector, type Selector } from '../../api/selectors/label.js'
 import type { Container } from '../../api/types/core-v1.js'
+import { imageParts } from '../../copy/version-facts.js'
 import { isBuiltInController, type Workload } from '../inventory.js'
 
 /** A workload must pass all the tests that a row has. */
@@ -108,8 +109,8 @@ export function membershipOf({ name, pods: [pod] }: Workload): Membership | unde
   return { system: system.name, cluster: values?.some(Boolean) ? [system.name, ...values].join('/') : undefined }
 }
 
-/** Returns the images of the containers that are not named as sidecars, without their registry, path, tag and digest. */
+/** Returns the images of the containers that are not named as sidecars, without their registry, path, architecture, tag and digest. */
 export function serverImagesOf(containers: readonly Container[]): string[] {
   const servers = containers.filter(({ name }) => !auxiliary.test(name))
-  return servers.map(({ image = '' }) => image.slice(image.lastIndexOf('/') + 1).replace(/[:@].*/, ''))
+  return servers.map(({ image }) => imageParts(image).name)
 }
