@@ -32,33 +32,24 @@ export function reportJunit(evaluation: Evaluation): string {
   return junitDocument({
     command: 'quorate rehearse',
     name: rehearsal.source,
-    cases: [...testCases(rehearsal, 'input', risksByKind.get(undefined)), ...versionCases(rehearsal, risks), ...ofScenarios],
+    cases: [...testCases(rehearsal, 'input', risksByKind.get(undefined)), ...versionCases(rehearsal, risksByKind), ...ofScenarios],
     output: notes.map(escapeLine).join('\n'),
   }).trimEnd()
 }
 
-/** An add-on that could not be checked is skipped, so that it never looks like a passed test. */
-function versionCases(rehearsal: Rehearsal, risks: readonly RatedRisk[]): JunitCase[] {
+/** An add-on that is not known to be compatible is skipped, so that it never looks like a passed test. */
+function versionCases(rehearsal: Rehearsal, risksByKind: ReadonlyMap<string | undefined, readonly RatedRisk[]>): JunitCase[] {
   const { versions } = rehearsal
   const classname = versionKind(versions)
   if (!versions || !classname) return []
-  const found = testCases(
-    rehearsal,
-    classname,
-    risks.filter(({ when }) => when === classname),
-  )
-  const ofAddOns = versions.addOns
-    .filter(({ status }) => status !== 'incompatible')
-    .map((addOn): JunitCase => {
-      const { subject: name, status } = addOn
-      return {
-        classname,
-        name,
-        status: status === 'compatible' ? 'passed' : 'skipped',
-        message: escapeLine(`${addOnName(addOn)}: ${status}`),
-      }
-    })
-  return [...found, ...ofAddOns]
+  const ofAddOns = versions.addOns.flatMap((addOn): JunitCase[] => {
+    const { subject: name, status } = addOn
+    // An incompatible add-on is among the risks.
+    if (status === 'incompatible') return []
+    const message = escapeLine(`${addOnName(addOn)}: ${status === 'follows' ? 'upgrade it right after the control plane' : status}`)
+    return [{ classname, name, status: status === 'compatible' ? 'passed' : 'skipped', message }]
+  })
+  return [...testCases(rehearsal, classname, risksByKind.get(classname)), ...ofAddOns]
 }
 
 function testCases(

@@ -53,6 +53,14 @@ Not checked: Flags are not visible.
   })
 })
 
+test('JUnit skips an add-on that must follow the control plane, and says so', () => {
+  const rehearsal = upgradeTo('v1.35')
+  rehearsal.versions.addOns[0].status = 'follows'
+  expect(reportJunit(evaluate(rehearsal))).toContain(
+    '<skipped message="DaemonSet net/agent (v3): upgrade it right after the control plane"/>',
+  )
+})
+
 test('an incompatibility fails at every threshold', () => {
   const codes = ['degraded', 'down', 'never'].map((each) => exitCodeOf(evaluate(upgradeTo('v1.35'), { failOn: each })))
   expect(codes).toEqual([1, 1, 0])
