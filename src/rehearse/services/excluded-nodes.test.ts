@@ -1,18 +1,16 @@
 import { expect, test } from 'vitest'
 import { Inventory } from '../inventory.js'
 import { scenariosOf } from '../scenarios.js'
-import { app, budget, node, play, spread } from '../testdata/clusters.js'
+import { app, budget, node, play, service, spread } from '../testdata/clusters.js'
 import { scenario, workload } from '../testdata/results.js'
 import { withExcludedNodes } from './excluded-nodes.js'
 
 const prefix = 'service.beta.kubernetes.io/aws-load-balancer-'
 const inPool = (name: string, pool = 'main') => node(name, { 'eks.amazonaws.com/nodegroup': pool })
-const service = (spec = {}, annotations = {}) => ({
-  apiVersion: 'v1',
-  kind: 'Service',
-  metadata: { namespace: 'default', name: 'web', annotations },
-  spec: { type: 'LoadBalancer', externalTrafficPolicy: 'Local', selector: { 'k8s-app': 'web' }, ports: [{ port: 80 }], ...spec },
-})
+function balancer(spec = {}, annotations = {}) {
+  const { metadata, ...rest } = service('web', { type: 'LoadBalancer', externalTrafficPolicy: 'Local', ...spec })
+  return { ...rest, metadata: { ...metadata, annotations } }
+}
 
 function resultOf({ spec, annotations, settings, secondPool, kind = 'ReplicaSet', ready = 'True', before = {} }) {
   const nodes = [inPool('a1'), inPool('b1', secondPool)]
@@ -28,7 +26,7 @@ function resultOf({ spec, annotations, settings, secondPool, kind = 'ReplicaSet'
   }))
   const scenarios = scenariosOf({ lose: [], drain: [], upgrade: ['all'], ...settings }, nodes)
   const results = [scenario('upgrade all', [workload('web', 'degraded', { kind, namespace: 'default', ...before })])]
-  const start = { inventory: new Inventory([...nodes, ...pods]), services: [service(spec, annotations)] }
+  const start = { inventory: new Inventory([...nodes, ...pods]), services: [balancer(spec, annotations)] }
   return withExcludedNodes(results, scenarios, start)[0].workloads[0]
 }
 
@@ -60,7 +58,7 @@ test('EKS interrupts a Service with local traffic, although its budget holds', a
     inPool('b1'),
     app('web', { replicas: 2, ...spread('web') }),
     budget('web', { maxUnavailable: 1 }),
-    service(),
+    balancer(),
   ]
   expect((await play(cluster, { upgrade: ['all'] })).of.web).toMatchObject({
     outcome: 'interrupted',

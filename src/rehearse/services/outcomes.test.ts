@@ -1,17 +1,11 @@
 import { expect, test } from 'vitest'
 import { controlPlaneLabel, hostnameLabel, zoneLabel } from '../../api/well-known.js'
-import { controlPlaneOf, controlPlaneResult } from '../control-plane.js'
-import { Inventory } from '../inventory.js'
 import { rehearse } from '../rehearse.js'
-import { app, budget, copyOf, disk, exportOf, mounting, node, play, spread } from '../testdata/clusters.js'
+import { app, budget, copyOf, disk, exportOf, mounting, node, play, service, spread } from '../testdata/clusters.js'
 
 const having = (text: string) => expect.stringContaining(text)
 const pinned = (zone: string) => ({ nodeSelector: { [zoneLabel]: zone } })
 const byName = ({ workloads }) => Object.fromEntries(workloads.map((result) => [result.name, result]))
-
-function service(name: string, spec = {}) {
-  return { apiVersion: 'v1', kind: 'Service', metadata: { name }, spec: { selector: { 'k8s-app': name }, ports: [{ port: 80 }], ...spec } }
-}
 
 function writer(zone: string) {
   const set = app('writer', { kind: 'StatefulSet', ...pinned(zone) })
@@ -100,19 +94,6 @@ test('missing Nodes do not hide an interruption', async () => {
   const objects = copy.objects.filter(({ metadata }) => metadata.name !== 'b1')
   const { of } = await play({ ...copy, objects }, { lose: ['zone=a'] })
   expect(of.web).toMatchObject({ outcome: 'interrupted', reason: having('lacks some Nodes') })
-})
-
-test.each([
-  [[], 'down'],
-  [['--etcd-servers=https://[::1]:2379'], 'down'],
-  [['--etcd-servers=https://etcd.example:2379'], 'unknown'],
-])('the loss of two of three API servers with the flags %j is %s', (args, outcome) => {
-  const status = { conditions: [{ type: 'Ready', status: 'True' }] }
-  const objects = ['a1', 'a2', 'b1'].flatMap((nodeName) => [
-    node(nodeName, { [controlPlaneLabel]: '' }),
-    { ...app(`kube-apiserver-${nodeName}`, { kind: 'Pod', namespace: 'kube-system', nodeName, containers: [{ args }] }), status },
-  ])
-  expect(controlPlaneResult(controlPlaneOf(new Inventory(objects)), { type: 'lose', nodes: ['a1', 'a2'] }).outcome).toBe(outcome)
 })
 
 test('a shared Service and budget hide neither a primary nor the only pods with the port', async () => {

@@ -35,12 +35,13 @@ export function outcomeOf(timeline: readonly ReadyCount[], needed: number): Outc
   return fewest < (timeline[0]?.ready ?? 0) ? 'degraded' : 'unaffected'
 }
 
+/** Returns the length of an interruption in whole seconds. Even the shortest counts as one. */
 export function secondsBelow(timeline: readonly ReadyCount[], needed: number): number {
   const gaps = timeline.map(({ seconds, ready }, at) => (ready < needed ? (timeline[at + 1]?.seconds ?? seconds) - seconds : 0))
   return Math.max(1, Math.round(gaps.reduce((sum, gap) => sum + gap, 0)))
 }
 
-/** Returns the largest number of replicas that stop within that time. */
+/** Returns the largest number of replicas that stop within `waveSeconds` of each other. */
 export function largestWave(timeline: readonly ReadyCount[], waveSeconds: number): number {
   let largest = 0
   let beforeWave = 0

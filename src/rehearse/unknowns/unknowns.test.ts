@@ -119,7 +119,7 @@ describe('revisions', () => {
     ['a DaemonSet on replaced nodes', [...web(daemons), ...history('old', 'new')], {}, true],
     ['one that was rolled back', [...web(daemons), ...history('new', 'old')], {}, false],
     ['one on nodes that return', [...web(daemons), ...history('old', 'new')], { request: drain }, false],
-    ['one on a lost node', [...web(daemons), ...history('old', 'new')], { request: { lose: ['all'] } }, false],
+    ['a DaemonSet on a lost node', [...web(daemons), ...history('old', 'new')], { request: { lose: ['all'] } }, false],
     ['one whose status has no updated pod', web({ ...daemons, status: counted }), {}, true],
     ['one whose status has one', web({ ...daemons, status: { ...counted, updatedNumberScheduled: 1 } }), {}, false],
     ['one whose status is trimmed', web({ ...daemons, status: { currentNumberScheduled: 1 } }), {}, false],
@@ -260,7 +260,7 @@ describe('the needs of a node', () => {
   })
 })
 
-test('a loss replaces no node, even beside a drain with a surge', () => {
+test('a loss replaces no node, even together with a drain with a surge', () => {
   const inventory = new Inventory([worker('a1')])
   const scenarios = scenariosOf({ lose: ['all'], ...drain, surge: 1 }, [worker('a1')])
   expect(scenarios.map((each) => new DrainedNodes(each, inventory).replaced.size)).toEqual([0, 1])

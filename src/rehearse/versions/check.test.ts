@@ -7,7 +7,7 @@ import { VersionFactFinder } from '../../copy/read/versions/finder.js'
 import { evaluate, exitCodeOf } from '../gate/evaluate.js'
 import { rehearse } from '../rehearse.js'
 import { reportText } from '../report/text.js'
-import { app, budget, node } from '../testdata/clusters.js'
+import { app, budget, node, servedWebhook } from '../testdata/clusters.js'
 import { rehearsalOf, scenario, stoppedUpgrade } from '../testdata/results.js'
 import { versionCheckOf } from './check.js'
 import { parseTarget } from './target.js'
@@ -87,7 +87,9 @@ describe('the skew policy', () => {
     const { spec, ...fix } = proxy('v1.34.0')
     const apply = [{ ...fix, spec: { template: { spec: { containers: spec.template.spec.containers } } } }]
     expect(await found('1.35', [v34, stored(proxy('v1.31.0'))], { apply })).toEqual([])
-    expect(await found('1.35', [v34, stored(proxy('v1.31.0'))], { apply: [{ ...fix, spec: { minReadySeconds: 1 } }] })).toHaveLength(1)
+    expect(await found('1.35', [v34, stored(proxy('v1.31.0'))], { apply: [{ ...fix, spec: { minReadySeconds: 1 } }] })).toEqual([
+      'kube-proxy (v1.31)',
+    ])
   })
 
   test('is unchecked for a chart', async () => {
@@ -286,18 +288,12 @@ describe('add-ons', () => {
   const upTo = (version) => ({ 'operatorhub.io/ui-metadata-max-k8s-version': version })
   const upToOpenShift = (version) => operator({ 'olm.properties': `[{"type": "olm.maxOpenShiftVersion", "value": ${version}}]` })
   const openShift = kubelet('v1.33.0', { labels: { 'node.openshift.io/os_id': 'rhcos' } })
-  const webhook = [
-    { apiVersion: 'v1', kind: 'Service', metadata: { name: 'guard' }, spec: { selector: { 'k8s-app': 'guard' } } },
-    exported('admissionregistration.k8s.io/v1', 'ValidatingWebhookConfiguration', 'guard', {
-      webhooks: [{ name: 'guard.example.test', clientConfig: { service: { namespace: 'default', name: 'guard' } } }],
-    }),
-  ]
 
   test.each([
     ['an application', [running('web:1')], undefined],
     ['a DaemonSet', [running('agent:3', { kind: 'DaemonSet' })], 'unchecked'],
     ['a system namespace', [running('dns:3', { namespace: 'kube-system' })], 'unchecked'],
-    ['the server of a webhook', [running('guard:3'), ...webhook], 'unchecked'],
+    ['the server of a webhook', [running('guard:3'), ...servedWebhook('guard')], 'unchecked'],
     ['a matching autoscaler', [running('cluster-autoscaler:v1.34.0')], 'compatible'],
     ['an autoscaler of the current version', [running('cluster-autoscaler:v1.33.0')], 'follows'],
     ['an old autoscaler', [running('cluster-autoscaler:v1.32.0')], 'incompatible'],
@@ -317,6 +313,10 @@ describe('add-ons', () => {
     const { addOns, incompatibilities } = (await checked('1.34', [kubelet('v1.33.0', { name: 'b1' }), ...objects])).versions
     expect(addOns.map((each) => each.status)).toEqual(status ? [status] : [])
     expect(incompatibilities).toHaveLength(Number(status === 'incompatible'))
+  })
+
+  test('get a warning for an invalid range', async () => {
+    expect(await found('1.34', [declaring('recent')])).toEqual(['Deployment default/mesh (v2.1)?'])
   })
 
   test('take their range from --apply', async () => {

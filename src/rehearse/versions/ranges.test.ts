@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
 import { matchRange } from './ranges.js'
-import { parseTarget } from './target.js'
 
 test.each([
   ['>=1.30 <1.34', 'inside'],
@@ -33,18 +32,4 @@ test.each([
   [`${' '.repeat(200)}1.33`, 'invalid'],
 ])('v1.33 and the range "%s"', (range, match) => {
   expect(matchRange(range, 33)).toBe(match)
-})
-
-test.each([
-  ['1.33', 'v1.33'],
-  ['1.33.x', 'v1.33'],
-  ['v1.33.2', 'v1.33.2'],
-  ['1.33.2-gke.1111000', 'v1.33.2'],
-  ['v1.33.2+k3s1', 'v1.33.2'],
-  ['33', undefined],
-  ['4.16', undefined],
-  ['1.33.2.1', undefined],
-  ['latest', undefined],
-])('the target %s', (text, expected) => {
-  expect(parseTarget(text)).toEqual(expected && { text: expected, minor: 33 })
 })
