@@ -46,7 +46,7 @@ export class GoSource {
     return [...found]
   }
 
-  /** Returns the text of each file in the packages that were reached. */
+  /** Returns the text of each file in the packages that `reachableFrom` has visited so far. */
   files(): readonly string[] {
     return this.#files
   }
@@ -54,17 +54,22 @@ export class GoSource {
   #package(path: string): GoPackage {
     const known = this.#packages.get(path)
     if (known) return known
-    const [host, name, ...rest] = path.split('/')
-    const root = this.#modules.get(`${host}/${name}`)
-    const directory = root && join(root, ...rest)
-    const names =
-      directory && existsSync(directory) ? readdirSync(directory).filter((each) => /(?<!_test|generated.*)\.go$/.test(each)) : []
-    const texts = names.map((each) => readFileSync(join(directory ?? '', each), 'utf8'))
+    const texts = this.#read(path)
     this.#files.push(...texts)
     const declared = texts.flatMap((text) => declarationsIn(text, path))
     const parsed = groupBy(declared, (each) => each.name)
     this.#packages.set(path, parsed)
     return parsed
+  }
+
+  /** Returns the files of a package, except for tests and generated code. */
+  #read(path: string): string[] {
+    const [host, name, ...rest] = path.split('/')
+    const root = this.#modules.get(`${host}/${name}`)
+    const directory = root && join(root, ...rest)
+    if (!directory || !existsSync(directory)) return []
+    const names = readdirSync(directory).filter((each) => /(?<!_test|generated.*)\.go$/.test(each))
+    return names.map((each) => readFileSync(join(directory, each), 'utf8'))
   }
 }
 

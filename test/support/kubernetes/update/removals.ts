@@ -8,7 +8,7 @@ import { components, moduleDirectory, type ServedKind, type Settings, servedKind
 const firstApiMinor = 15
 const firstSettingsMinor = 20
 
-/** The API server of v1.16 stopped serving these APIs by default, but its specification kept them until v1.18. */
+/** The APIs that left the specification in v1.18 had been disabled by default since v1.16. */
 const disabledEarlier = new Map([[18, 16]])
 /** The source does not spell out the registration of these flags, so they come from the changelogs. klog defined the second group. */
 const indirectFlags = [
@@ -27,10 +27,14 @@ function releasesFrom<T>(first: number, read: (minor: number) => T): Releases<T>
   return Array.from({ length: kubernetesMinor - first + 1 }, (_, at) => [first + at, read(first + at)])
 }
 
+function sortedTable<T>(rows: readonly (readonly [name: string, value: T])[]): Record<string, T> {
+  return Object.fromEntries(rows.toSorted(([a], [b]) => (a < b ? -1 : 1)))
+}
+
 /** Returns the minor version since which each name is absent. */
 function removedNames<T>(releases: Releases<T>, namesOf: (contents: T) => Iterable<string>): Record<string, number> {
   const since = new Map(releases.flatMap(([minor, contents]) => [...namesOf(contents)].map((name) => [name, minor + 1] as const)))
-  return Object.fromEntries([...since].filter(([, minor]) => minor <= kubernetesMinor).toSorted(([a], [b]) => (a < b ? -1 : 1)))
+  return sortedTable([...since].filter(([, minor]) => minor <= kubernetesMinor))
 }
 
 /** Each API has the later versions of its kind, with the minor version that first served them. */
@@ -45,7 +49,7 @@ function removedApis(): object {
       const api = all.find((each) => idOf(each) === id) as ServedKind
       // The kinds of "extensions" moved to other groups.
       const isSameKind = (other: ServedKind): boolean =>
-        other.kind === api.kind && (groupOf(other) === groupOf(api) || (groupOf(api) === 'extensions' && groupOf(other) !== 'extensions'))
+        other.kind === api.kind && (groupOf(other) === groupOf(api) || groupOf(api) === 'extensions')
       const later = all.filter((other) => isSameKind(other) && other.minor >= minor)
       const firstServed = (other: ServedKind): number | undefined => all.find((each) => idOf(each) === idOf(other))?.minor
       const successors = Object.fromEntries(later.map((other) => [other.apiVersion, firstServed(other)]))
@@ -64,6 +68,7 @@ function removedFlags(releases: Releases<Settings>): object {
   return { ...own, ...Object.fromEntries(indirect) }
 }
 
+/** Returns the value of each locked gate, and the minor version since which it has been locked to that value. */
 function lockedGates(releases: Releases<Settings>): object {
   const locked = new Map<string, { minor: number; value: boolean }>()
   for (const [minor, { gates }] of releases)
@@ -71,7 +76,7 @@ function lockedGates(releases: Releases<Settings>): object {
       if (value === undefined) locked.delete(name)
       else if (locked.get(name)?.value !== value) locked.set(name, { minor, value })
     }
-  return Object.fromEntries([...locked].toSorted(([a], [b]) => (a < b ? -1 : 1)))
+  return sortedTable([...locked])
 }
 
 /** The API keeps the fields of removed volume types, and the API server's warnings state when each one stopped working. */
