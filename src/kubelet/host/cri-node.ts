@@ -87,6 +87,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     imagesDir: () => imagesDir,
     ready: () => readiness(runtime.health()),
     abilities: () => runtime.abilities(),
+    runtimeHandler: (pod) => runtimeHandler(client, pod),
     imageFiles: imageFiles(socket, () => runtime),
   })
   const { capacity, allocatable } = features.resources
@@ -153,9 +154,10 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
       const cdiDevices = features.claims.devicesOf(pod, container)
       const ofClaims = cdiDevices.length > 0 ? [{ envs: {}, mounts: [], devices: [], annotations: {}, cdiDevices }] : []
       const grants = [...(await features.devices.grantsOf(pod, container)), ...ofClaims]
-      const warning = cdiWarning(
+      const warning = await cdiWarning(
         { name: runtimeName, version: runtimeVersion },
         grants.flatMap((grant) => grant.cdiDevices),
+        cri,
       )
       if (warning) features.warn(pod, 'CDIUnsupported', warning)
       return grants

@@ -70,6 +70,8 @@ export interface NodeFeaturesOptions {
   imagesDir?(): string | undefined
   /** Returns the runtime's handlers and features. */
   abilities(): Pick<NodeStatus, 'runtimeHandlers' | 'features'>
+  /** Returns the handler of the pod's RuntimeClass, or "" for the default handler. */
+  runtimeHandler(pod: Pod): Promise<string>
   /** Returns the sandbox image, if the runtime reports it. */
   sandboxImage?(): Promise<string | undefined>
   /** The node's metrics and their registry. */
@@ -171,6 +173,10 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
     resolve: resolvePath,
     node: { allocatable: () => resources.allocatable, hostIps },
     types: options.imageFiles ? [imageVolume(systemMounter(rootDir), options.imageFiles)] : [],
+    async recursiveReadOnly(pod) {
+      const handler = await options.runtimeHandler(pod)
+      return options.abilities().runtimeHandlers?.find(({ name }) => name === handler)?.features?.recursiveReadOnlyMounts === true
+    },
     csi: {
       nodeName: options.nodeName,
       drivers: csi,

@@ -29,7 +29,7 @@ export interface PodResourcesOptions extends Partial<HostPaths> {
   readonly mounter?: Mounter | 'none'
   /** Additional volume types. */
   readonly types?: readonly VolumeType[]
-  readonly recursiveReadOnly?: boolean
+  readonly recursiveReadOnly?: (pod: Pod) => Promise<boolean>
   /** CSI drivers of this node, where it has any. */
   readonly csi?: Pick<CsiVolumeOptions, 'nodeName' | 'drivers' | 'isReported' | 'hasSeLinux'>
   readonly onInUse?: () => void

@@ -34,6 +34,7 @@ describe('the volumes of a node', () => {
       clusterDomain: 'cluster.local',
       resolve: (path: string) => join(root, path),
       node: { allocatable: () => ({ cpu: '2', memory: '1Gi' }), hostIps: () => ['192.0.2.1'] },
+      recursiveReadOnly: async (pod) => pod.spec?.runtimeClassName === 'recent',
       onWarning: (_, reason, message) => void warnings.push(`${reason}: ${message}`),
     })
   beforeEach(async () => {
@@ -64,6 +65,19 @@ describe('the volumes of a node', () => {
     const [mount] = await volumes.mounts(pod, container(pod))
     return mount?.hostPath ?? ''
   }
+
+  it("are read-only with their submounts if the pod's runtime handler supports that", async () => {
+    const isRecursive = async (recursiveReadOnly, runtimeClassName) => {
+      const pod = podWith({ emptyDir: {} }, { readOnly: true, recursiveReadOnly }, { runtimeClassName })
+      await volumes.setUp(pod)
+      return (await volumes.mounts(pod, container(pod)))[0]?.recursiveReadOnly
+    }
+    expect(await isRecursive('Enabled', 'recent')).toBe(true)
+    expect(await isRecursive('IfPossible', 'recent')).toBe(true)
+    expect(await isRecursive('Disabled', 'recent')).toBe(false)
+    expect(await isRecursive('IfPossible', 'old')).toBe(false)
+    await expect(isRecursive('Enabled', 'old')).rejects.toThrow('not supported by the runtime')
+  })
 
   describe.runIf(process.platform === 'linux')('a fileKeyRef', () => {
     const pod = podWith({ emptyDir: {} })

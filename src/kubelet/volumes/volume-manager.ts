@@ -52,8 +52,8 @@ export interface VolumeManagerOptions {
   readonly mounter?: Mounter
   /** True if containers share the host's file system, so a subPath needs no bind mount. */
   readonly ownFiles?: boolean
-  /** Whether the runtime supports recursive read-only mounts (KEP-3857). */
-  readonly recursiveReadOnly?: boolean
+  /** Returns whether the pod's runtime handler supports recursive read-only mounts (KEP-3857). */
+  readonly recursiveReadOnly?: (pod: Pod) => Promise<boolean>
   /** Records a Warning event for a volume error that is not thrown. */
   readonly onWarning?: (pod: Pod, reason: string, message: string) => void
   /** Called when `volumesInUse` changes. */
@@ -389,19 +389,20 @@ export class VolumeManager implements PodResources {
       containerPath: path,
       hostPath: await this.#subPath(state.pod, container, mount, index, ready),
       readOnly,
-      recursiveReadOnly: readOnly && this.#recursive(mount),
+      recursiveReadOnly: readOnly && (await this.#recursive(state.pod, mount)),
       propagation: mount.mountPropagation ?? 'None',
       selinuxRelabel: ready.selinuxRelabel ?? false,
     }
   }
 
-  #recursive({ recursiveReadOnly: mode = 'Disabled', name }: VolumeMount): boolean {
-    const { recursiveReadOnly: supported = false } = this.#options
+  async #recursive(pod: Pod, { recursiveReadOnly: mode = 'Disabled', name }: VolumeMount): Promise<boolean> {
+    if (mode === 'Disabled') return false
+    const supported = (await this.#options.recursiveReadOnly?.(pod)) ?? false
     if (mode === 'Enabled' && !supported)
       throw configError(
         `failed to resolve recursive read-only mode: volume "${name}" requested recursive read-only mode, but it is not supported by the runtime`,
       )
-    return mode !== 'Disabled' && supported
+    return supported
   }
 
   /** Returns the host path to mount, which is the volume or its subPath. */
