@@ -6,9 +6,10 @@ cd "$(dirname "$0")"
 . ./conda.sh
 
 packages='
-  busybox-static ca-certificates conntrack containerd containernetworking-plugins curl dnsmasq-base etcd-client etcd-server
-  init-system-helpers iproute2 iptables kmod less netbase nfs-common nftables open-iscsi openssl procps runc socat systemd systemd-sysv
+  busybox-static ca-certificates conntrack containernetworking-plugins curl dnsmasq-base etcd-client etcd-server
+  init-system-helpers iproute2 iptables kmod less netbase nfs-common nftables open-iscsi openssl procps socat systemd systemd-sysv
 '
+runtime_packages='containerd runc'
 course_packages='bash-completion dbus iputils-ping net-tools openssh-client openssh-server sudo vim wget'
 conda_packages=nodejs=24
 # kubectl supports the API servers that are within one minor version of its own.
@@ -23,7 +24,8 @@ case $(dpkg --print-architecture) in
   amd64 | arm64) ;;
   *) echo 'The base image must be Debian for amd64 or arm64.' >&2; exit 1 ;;
 esac
-trusted=$PWD/trusted.pem
+work=$PWD
+trusted=$work/trusted.pem
 
 # `quorate up` shows these lines as its progress.
 step() { echo "==> $1"; }
@@ -61,33 +63,47 @@ install_debian_packages() {
   cp -lL /usr/lib/cni/* /opt/cni/bin/
 }
 
-# Unpacks the kubectl package in a new directory. The other arguments are options for apt.
-unpack_kubectl() (
-  mkdir "$1" && chown _apt "$1" && cd "$1" && shift && apt_get "$@" download kubectl && dpkg-deb --extract kubectl_*.deb .
-)
+# Runs apt with only Debian 14 as its source. apt verifies that source as usual, and the node's own sources stay as they are.
+next_apt_get() {
+  apt_get -o Dir::Etc::SourceList="$work/next.list" -o Dir::Etc::SourceParts=- -o Dir::State::Lists="$work/next-lists" "$@"
+}
 
-# Debian 13's kubectl is too old, so this takes the next release's. apt verifies it, and the node's own sources stay as they are.
-unpack_next_kubectl() {
+# A mirror may lack Debian 14, or have an index that has expired. Downloads from it then fail.
+read_next_index() {
+  step 'downloading the index of Debian 14'
   mirror=${QUORATE_APT_MIRROR:-http://deb.debian.org/debian}
   echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg target=Packages] $mirror forky main" > next.list
   mkdir -p next-lists/partial
-  set -- -o Dir::Etc::SourceList="$PWD/next.list" -o Dir::Etc::SourceParts=- -o Dir::State::Lists="$PWD/next-lists"
-  apt_get "$@" update --error-on=any && unpack_kubectl kubectl "$@" && kubectl/usr/bin/kubectl version --client
+  next_apt_get update --error-on=any || step 'Warning: apt cannot download or verify the index of Debian 14 from this mirror.'
 }
 
-# The upstream distribution installs its own /usr/bin/kubectl.
+# Takes a directory to create, the function that runs apt, and packages.
+download() (
+  rm -rf "$1" && mkdir "$1" && chown _apt "$1" && cd "$1" && apt=$2 && shift 2 && $apt download "$@"
+)
+
+# Debian 13's containerd 1.7 and runc 1.1 lack stable features of Kubernetes. The newer packages must do with Debian 13's libraries.
+install_runtime() {
+  step 'downloading containerd from Debian'
+  if download runtime next_apt_get $runtime_packages && apt_get install --no-install-recommends ./runtime/*.deb; then return; fi
+  apt_get install --no-install-recommends $runtime_packages
+  step 'Warning: the nodes get containerd 1.7, which has no user namespaces, strict supplemental groups or recursive read-only mounts.'
+}
+
+# Takes the function that runs apt.
+unpack_kubectl() {
+  download kubectl "$1" kubectl && dpkg-deb --extract kubectl/kubectl_*.deb kubectl && kubectl/usr/bin/kubectl version --client
+}
+
+# Debian 13's kubectl is too old. The upstream distribution installs its own /usr/bin/kubectl.
 install_kubectl() {
   step 'downloading kubectl from Debian'
-  # A mirror may have only the base image's release.
-  if ! unpack_next_kubectl; then
-    rm -rf kubectl
-    unpack_kubectl kubectl
-  fi
+  unpack_kubectl next_apt_get || unpack_kubectl apt_get
   install -D kubectl/usr/bin/kubectl /opt/quorate-lab/bin/kubectl
   install -D -m 644 -t /usr/share/doc/kubectl kubectl/usr/share/doc/kubectl/copyright
-  version=$(dpkg-deb --field kubectl/kubectl_*.deb Version)
-  echo "$version" | grep -Eq "^1\.($kubectl_minors)\." ||
-    step "Warning: the nodes get kubectl ${version%%[+-]*}, because the Debian mirror has none within the supported version skew."
+  kubectl_version=$(dpkg-deb --field kubectl/kubectl_*.deb Version)
+  echo "$kubectl_version" | grep -Eq "^1\.($kubectl_minors)\." ||
+    step "Warning: the nodes get kubectl ${kubectl_version%%[+-]*}, because the Debian mirror has none within the supported version skew."
 }
 
 install_conda_packages() (
@@ -105,6 +121,16 @@ install_conda_packages() (
   rm -r /opt/conda-forge
   /opt/quorate-lab/bin/node --version
 )
+
+# The image's name depends only on this script, whereas the mirrors' versions change.
+record_versions() {
+  {
+    echo "debian $(cat /etc/debian_version)"
+    dpkg-query --show --showformat='${Package} ${Version}\n' $runtime_packages containernetworking-plugins etcd-server systemd
+    echo "kubectl $kubectl_version"
+    echo "nodejs $(/opt/quorate-lab/bin/node --print process.versions.node)"
+  } > /opt/quorate-lab/versions
+}
 
 disable_services() {
   find /etc/systemd/system /etc/systemd/user -type l ! -lname /dev/null -delete
@@ -139,8 +165,11 @@ shrink_var() {
 }
 
 install_debian_packages
+read_next_index
+install_runtime
 install_kubectl
 install_conda_packages
+record_versions
 disable_services
 remove_identity
 remove_hardware_database

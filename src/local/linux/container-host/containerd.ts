@@ -91,8 +91,8 @@ interface ConfigOptions extends Pick<ContainerdOptions, 'socket' | 'cniDir' | 'c
 }
 
 /**
- * Returns a configuration in version 2 of the format, which containerd 1.6, 1.7 and 2.x all read. It lets containers that do not run as
- * root listen on ports below 1024, which is the default only from containerd 2.0.
+ * Returns a configuration in version 2 of the format, which containerd 1.6, 1.7 and 2.x all read. It turns on CDI, and lets containers
+ * that do not run as root listen on ports below 1024. Both are the default only from containerd 2.0.
  */
 export function containerdConfig(
   { socket, cniDir, cgroups, rootless, systemdCgroups }: ConfigOptions,
@@ -112,10 +112,11 @@ disabled_plugins = [${unused.join(', ')}]
   address = ${JSON.stringify(socket)}
 [plugins."io.containerd.grpc.v1.cri"]
   sandbox_image = "${pauseName}"
-  disable_cgroup = ${!cgroups}
+  ${cgroups ? '' : 'disable_cgroup = true'}
   disable_apparmor = ${rootless}
   restrict_oom_score_adj = ${!ownScore}
   enable_unprivileged_ports = true
+  enable_cdi = true
   [plugins."io.containerd.grpc.v1.cri".containerd]
     snapshotter = "${overlay ? 'overlayfs' : 'native'}"
   [plugins."io.containerd.grpc.v1.cri".cni]

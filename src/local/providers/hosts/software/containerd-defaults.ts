@@ -15,7 +15,7 @@ const linkPath = '/usr/local/sbin/containerd'
 /** Returns the wrapper. Its edits fit the output of containerd 1.6, 1.7 and 2.x. */
 export function containerdWrapper(canLowerScores: boolean): ImageFile {
   const edits = String.raw`s|^( *sandbox(_image)? = ).*|\1"${pauseName}"|
-s|^( *enable_unprivileged_ports = ).*|\1true|
+s/^( *enable_(unprivileged_ports|cdi) = ).*/\1true/
 s|^( *restrict_oom_score_adj = ).*|\1${!canLowerScores}|
 s|/usr/lib/cni|${pluginDirectory}|
 /\.registry\]$/,/config_path/ s|(config_path = ).*|\1"${hostsDirectory}"|`

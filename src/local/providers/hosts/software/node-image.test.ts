@@ -11,7 +11,8 @@ const recipe = ['Dockerfile', 'install-tools.sh', 'install-quorate.sh']
 const wordsOf = (variable: string): string[] => new RegExp(`^${variable}='([^']*)'`, 'm').exec(recipe)?.[1]?.split(/[\s|]+/) ?? []
 
 it('the node image installs every package that a host needs', () => {
-  expect(hostPrograms.filter((need) => !wordsOf(need.isOptional ? 'course_packages' : 'packages').includes(need.package))).toEqual([])
+  const inEveryImage = [...wordsOf('packages'), ...wordsOf('runtime_packages')]
+  expect(hostPrograms.filter((need) => !(need.isOptional ? wordsOf('course_packages') : inEveryImage).includes(need.package))).toEqual([])
 })
 
 it('the node image expects a kubectl within the supported version skew', () => {
