@@ -1,9 +1,10 @@
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { copyFunctions, labDirectory } from './root-copy.js'
+import { copyFunctions, handlingFunction, labDirectory } from './root-copy.js'
 
 /** The last command waits for the file system's clock to advance, as it does between an image's build and its first use. */
 const image = `mkdir -p .${labDirectory} etc/app usr; mkdir -m 700 root
@@ -54,4 +55,14 @@ echo key > files/etc/key; printf './etc/motd\0' > deleted; echo 2027-01-01T00:00
   it("leaves out the image's unchanged files", () => {
     expect(containers()('echo key > etc/key; save; cd "$copy/files"; find . -type f')).toBe('./etc/key\n')
   })
+})
+
+it.skipIf(process.platform !== 'linux')('waits in a shutdown only for processes that handle SIGTERM (needs Linux)', async () => {
+  const children = [':', 'trap "" TERM', 'trap : TERM'].map((setup) => spawn('sh', ['-c', `${setup}; echo ready; read line`]))
+  onTestFinished(() => {
+    for (const child of children) child.kill('SIGKILL')
+  })
+  await Promise.all(children.map(({ stdout }) => once(stdout, 'data')))
+  const input = [...children.map(({ pid }) => pid), 'exited', ''].join('\n')
+  expect(execFileSync('bash', ['-euc', `${handlingFunction}; handling_sigterm`], { input, encoding: 'utf8' })).toBe(`${children[2].pid}\n`)
 })

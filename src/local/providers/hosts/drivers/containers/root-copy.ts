@@ -74,6 +74,16 @@ restore() {
   : > .${installedMarker}
 }`
 
+/**
+ * A Bash function that filters a list of process IDs. The others die of SIGTERM immediately or never: the kernel does not deliver it to a
+ * container's first process unless that has a handler. Signal 15 is the bit 0x4000, and a process that waits for it has blocked it.
+ */
+export const handlingFunction = String.raw`handling_sigterm() {
+  while read -r pid; do
+    if grep -qsE '^Sig(Cgt|Blk):.*[4-7c-f][0-9a-f]{3}$' "/proc/$pid/status"; then echo "$pid"; fi
+  done
+}`
+
 /** The unit stops after the kubelet and containerd, so that no pod starts again. */
 const unit = `[Unit]
 Description=Copy of the root file system of a Quorate lab's host
@@ -92,6 +102,7 @@ ${copyFunctions}
 
 pod_processes() { grep -ls kubepods /proc/[0-9]*/cgroup | cut -d / -f 3 || true; }
 signal_pods() { for pid in $(pod_processes); do kill "$1" "$pid" 2> /dev/null || true; done; }
+${handlingFunction}
 
 case $1 in
   enable)
@@ -110,8 +121,9 @@ END
     # An interrupted runc can leave a container frozen. In cgroup v1, nothing can kill it then, and the host never exits.
     while read -r state; do echo THAWED > "$state" || true; done < <(find /sys/fs/cgroup/freezer -mindepth 2 -name freezer.state 2> /dev/null)
     # Pods outlive containerd, and can write to host paths until they exit.
+    handling=$(pod_processes | handling_sigterm)
     signal_pods -TERM
-    while [ -n "$(pod_processes)" ] && [ $SECONDS -lt ${podGraceSeconds} ]; do sleep 0.2; done
+    while pod_processes | grep -xF "$handling" > /dev/null && [ $SECONDS -lt ${podGraceSeconds} ]; do sleep 0.2; done
     signal_pods -KILL
     "$0" save
     : > "$copy/complete" ;;
