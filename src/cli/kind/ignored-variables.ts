@@ -1,7 +1,8 @@
 /** Finds the variables of kind that have no effect on a new cluster. */
 import type { IgnoredField } from '../../local/config/kind/review.js'
 import type { DriverKind } from '../../local/config/options.js'
-import { isEngine } from '../../local/engine/engine.js'
+import { engineKinds, isEngine } from '../../local/engine/engine.js'
+import { networkVariable } from '../../local/engine/networks.js'
 
 /** `driver` is the cluster's, or undefined if it is not a lab. */
 export function ignoredVariables(env: NodeJS.ProcessEnv, driver: DriverKind | undefined): IgnoredField[] {
@@ -16,5 +17,10 @@ export function ignoredVariables(env: NodeJS.ProcessEnv, driver: DriverKind | un
     })
   if (snapshotter && snapshotter !== 'overlayfs')
     ignored.push({ field: 'KIND_EXPERIMENTAL_CONTAINERD_SNAPSHOTTER', reason: "Quorate chooses containerd's snapshotter itself" })
+  // As in kind, the variable of another engine has no effect.
+  for (const field of isEngine(driver) ? [] : engineKinds.map(networkVariable))
+    if (env[field]) ignored.push({ field, reason: 'the nodes are not containers. To use the network, pass --driver or set QUORATE_DRIVER' })
+  if ((env.HTTP_PROXY || env.http_proxy) && !(env.HTTPS_PROXY || env.https_proxy))
+    ignored.push({ field: 'HTTP_PROXY', reason: 'image pulls use only HTTPS_PROXY' })
   return ignored
 }

@@ -111,6 +111,11 @@ describe('variables', () => {
     ['KIND_EXPERIMENTAL_PROVIDER', '', 'docker', false],
     ['KIND_EXPERIMENTAL_CONTAINERD_SNAPSHOTTER', 'overlayfs', 'docker', false],
     ['KIND_EXPERIMENTAL_CONTAINERD_SNAPSHOTTER', 'fuse-overlayfs', 'docker', true],
+    ['KIND_EXPERIMENTAL_DOCKER_NETWORK', 'job', 'docker', false],
+    ['KIND_EXPERIMENTAL_DOCKER_NETWORK', 'job', undefined, true],
+    ['KIND_EXPERIMENTAL_PODMAN_NETWORK', 'job', 'namespaces', true],
+    ['HTTP_PROXY', 'proxy:3128', 'docker', true],
+    ['HTTPS_PROXY', 'proxy:3128', 'docker', false],
   ] as const)('%s=%s with the driver %s gets a warning: %s', (variable, value, driver, isIgnored) => {
     expect(ignoredVariables({ [variable]: value }, driver).map(({ field }) => field)).toEqual(isIgnored ? [variable] : [])
   })

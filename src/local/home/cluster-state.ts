@@ -38,10 +38,10 @@ export function checkClusterName(name: string): void {
     })
 }
 
-/** Formats 2 to 4 are used only by labs, so that older releases can still open every other cluster. */
+/** Formats 2 to 5 are used only by labs, so that older releases can still open every other cluster. */
 export function hasLabFormat(state: unknown): boolean {
   const { version, runtime } = (state ?? {}) as { version?: unknown; runtime?: unknown }
-  return (version === 2 || version === 3 || version === 4) && runtime === 'hosts'
+  return (version === 2 || version === 3 || version === 4 || version === 5) && runtime === 'hosts'
 }
 
 /** Returns the file's JSON without validating it. */

@@ -15,6 +15,7 @@ const fleetAt = 1
 const realNodeAt = 2
 const claimAt = 3
 const etcdAt = 4
+const spareApiAt = 19
 const controlPlanesAt = 20
 const portsPerControlPlane = 8
 
@@ -91,6 +92,11 @@ export function loadBalancerPort(block: number): number {
   return block
 }
 
+/** Returns the API's port after a lab has outgrown the node that publishes the first one. */
+export function spareApiPort(block: number): number {
+  return block + spareApiAt
+}
+
 export function fleetPort(block: number): number {
   return block + fleetAt
 }
@@ -132,7 +138,7 @@ export function isListening(portOrSocket: number | string): Promise<boolean> {
 }
 
 /** Hashes a name to a `seed`. */
-function seedOf(name: string): number {
+export function seedOf(name: string): number {
   let seed = 0
   for (const char of name) seed = (seed * 31 + (char.codePointAt(0) ?? 0)) % 1_000_003
   return seed

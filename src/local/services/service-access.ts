@@ -39,17 +39,30 @@ interface Cluster {
 /** The period for retrying ports that are in use, and for checking the kubeconfig. */
 const retryMs = 2_000
 
-export async function startServiceAccess(config: ServiceAccessConfig, deps: ComponentDeps): Promise<{ close(): Promise<void> }> {
+/** `openTunnel` is called whenever a forward may need the tunnel, and connections wait for it. */
+export async function startServiceAccess(
+  config: ServiceAccessConfig,
+  deps: ComponentDeps,
+  openTunnel?: () => Promise<void>,
+): Promise<{ close(): Promise<void> }> {
   const { clock, logger } = deps
   let cluster: Cluster | undefined
   let kubeconfigText: string | undefined
   let cancelRetry: Cancel = () => undefined
+  const connect = connector(config, () => cluster?.nodeAddresses() ?? [])
   const forwarder = new Forwarder({
     logger,
-    connect: connector(config, () => cluster?.nodeAddresses() ?? []),
+    async connect(forward) {
+      await openTunnel?.()
+      return connect(forward)
+    },
     isDirect: ({ listen, targetPort }) => config.tunnel === undefined && listen.port === targetPort,
   })
-  const update = (): Promise<void> => forwarder.update([...config.mappings, ...(cluster?.forwards() ?? [])])
+  const update = (): Promise<void> => {
+    const forwards = [...config.mappings, ...(cluster?.forwards() ?? [])]
+    if (forwards.length > 0) void openTunnel?.()
+    return forwarder.update(forwards)
+  }
   const follow = (): void => {
     cancelRetry = clock.timer(retryMs, follow)
     try {

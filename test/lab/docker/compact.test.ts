@@ -1,8 +1,9 @@
 /** A compact lab in Docker, which grows from one node to three control plane nodes and a worker. The tests run in order. */
-import { beforeAll, expect, it, vi } from 'vitest'
+import { beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import type { ClusterStatus } from '../../../src/local/status/status.js'
 import { demoImage } from '../../../src/manifests/images.js'
 import { describeLaptop, engineObjects, expectE2e, soon } from '../../support/engine/as-user.js'
+import { baseImage } from '../../support/engine/base-image.js'
 
 describeLaptop('docker', 'a compact lab in Docker', (laptop) => {
   const quorate = (...args: string[]) => laptop.user.quorate(...args)
@@ -19,6 +20,31 @@ describeLaptop('docker', 'a compact lab in Docker', (laptop) => {
     await kubectl('run', 'web', `--image=${demoImage}`, '--expose', '--port=80')
     await untilServiceAnswers()
     expect(await kubectl('logs', '--namespace=kube-system', 'kube-apiserver-cp-1')).toContain('Serving securely')
+  })
+
+  it('is one container until a Service needs the gateway', async () => {
+    const containers = () => laptop.engine.run(['ps', '--all', '--format={{.Names}}'])
+    expect(await containers()).toBe('quorate-default-cp-1\n')
+    const address = await laptop.engine.run(['port', 'quorate-default-cp-1', '6443'])
+    expect(await kubectl('config', 'view', '--minify')).toContain(`server: https://${address}`)
+    await kubectl('expose', 'pod', 'web', '--name=public', '--type=LoadBalancer', '--port=8080', '--target-port=80')
+    const url = (await quorate('service', 'public')).match(/http\S+/)[0]
+    await expect.poll(async () => (await fetch(url, { signal: AbortSignal.timeout(30_000) })).text(), soon).toBe('web\n')
+    expect(await containers()).toContain('quorate-default-gateway')
+  })
+
+  it('follows a change of the address that the engine assigns', async () => {
+    const inspect = ['inspect', '--format={{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}', 'quorate-default-cp-1']
+    const before = await laptop.engine.run(inspect)
+    await quorate('down')
+    await laptop.engine.run(['run', '--detach', '--name=other', '--network=quorate-default', baseImage, 'sleep', '600'])
+    onTestFinished(async () => void (await laptop.engine.run(['rm', '--force', 'other'])))
+    await quorate('up')
+    const address = (await laptop.engine.run(inspect)).trim()
+    expect(address).not.toBe(before.trim())
+    expect((await kubectl('get', 'node', 'cp-1', '--output=wide')).split(/\s+/)).toContain(address)
+    expect(await quorate('ssh', 'cp-1', '--', 'kubectl', `--server=https://${address}:6443`, 'get', '--raw=/livez')).toContain('ok')
+    await untilServiceAnswers()
   })
 
   it('passes `quorate e2e`', () => expectE2e(laptop))
@@ -55,6 +81,16 @@ describeLaptop('docker', 'a compact lab in Docker', (laptop) => {
     await kubectl('cordon', 'cp-1')
     await kubectl('create', 'deployment', 'later', `--image=${demoImage}`)
     await vi.waitFor(() => kubectl('rollout', 'status', 'deployment/later', '--timeout=30s'), soon)
+  })
+
+  it('keeps its quorum when it returns after a prune, in a network with another subnet', async () => {
+    const range = await laptop.engine.run(['network', 'inspect', '--format={{(index .IPAM.Config 0).Subnet}}', 'quorate-default'])
+    await quorate('down')
+    await laptop.engine.run(['network', 'prune', '--force'])
+    await laptop.engine.run(['network', 'create', `--subnet=${range.trim()}`, 'other'])
+    onTestFinished(async () => void (await laptop.engine.run(['network', 'rm', 'other'])))
+    await quorate('up')
+    await vi.waitFor(async () => expect(await status()).toMatchObject({ state: 'Running', survives: { losses: 1 } }), soon)
   })
 
   it('is deleted completely', async () => {

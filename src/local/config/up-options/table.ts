@@ -168,7 +168,7 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
   subnet: {
     flag: '--subnet',
     value: { name: 'cidr', parser: 'subnet' },
-    help: [groups.labs, 'With Docker or Podman, the /24 network of the hosts (default: a free one in 10.89.0.0/16)'],
+    help: [groups.labs, 'With Docker or Podman, the /24 network of the hosts (default: chosen by the engine)'],
     needs: ['engine'],
     field: 'subnet',
   },

@@ -35,5 +35,7 @@ export function labSubnets(settings: ClusterSettings | undefined): Subnets {
   return subnetsWith(kindPodCidrs, settings)
 }
 
-/** A shell command that sets $interface to the one in the network of $IP. In a container with several networks, it may not be eth0. */
-export const findInterface = `interface=$(ip -4 route show scope link proto kernel match "$IP" | awk '{ print $3; exit }')`
+/** Returns a shell command that sets $interface to the one in the network of a variable's address. In a container, it may not be eth0. */
+export function findInterface(variable: string): string {
+  return `interface=$(ip -4 route show scope link proto kernel match "$${variable}" | awk '{ print $3; exit }')`
+}

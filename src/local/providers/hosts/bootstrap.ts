@@ -1,4 +1,5 @@
 /** Builds a lab's cluster by running `quorate etcd install`, and Quorate's or kubeadm's `init` and `join`, as the deployment guides do. */
+import { posix } from 'node:path'
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../../base/errors.js'
@@ -6,9 +7,19 @@ import type { SetupRole } from '../../config/layout/node-files.js'
 import { startLimitMs } from '../../context.js'
 import { virtualIpOf } from './addresses.js'
 import { allSettled } from './all-settled.js'
+import { addCertSans, assignedIpOf } from './assigned-addresses.js'
 import type { Installer } from './distribution.js'
 import { type Host, withPower, type Work } from './driver.js'
-import { apiEndpoint, initDocuments, kubeadmApi, type LabNode, nodeRegistration } from './kubeadm-config.js'
+import {
+  advertisePatch,
+  apiEndpoint,
+  initDocuments,
+  kubeadmApi,
+  type LabNode,
+  nodeRegistration,
+  patchesField,
+  patchFile,
+} from './kubeadm-config.js'
 import { type LabHost, withRole } from './lab-state.js'
 import { inTurn, type Lab } from './lab.js'
 import { checkReset, checkSetup, mountInResetPaths, startOverAdvice } from './user-mounts.js'
@@ -36,6 +47,7 @@ export async function bootstrap(lab: Lab, options: Work): Promise<void> {
   const controlPlanes = pending('control-plane')
   const workers = pending('worker')
   if (controlPlanes.length + workers.length === 0) return
+  if (!secrets) await addCertSans(lab, controlPlanes)
   const joinSecrets = secrets ?? (await newJoinSecrets(lab, controlPlanes.length > 0, options))
   const joinNode = (entry: LabHost): Promise<void> =>
     setUp(lab, entry, entry.role === 'worker' ? 'worker' : 'control-plane', options, (host) => join(lab, host, joinSecrets, options))
@@ -108,14 +120,17 @@ async function init(lab: Lab, host: Host, { progress, signal }: Work): Promise<J
   if (isExternal) await copyDirectory(host, `${etcdDirectory}/control-planes/pki`, host, '/etc/kubernetes/pki')
   const etcdFile = `${etcdDirectory}/control-planes/kubeadm.yaml`
   const base = isExternal ? parseYamlFile(await host.read(etcdFile), etcdFile) : undefined
-  const documents = initDocuments(lab.state, lab.distribution.kubeadmSettings(), labNode(lab, host), base)
+  const node = await labNode(lab, host)
+  const others = await Promise.all(lab.hosts('control-plane').flatMap((each) => (each.name === host.name ? [] : assignedIpOf(each))))
+  const certSans = [node.assignedIp, ...others].flatMap((address) => address ?? [])
+  const documents = initDocuments(lab.state, { ...lab.distribution.kubeadmSettings(), certSans }, node, base)
   const config = documents.map((document) => writeYaml(document)).join('---\n')
   // `node add` uploads the certificates when another control plane node needs them.
   const skipsUpload = lab.state.settings?.compact && lab.hosts('control-plane').length === 1
   const args = ['init', `--config=${configFile}`, ...(skipsUpload ? [] : ['--upload-certs']), ignoredChecks(lab, host)]
   const printed = await lab.distribution.init(
     host,
-    (flags) => run(lab, host, lab.distribution.installer, [...args, ...flags], { signal, config }),
+    (flags) => run(lab, host, lab.distribution.installer, [...args, ...flags], { signal, config, patch: advertisePatch(lab.state, node) }),
     signal,
   )
   progress.done(`Ran ${lab.distribution.installer} init on ${host.name}`)
@@ -131,8 +146,13 @@ function ignoredChecks(lab: Lab, host: Host): string {
   return `--ignore-preflight-errors=${['NumCPU', 'Mem', ...directories, ...lab.distribution.ignoredChecks].join(',')}`
 }
 
-function labNode(lab: Lab, host: Host): LabNode {
-  return { settings: lab.entry(host.name).settings, addresses: lab.addressesOf(host), isContainer: lab.state.containers !== undefined }
+async function labNode(lab: Lab, host: Host): Promise<LabNode> {
+  return {
+    settings: lab.entry(host.name).settings,
+    addresses: lab.addressesOf(host),
+    assignedIp: await assignedIpOf(host),
+    isContainer: lab.state.containers !== undefined,
+  }
 }
 
 async function newJoinSecrets(lab: Lab, forControlPlane: boolean, { signal }: Work): Promise<JoinSecrets> {
@@ -152,17 +172,19 @@ function joinSecretsIn(printed: string): JoinSecrets {
 async function join(lab: Lab, host: Host, secrets: JoinSecrets, { progress, signal }: Work): Promise<void> {
   progress.working(`Running ${lab.distribution.installer} join on ${host.name}`)
   const { token, caCertHash, certificateKey } = secrets
-  const node = labNode(lab, host)
+  const node = await labNode(lab, host)
+  const isControlPlane = lab.entry(host.name).role === 'control-plane'
   const configuration = {
     apiVersion: kubeadmApi,
     kind: 'JoinConfiguration',
     nodeRegistration: nodeRegistration(node),
     discovery: { bootstrapToken: { apiServerEndpoint: `${virtualIpOf(lab.state)}:6443`, token, caCertHashes: [caCertHash] } },
-    ...(lab.entry(host.name).role === 'control-plane' ? { controlPlane: { certificateKey, localAPIEndpoint: apiEndpoint(node) } } : {}),
+    ...(isControlPlane ? { controlPlane: { certificateKey, localAPIEndpoint: apiEndpoint(node) }, ...patchesField(lab.state, node) } : {}),
   }
   const args = ['join', `--config=${configFile}`, ignoredChecks(lab, host)]
-  await run(lab, host, lab.distribution.installer, args, { signal, config: writeYaml(configuration) })
-  if (configuration.controlPlane) await lab.distribution.afterControlPlaneJoin?.(host)
+  const patch = isControlPlane ? advertisePatch(lab.state, node) : undefined
+  await run(lab, host, lab.distribution.installer, args, { signal, config: writeYaml(configuration), patch })
+  if (isControlPlane) await lab.distribution.afterControlPlaneJoin?.(host)
   progress.done(`Ran ${lab.distribution.installer} join on ${host.name}`)
 }
 
@@ -178,9 +200,14 @@ interface RunSettings {
   readonly signal: AbortSignal | undefined
   /** The content of `configFile`. The same call writes it, because entering a host is slow. */
   readonly config?: string
+  /** The content of `patchFile`. */
+  readonly patch?: string | undefined
 }
 
-const writingConfig = ['sh', '-ec', `new=$(mktemp ${configFile}.XXXXXX); cat > "$new"; mv -fT "$new" ${configFile}; exec "$@"`, 'sh']
+/** Reads the configuration from its input, and takes the patch and the command. */
+const writingConfig = `new=$(mktemp ${configFile}.XXXXXX); cat > "$new"; mv -fT "$new" ${configFile}
+if [ -n "$1" ]; then mkdir -p ${posix.dirname(patchFile)}; printf %s "$1" > ${patchFile}; fi
+shift; exec "$@"`
 
 /** Returns the command's standard output. An error quotes only standard error, because the output can contain secrets. */
 async function run(
@@ -188,13 +215,16 @@ async function run(
   host: Host,
   program: Installer,
   args: readonly string[],
-  { signal, config = '' }: RunSettings,
+  { signal, config = '', patch = '' }: RunSettings,
 ): Promise<string> {
-  const { code, stdout, stderr } = await host.exec([...(config ? writingConfig : []), ...inTurn(program, args)], {
-    stdin: config,
-    timeoutMs: startLimitMs(lab.context, commandTimeoutMs),
-    ...(signal ? { signal } : {}),
-  })
+  const { code, stdout, stderr } = await host.exec(
+    [...(config ? ['sh', '-ec', writingConfig, 'sh', patch] : []), ...inTurn(program, args)],
+    {
+      stdin: config,
+      timeoutMs: startLimitMs(lab.context, commandTimeoutMs),
+      ...(signal ? { signal } : {}),
+    },
+  )
   signal?.throwIfAborted()
   if (code === 0) return stdout
   const reason = stderr.trim().split('\n').slice(-errorLines).join('\n')

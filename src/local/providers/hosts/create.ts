@@ -85,8 +85,8 @@ export function defersInotifyCheck({ settings, containers, hosts }: LabState): b
 
 /** Returns the oldest format that can describe the lab. */
 function formatOf({ layout, driver = 'namespaces' }: ProviderOptions): LabState['version'] {
-  if (layout?.settings?.compact) return 4
-  return driver === 'namespaces' ? 2 : 3
+  if (driver !== 'namespaces') return 5
+  return layout?.settings?.compact ? 4 : 2
 }
 
 /** As in kind, the only node of a cluster runs ordinary pods. */

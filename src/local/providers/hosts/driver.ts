@@ -42,7 +42,11 @@ export interface HostDriver {
   moveHosts(names: readonly string[], partition: number | undefined): Promise<void>
   /** Prepares or starts the gateway's inner half. The caller then starts the outer half. */
   startGateway(settings: InnerSettings): Promise<StartingGateway>
-  /** Returns whether the inner half runs, given that the outer half does. */
+  /** Starts an inner half that `startGateway` has left out, because nothing needed it. */
+  completeGateway?(settings: InnerSettings): Promise<void>
+  /** Removes an inner half that is off, so that the next one gets the lab's current ports. */
+  removeGateway?(): Promise<void>
+  /** Returns whether the inner half runs or is not needed, given that the outer half does. */
   hasGateway(): Promise<boolean>
   /** Returns whether the inner half was still running after the outer half had stopped. */
   stopGateway(): Promise<boolean>
@@ -57,6 +61,8 @@ export interface StartingGateway {
 export interface Host extends CommandHost {
   readonly ip: string
   readonly ipv6: string
+  /** Returns the IPv4 address of the running host's Node. If it differs from `ip`, an engine has assigned it, and it can change. */
+  nodeIp?(): Promise<string>
   /** Set while the host is isolated. Hosts with the same number reach each other. */
   readonly partition: number | undefined
   /** The directory of this machine that is /var/lib/containerd on the host, if there is one. */

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import type { DistributionLab } from './distribution.js'
-import { initDocuments } from './kubeadm-config.js'
-import type { LabState } from './lab-state.js'
+import { apiNames, internalApiUrl } from './drivers/containers/internal-api.js'
+import { advertisePatch, initDocuments } from './kubeadm-config.js'
+import { type LabState, planHosts } from './lab-state.js'
+import { directTargets } from './pull-proxy.js'
 import { upstreamDistribution } from './upstream/distribution.js'
 
 describe("the configuration for upstream's kubeadm", () => {
@@ -29,4 +31,34 @@ it('names the addresses of a node only if they include IPv6', () => {
     nodeRegistration: { kubeletExtraArgs: [{ name: 'node-ip', value: 'fd89::11,10.89.0.11' }] },
     localAPIEndpoint: { advertiseAddress: 'fd89::11' },
   })
+})
+
+it("has the cluster's domain, which bypasses a proxy, and the address of the user's kubeconfig", () => {
+  const state = { portBlock: 20_000, settings: { dnsDomain: 'shop.test' } } as LabState
+  const [, cluster] = initDocuments(state, { documents: [] }, { addresses: ['10.89.0.11'] })
+  expect(cluster).toMatchObject({ networking: { dnsDomain: 'shop.test' }, apiServer: { certSANs: ['127.0.0.1'] } })
+  expect(directTargets(state)).toContain('.shop.test')
+})
+
+it('uses only valid names with a long cluster name', () => {
+  const name = 'a'.repeat(49)
+  expect(planHosts([], 'control-plane', 1, name)[0]?.name).toHaveLength(63)
+  expect(() => planHosts([], 'control-plane', 2, name)).toThrow('longer than 63 characters')
+  const state = { name, hosts: [], containers: { kindNames: true, id: 'c0ffee' } } as unknown as LabState
+  expect(apiNames(state)).toEqual(['quorate-c0ffee', 'localhost', '127.0.0.1'])
+  expect(internalApiUrl(state)).toBe('https://quorate-c0ffee:6443')
+})
+
+it("announces the address that an engine has assigned, and keeps the lab's for etcd", () => {
+  const state = { portBlock: 20_000 } as LabState
+  const node = { addresses: ['198.19.0.11', 'fd89::11'], assignedIp: '172.18.0.2', isContainer: true }
+  expect(initDocuments(state, { documents: [] }, node)[0]).toMatchObject({
+    nodeRegistration: { kubeletExtraArgs: [{ name: 'node-ip', value: '172.18.0.2,fd89::11' }] },
+    localAPIEndpoint: { advertiseAddress: '198.19.0.11' },
+    patches: { directory: '/root/kubeadm-patches' },
+  })
+  expect(advertisePatch(state, node)).toContain('--advertise-address=172.18.0.2')
+  expect(advertisePatch(state, { ...node, addresses: node.addresses.toReversed() })).toBeUndefined()
+  const components = { 'kube-apiserver': { args: [{ name: 'advertise-address', value: '192.0.2.1' }] } }
+  expect(advertisePatch({ ...state, settings: { components } }, node)).toBeUndefined()
 })

@@ -1,4 +1,5 @@
 /** The kubeadm configuration with which a lab's hosts run `init` and `join`. */
+import { posix } from 'node:path'
 import { ipFamilyOf } from '../../../api/ip-families.js'
 import type { JsonValue } from '../../../api/object.js'
 import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
@@ -16,6 +17,8 @@ export interface LabNode {
   readonly settings?: NodeSettings | undefined
   /** The node's addresses, with the primary one first. */
   readonly addresses: readonly string[]
+  /** The IPv4 address that the Node and its API server announce instead, if an engine has assigned one. */
+  readonly assignedIp?: string | undefined
   /** A container can join other networks, which can take its default route. */
   readonly isContainer?: boolean
 }
@@ -25,13 +28,15 @@ export interface KubeadmSettings {
   readonly componentArgs?: ComponentArgs
   /** Additional fields of the ClusterConfiguration. */
   readonly clusterFields?: object
+  /** Additional addresses of the API servers. */
+  readonly certSans?: readonly string[]
   readonly documents: readonly object[]
 }
 
 /** Returns the documents for `init`. `base` is the ClusterConfiguration that points to an external etcd. */
 export function initDocuments(
   state: LabState,
-  { componentArgs = {}, clusterFields, documents }: KubeadmSettings,
+  { componentArgs = {}, clusterFields, certSans = [], documents }: KubeadmSettings,
   node: LabNode,
   base: JsonValue = {},
 ): object[] {
@@ -45,14 +50,20 @@ export function initDocuments(
     apiVersion: kubeadmApi,
     kind: 'ClusterConfiguration',
     ...clusterFields,
-    networking: labSubnets(settings),
-    apiServer: { ...section('kube-apiserver'), certSANs: certSansOf(state) },
+    networking: { ...labSubnets(settings), dnsDomain: settings?.dnsDomain },
+    apiServer: { ...section('kube-apiserver'), certSANs: certSansOf(state, certSans) },
     controllerManager: section('kube-controller-manager'),
     scheduler: section('kube-scheduler'),
     ...(settings?.noKubeProxy ? { proxy: { disabled: true } } : {}),
   }
   return [
-    { apiVersion: kubeadmApi, kind: 'InitConfiguration', nodeRegistration: nodeRegistration(node), localAPIEndpoint: apiEndpoint(node) },
+    {
+      apiVersion: kubeadmApi,
+      kind: 'InitConfiguration',
+      nodeRegistration: nodeRegistration(node),
+      localAPIEndpoint: apiEndpoint(node),
+      ...patchesField(state, node),
+    },
     { ...(base as object), ...cluster },
     merged(state.containers ? withoutDiskEviction : kubeletConfiguration, settings?.kubelet ?? {}),
     ...documents,
@@ -60,20 +71,36 @@ export function initDocuments(
 }
 
 /** Returns the additional names of the API servers. Scripts for kind copy a kubeconfig's server and CA without its tls-server-name. */
-function certSansOf(state: LabState): readonly string[] | undefined {
-  const given = state.settings?.certSans
-  return state.containers ? [...new Set([...(given ?? []), ...apiNames(state)])] : given
+function certSansOf(state: LabState, additional: readonly string[]): readonly string[] {
+  return [...new Set([...(state.settings?.certSans ?? []), ...(state.containers ? apiNames(state) : ['127.0.0.1']), ...additional])]
 }
 
 /** A kubelet finds the IPv4 address of the default route, and needs --node-ip for any other. */
-export function nodeRegistration({ settings, addresses, isContainer }: LabNode): object {
-  const nodeIp = isContainer || addresses.some(isIpv6) ? [{ name: 'node-ip', value: addresses.join(',') }] : []
+export function nodeRegistration({ settings, addresses, assignedIp, isContainer }: LabNode): object {
+  const value = addresses.map((address) => (isIpv6(address) ? address : (assignedIp ?? address))).join(',')
+  const nodeIp = isContainer || addresses.some(isIpv6) ? [{ name: 'node-ip', value }] : []
   return { kubeletExtraArgs: [...nodeIp, ...kubeletArgsOf(settings)], taints: settings?.taints }
 }
 
 /** The API server must advertise an address of the primary family. The default is the IPv4 address of the default route. */
 export function apiEndpoint({ addresses: [primary = ''], isContainer }: LabNode): object | undefined {
   return isContainer || isIpv6(primary) ? { advertiseAddress: primary } : undefined
+}
+
+export const patchFile = '/root/kubeadm-patches/kube-apiserver+json.json'
+
+/**
+ * Returns the content of `patchFile`, if a control plane node needs it. kubeadm gives etcd and the API server the same address. etcd's must
+ * never change, whereas other clusters and containers reach the `kubernetes` Service's endpoint only at the assigned one.
+ */
+export function advertisePatch({ settings }: LabState, { addresses: [primary = ''], assignedIp }: LabNode): string | undefined {
+  const isChosen = settings?.components?.['kube-apiserver']?.args?.some(({ name }) => name === 'advertise-address')
+  if (assignedIp === undefined || isIpv6(primary) || isChosen) return undefined
+  return JSON.stringify([{ op: 'add', path: '/spec/containers/0/command/-', value: `--advertise-address=${assignedIp}` }])
+}
+
+export function patchesField(state: LabState, node: LabNode): object {
+  return advertisePatch(state, node) ? { patches: { directory: posix.dirname(patchFile) } } : {}
 }
 
 const isIpv6 = (address: string): boolean => ipFamilyOf(address) === 'IPv6'

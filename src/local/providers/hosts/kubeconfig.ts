@@ -49,7 +49,7 @@ function outerKubeconfig({ state }: Lab, content: string): string | undefined {
   return writeYaml({
     apiVersion: 'v1',
     kind: 'Config',
-    // Every API server certificate has the name "kubernetes", but not the address 127.0.0.1.
+    // Every API server certificate has the name "kubernetes". One from the user's own `init` lacks the address 127.0.0.1.
     clusters: [{ name, cluster: { server: apiUrl(state), 'tls-server-name': 'kubernetes', 'certificate-authority-data': ca } }],
     users: [{ name, user: { 'client-certificate-data': certificate, 'client-key-data': key } }],
     contexts: [{ name, context: { cluster: name, user: name } }],

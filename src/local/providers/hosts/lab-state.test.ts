@@ -10,6 +10,7 @@ import { thisPlatform } from '../../home/platform.js'
 import { listClusters } from '../../list.js'
 import { openProcessCluster } from '../processes/process-cluster.js'
 import { virtualIpOf } from './addresses.js'
+import { isApiOnNode } from './drivers/containers/internal-api.js'
 import { driverOf, fabricDirectory, isLab, ownerFile, planHosts, readLabState } from './lab-state.js'
 import { Lab, openLab } from './lab.js'
 import { parseLabTarget } from './targets.js'
@@ -72,6 +73,12 @@ it('opens a cluster.json of format 4, and never takes its containers for namespa
   expect(() => readLabState(paths, 'lab')).toThrow(withCode('StateDamaged'))
 })
 
+it('opens a cluster.json of format 5, whose node publishes the API', () => {
+  save(readFileSync(join(import.meta.dirname, 'testdata/cluster-format-5.json'), 'utf8'))
+  const lab = openLab(context, 'lab')
+  expect([lab.host('cp-1').ip, virtualIpOf(lab.state), isApiOnNode(lab.state)]).toEqual(['198.19.30.11', '198.19.30.5', true])
+})
+
 it('points commands that cannot act on a lab to quorate ssh', () => {
   save(fixture)
   expect(() => openProcessCluster(context, 'lab')).toThrow(
@@ -84,7 +91,8 @@ it.each([
   ['{"version": 2, "runtime": "hosts"}', 'StateDamaged'],
   ['{"version": 3, "runtime": "hosts", "hosts": []}', 'StateDamaged'],
   ['{"version": 4, "runtime": "hosts", "hosts": [], "containers": {}}', 'StateDamaged'],
-  ['{"version": 5}', 'StateTooNew'],
+  ['{"version": 5, "runtime": "hosts", "hosts": []}', 'StateDamaged'],
+  ['{"version": 6}', 'StateTooNew'],
 ])('recognizes a lab whose state file is %s', (text, code) => {
   const paths = save(text)
   makeDirectory(fabricDirectory(paths))

@@ -1,6 +1,7 @@
 /** The cluster.json of a lab, which is a cluster of `quorate up --runtime hosts`. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { isLabelValue } from '../../../api/validation/names.js'
 import { assert, QuorateError } from '../../../base/errors.js'
 import type { DriverKind } from '../../config/options.js'
 import type { EngineKind } from '../../engine/engine.js'
@@ -13,9 +14,10 @@ import type { Architecture } from '../../upstream/target.js'
 export interface LabState extends CommonState {
   /**
    * Format 3 is format 2 with `containers`. A release that ignored the field would start empty hosts in namespaces. Format 4 is either of
-   * them with `settings.compact`, whose nodes an earlier release cannot run.
+   * them with `settings.compact`, whose nodes an earlier release cannot run. Format 5 has `containers` whose subnet may be outside the
+   * engine's network, and whose API may have no gateway.
    */
-  readonly version: 2 | 3 | 4
+  readonly version: 2 | 3 | 4 | 5
   readonly runtime: 'hosts'
   readonly store: 'stacked' | 'external'
   /** Whether the hosts have no outbound network access. */
@@ -48,12 +50,14 @@ export interface ContainerSettings extends EngineOwner {
   readonly image: string
   /** The value of --node-image. */
   readonly prebuiltImage?: string | undefined
-  /** The lab's /24. */
+  /** The lab's /24, in which its containers' addresses never change. */
   readonly subnet: string
   /** Whether the nodes, containers and network have the names that kind gives them. */
   readonly kindNames?: true | undefined
-  /** Whether another program created the network. */
-  readonly isForeignNetwork?: true
+  /** The port on 127.0.0.1 that leads straight to the first control plane node. It is `apiPort` until the lab gets a second one. */
+  readonly nodeApiPort?: number
+  /** Set if that port is on another machine's loopback, so that the gateway serves it on this one. */
+  readonly isApiRelayed?: true | undefined
   /** The Linux capabilities that the engine cannot grant. */
   readonly missingCapabilities: readonly string[]
   /** Set once the lab has started on a machine that has an HTTPS proxy. */
@@ -106,10 +110,17 @@ export function planHosts(existing: readonly LabHost[], role: HostRole, count: n
       remedy: 'Specify fewer nodes. For many workers, create a simulated cluster.',
     })
   }
-  return Array.from({ length: max }, (_, at) => at + 1)
+  const hosts = Array.from({ length: max }, (_, at) => at + 1)
     .filter((index) => !used.has(index))
     .slice(0, count)
     .map((index) => ({ name: kindCluster ? `${kindCluster}-${role}${index > 1 ? index : ''}` : `${prefix}-${index}`, role, index }))
+  // A node's name is also the value of its label kubernetes.io/hostname.
+  const tooLong = hosts.find(({ name }) => !isLabelValue(name))
+  if (tooLong)
+    throw new QuorateError('BadUsage', `the node name ${tooLong.name} is longer than 63 characters`, {
+      remedy: 'Use a shorter cluster name.',
+    })
+  return hosts
 }
 
 export function withRole(hosts: readonly LabHost[], ...wanted: readonly HostRole[]): LabHost[] {
@@ -137,7 +148,7 @@ export function isLab(paths: ClusterPaths): boolean {
 
 /** A lab that has lost its `containers` must not pass for one in namespaces. */
 function hasDriver({ version, containers }: Partial<LabState>, paths: ClusterPaths): boolean {
-  const hasEngine = version === 3 || containers !== undefined || existsSync(ownerFile(paths))
+  const hasEngine = version === 3 || version === 5 || containers !== undefined || existsSync(ownerFile(paths))
   return !hasEngine || Boolean(containers?.id)
 }
 
@@ -147,7 +158,7 @@ export function readLabState(paths: ClusterPaths, name: string): LabState {
   const state = parseState(paths, remedy) as Partial<LabState> | null | undefined
   if (hasLabFormat(state) && Array.isArray(state?.hosts) && hasDriver(state, paths)) return state as LabState
   const version: unknown = state?.version
-  if (typeof version === 'number' && version > 4)
+  if (typeof version === 'number' && version > 5)
     throw new QuorateError('StateTooNew', `${paths.state} has format version ${version}: upgrade Quorate to use the cluster`, {
       remedy: 'A newer release of Quorate wrote the file. The cluster has not been changed.',
     })

@@ -40,6 +40,11 @@ export async function ensureGateway(lab: Lab): Promise<boolean> {
   return true
 }
 
+/** Starts the part of a running gateway that waits for its first use. */
+export async function completeGateway(lab: Lab): Promise<void> {
+  await lab.driver.completeGateway?.(innerSettings(lab.state))
+}
+
 /** Returns whether the gateway was running. */
 export async function stopNetwork(lab: Lab): Promise<boolean> {
   const wasRunning = await stopGateway(lab)

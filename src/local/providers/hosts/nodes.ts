@@ -9,6 +9,7 @@ import { type LocalContext, withClusterLock } from '../../context.js'
 import { AdditionRecord } from '../../home/addition-record.js'
 import { clusterPaths } from '../../home/paths.js'
 import { checkInotify } from '../../linux/inotify-needs.js'
+import { moveApiToGateway } from './api-move.js'
 import { bootHosts } from './boot.js'
 import { bootstrap, runInstaller, runQuorate, workingControlPlane } from './bootstrap.js'
 import { installServices } from './control-plane-services/install.js'
@@ -41,6 +42,7 @@ async function addHosts(context: LocalContext, name: string, addition: NodeAddit
     if (resumed) progress.done('Continuing an interrupted `node add`')
     const nodes = (resumed ?? (await saveHosts(lab, addition, record))).map((host) => lab.host(host))
     for (const host of lab.hosts()) await host.setPeers(lab.hosts())
+    await moveApiToGateway(lab, progress)
     await bootHosts(lab, nodes)
     progress.done(`Started hosts: ${nodes.map((host) => host.name).join(', ')}`)
     if (lab.state.init) {

@@ -9,7 +9,7 @@ import { killHostedComponent } from './compact-node.js'
 import { newestContainer, withRuntime } from './containers.js'
 import { assertNoneFenced } from './fenced.js'
 import { type Lab, openLab } from './lab.js'
-import { startNetwork, stopGateway } from './network.js'
+import { completeGateway, startNetwork, stopGateway } from './network.js'
 import { rejoinPending } from './recover.js'
 import { type LabTarget, parseLabTarget } from './targets.js'
 
@@ -55,7 +55,9 @@ export const startTarget: TargetAction = onTarget(async (lab, target, text) => {
   const notes: string[] = []
   if (target.kind === 'service') await systemctl(lab, target, 'start')
   else if (target.kind === 'gateway') {
-    if (!(await startNetwork(lab))) return `${text} is already running.`
+    const hasStarted = await startNetwork(lab)
+    await completeGateway(lab)
+    if (!hasStarted) return `${text} is already running.`
   } else {
     const host = lab.host(target.node)
     const power = await host.power()

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { LabState } from './lab-state.js'
-import { directTargets, proxyEnvironment, proxyScript, recordProxy } from './pull-proxy.js'
+import { directTargets, engineProxyFunction, proxyEnvironment, proxyScript, recordProxy } from './pull-proxy.js'
 
 it("gives hosts in containers the machine's exceptions, and bypasses a proxy that is no longer set", () => {
   const lab = {
@@ -43,5 +43,22 @@ describe.skipIf(process.platform === 'win32')("containerd's variables", () => {
   it('are not set if the lab has no proxy, or a drop-in names another', () => {
     expect(variables(undefined)).toBe('')
     expect(variables('http://gateway', { HTTPS_PROXY: 'http://mine' })).toBe('')
+  })
+})
+
+describe.skipIf(process.platform !== 'linux')('the proxy that the engine gives a container (needs Linux)', () => {
+  it.each([
+    [{ HTTPS_PROXY: 'http://proxy:3128', NO_PROXY: '*.corp.example, registry' }, 'http://proxy:3128 .svc,*.corp.example,registry'],
+    [{ https_proxy: "http://me:it's$(secret)@proxy", no_proxy: "a'b" }, 'http://me:it%27s$(secret)@proxy .svc,ab'],
+    [{ HTTPS_PROXY: 'http://localhost.corp.example' }, 'http://localhost.corp.example .svc,'],
+    [{ HTTPS_PROXY: 'http://me:secret@127.0.0.1:7890/' }, 'none'],
+    [{ HTTPS_PROXY: '[::1]:7890' }, 'none'],
+    [{}, 'none'],
+  ])('reads %j', (env, expected) => {
+    const script = `${engineProxyFunction}
+      if file=$(engine_proxy .svc); then eval "$file"; printf '%s %s' "$HTTPS_PROXY" "$NO_PROXY"; else printf none; fi`
+    expect(execFileSync('bash', ['-euc', script], { env: { PATH: process.env.PATH, ...env }, encoding: 'utf8', stdio: 'pipe' })).toBe(
+      expected,
+    )
   })
 })

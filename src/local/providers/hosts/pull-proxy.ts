@@ -27,7 +27,7 @@ export function recordProxy(lab: Pick<StoredLab, 'state' | 'save'>, env: NodeJS.
 /** Returns the NO_PROXY entries of a lab. Hosts in namespaces may have no other outbound access, so the gateway applies the user's. */
 export function directTargets({ settings, containers }: Pick<LabState, 'settings' | 'containers'>): string[] {
   const { podSubnet, serviceSubnet } = labSubnets(settings)
-  return [podSubnet, serviceSubnet, containers?.noProxy ?? '']
+  return [podSubnet, serviceSubnet, settings?.dnsDomain ? `.${settings.dnsDomain}` : '', containers?.noProxy ?? '']
     .flatMap((list) => list.split(','))
     .map((entry) => entry.trim())
     .filter((entry) => noProxyEntry.test(entry))
@@ -40,8 +40,12 @@ export function proxyEnvironment(proxy: string | undefined, subnet = '10.89.0.0/
     throw new QuorateError('BadUsage', 'cannot use HTTPS_PROXY: it contains a space, a quote or a character that is not printable ASCII', {
       remedy: 'Percent-encode these characters in the URL.',
     })
-  const direct = ['localhost', '127.0.0.0/8', '::1', '.svc', '.cluster.local', subnet, ...noProxy]
-  return `HTTPS_PROXY='${proxy}'\nNO_PROXY=${direct.join(',')}\n`
+  return `HTTPS_PROXY='${proxy}'\nNO_PROXY=${directList(subnet, noProxy)}\n`
+}
+
+/** Returns the value of NO_PROXY on a host. */
+export function directList(subnet: string, noProxy: readonly string[]): string {
+  return ['localhost', '127.0.0.0/8', '::1', '.svc', '.cluster.local', subnet, ...noProxy].join(',')
 }
 
 /**
@@ -62,3 +66,26 @@ export const proxyScriptFile: ImageFile = scriptFile(scriptPath.slice(1), proxyS
 export const proxyUnitSettings = `RuntimeDirectory=${runtimeDirectory}
 ExecStartPre=-${scriptPath} ${proxyFile} /etc/hosts /run/${runtimeDirectory}/environment
 EnvironmentFile=-/run/${runtimeDirectory}/environment`
+
+/**
+ * A Bash function that prints a proxy file from the variables that the engine has given the container, as Docker does with the proxies in
+ * its config.json. It takes the lab's own exceptions.
+ */
+export const engineProxyFunction = `engine_proxy() {
+  local proxy=\${HTTPS_PROXY:-\${https_proxy:-}} exceptions=\${NO_PROXY:-\${no_proxy:-}} loopback='(^|[/@])(localhost|127[.0-9]+|\\[::1])(:[0-9]+)?/?$'
+  [ -n "$proxy" ] || return 1
+  if [[ $proxy =~ $loopback ]]; then
+    echo "Not using the engine's HTTPS_PROXY, because a container cannot reach a loopback address." >&2
+    return 1
+  fi
+  printf "HTTPS_PROXY='%s'\\nNO_PROXY='%s'\\n" "\${proxy//\\'/%27}" "$1,\${exceptions//[\\' ]/}"
+}`
+
+const engineProxyFile = '/run/quorate-lab-proxy'
+
+/** A part of a container's boot script, with the exceptions in $DIRECT. The gateway's proxy comes first, and the script then does nothing. */
+export const engineProxyScript = String.raw`${engineProxyFunction}
+if (umask 077; engine_proxy "$DIRECT" > ${engineProxyFile}); then
+  printf '[Service]\nExecStartPre=-${scriptPath} ${engineProxyFile} /etc/hosts /run/${runtimeDirectory}/environment\n' \
+    > /run/systemd/system/containerd.service.d/quorate-lab-proxy.conf
+fi`

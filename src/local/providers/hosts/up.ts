@@ -17,6 +17,7 @@ import { bootstrap } from './bootstrap.js'
 import { installServices } from './control-plane-services/install.js'
 import { createLab, defersInotifyCheck } from './create.js'
 import { withPower } from './driver.js'
+import { isApiOnNode } from './drivers/containers/internal-api.js'
 import { checkMachine } from './drivers/namespaces/driver.js'
 import { updateEtcdProbes } from './etcd-commands.js'
 import { assertNoneFenced } from './fenced.js'
@@ -118,9 +119,12 @@ async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport
   await ensureNetwork(lab)
   // New compact nodes pull no images. Their gateway starts during `init`, which keeps only one CPU busy.
   const defersGateway = lab.isNew && lab.state.settings?.compact === true
-  const startedGateway = defersGateway || (await ensureGateway(lab))
+  // The gateway finds out whether a node's port reaches this machine, so that node must be running.
+  const followsHosts = !defersGateway && isApiOnNode(lab.state)
+  let startedGateway = defersGateway || (!followsHosts && (await ensureGateway(lab)))
   const booted = (await withPower(lab.hosts(), 'off')).map((host) => host.name)
   await bootHosts(lab, lab.hosts())
+  if (followsHosts) startedGateway = await ensureGateway(lab)
   progress.done(booted.length === 0 ? 'All hosts are already running' : `Started hosts: ${booted.join(', ')}`)
   for (const host of lab.hosts()) for (const warning of await mountWarnings(lab, host)) progress.done(`Warning: ${warning}`)
   signal.throwIfAborted()

@@ -16,7 +16,7 @@ import {
   loadBalancerPort,
 } from '../../home/port-allotment.js'
 import { certificateFiles } from './certificates/certificate-files.js'
-import { refreshMergedContexts } from './certificates/merged-contexts.js'
+import { refreshMergedContexts } from '../../api/merged-contexts.js'
 import { canMovePorts, portsOf } from './launch.js'
 import type { ProcessCluster } from './process-cluster.js'
 import { processNames } from './process-specs.js'

@@ -10,10 +10,10 @@ const forwardingTimeoutMs = 10_000
 const inContainerTimeoutMs = 500
 const pollMs = 100
 
-/** Throws QuorateError if another program has taken the API's port while the gateway was stopped. */
-export async function checkApiPort({ state, context }: StoredLab): Promise<void> {
-  if (!(await becomesFree(() => isPortFree(state.apiPort), context.clock)))
-    throw portInUse(state.apiPort, 'the API', "Stop the process that listens on the port. The cluster's data is intact.")
+/** Throws QuorateError if another program has taken the API's port while its container was stopped. */
+export async function checkApiPort({ state, context }: StoredLab, port = state.apiPort): Promise<void> {
+  if (!(await becomesFree(() => isPortFree(port), context.clock)))
+    throw portInUse(port, 'the API', "Stop the process that listens on the port. The cluster's data is intact.")
 }
 
 /** Explains an engine's failure to start the gateway, if it names the cluster's `apiServerAddress`. */

@@ -42,6 +42,8 @@ export interface ContainerLink {
   readonly outboundCommand: readonly string[]
   /** Set if the engine publishes the API on another machine's loopback. */
   readonly api?: ApiRelay | undefined
+  /** Set if the container does not exist yet. It has the command that starts it, and that command's QUORATE_HOME. */
+  readonly start?: { readonly command: readonly string[]; readonly home: string } | undefined
 }
 
 export interface ApiRelay {

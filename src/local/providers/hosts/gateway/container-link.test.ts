@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,7 +10,7 @@ import { freePort } from '../../../../base/testdata/free-ports.js'
 import { thisPlatform } from '../../../home/platform.js'
 import { serveConnections } from '../../../relay.js'
 import { type ContainerLink, sockets } from './config.js'
-import { linkToContainer } from './container-link.js'
+import { containerStarter, linkToContainer } from './container-link.js'
 import { demultiplex } from './multiplex.js'
 
 it("relays the API's port through the engine's command, which a readiness check does not start", async () => {
@@ -46,4 +46,16 @@ it("relays the API's port through the engine's command, which a readiness check 
 
   expect(String(await once(connect(api.port, '127.0.0.1'), 'data'))).toContain('CONNECT 192.0.2.2:6443')
   expect(commands).toBe(1)
+})
+
+it("starts the gateway's container once, and tries again after a failure", async () => {
+  const home = mkdtempSync(join(tmpdir(), 'quorate-gateway-'))
+  onTestFinished(() => rmSync(home, { recursive: true }))
+  const file = join(home, 'runs')
+  const failingOnce = `fs.appendFileSync(path.join(process.env.QUORATE_HOME, 'runs'), 'x'); process.exit(Number(fs.statSync(process.argv[1]).size === 1))`
+  const start = containerStarter({ command: [process.execPath, '--eval', failingOnce, file], home }, { logger: silentLogger })
+
+  for (const _ of [1, 2, 3]) await Promise.all([start(), start()])
+
+  expect(readFileSync(file, 'utf8')).toBe('xx')
 })

@@ -1,6 +1,8 @@
 /** Connects the gateway's outer half to its container through `exec`, which needs neither a route nor an open port. */
 import type { Duplex } from 'node:stream'
 import type { ComponentDeps } from '../../../../base/component.js'
+import { messageOf } from '../../../../base/errors.js'
+import { runProgram } from '../../../../base/node/run-program.js'
 import { commandStream } from '../../../engine/command-stream.js'
 import { connectThrough } from '../../../linux/container-host/tunnel.js'
 import { join, type Relay, serveConnections } from '../../../relay.js'
@@ -44,6 +46,24 @@ export async function linkToContainer(
       inbound.close()
       transport?.destroy()
     },
+  }
+}
+
+/** Returns a function that starts the gateway's container once. After a failure, which it only logs, the next call tries again. */
+export function containerStarter(
+  { command: [program = '', ...args], home }: NonNullable<ContainerLink['start']>,
+  { logger }: Pick<ComponentDeps, 'logger'>,
+): () => Promise<void> {
+  let starting: Promise<void> | undefined
+  return () => {
+    starting ??= runProgram(program, args, { env: { ...process.env, QUORATE_HOME: home }, windowsHide: true }).then(
+      () => logger.info("Started the gateway's container for a Service"),
+      (error: unknown) => {
+        starting = undefined
+        logger.warn("Failed to start the gateway's container", { error: messageOf(error) })
+      },
+    )
+    return starting
   }
 }
 

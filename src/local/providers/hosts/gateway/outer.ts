@@ -8,7 +8,7 @@ import { serveHttpsProxy } from '../../../linux/container-host/https-proxy.js'
 import { type Relay, relay } from '../../../relay.js'
 import { startServiceAccess } from '../../../services/service-access.js'
 import { type OuterGatewayConfig, sockets } from './config.js'
-import { linkToContainer } from './container-link.js'
+import { containerStarter, linkToContainer } from './container-link.js'
 import { linkToNamespace } from './namespace-link.js'
 
 export function startOuterGateway(config: OuterGatewayConfig, deps: ComponentDeps, write: LossyWrite): RunningComponent {
@@ -21,7 +21,8 @@ export function startOuterGateway(config: OuterGatewayConfig, deps: ComponentDep
     const relays: Relay[] = []
     if (proxy) relays.push(await serveHttpsProxy({ socket: addressOf(sockets.proxy), settings: proxy, clock, logger }))
     for (const { socket, target } of registries) relays.push(await relay({ path: addressOf(socket) }, target))
-    const services = await startServiceAccess({ ...config.services, tunnel: addressOf(sockets.tunnel) }, deps)
+    const openTunnel = link.kind === 'container' && link.start ? containerStarter(link.start, deps) : undefined
+    const services = await startServiceAccess({ ...config.services, tunnel: addressOf(sockets.tunnel) }, deps, openTunnel)
     const outbound = [...(proxy ? [sockets.proxy] : []), ...registries.map(({ socket }) => socket)]
     if (link.kind === 'namespace') relays.push(await linkToNamespace(link, logger, write, fail))
     else relays.push(await linkToContainer(link, deps, outbound, addressOf))

@@ -21,7 +21,9 @@ const pollMs = 500
 export async function withInitialAddress<T>(lab: DistributionLab, host: Host, init: () => Promise<T>, signal: AbortSignal): Promise<T> {
   const virtualIp = virtualIpOf(lab.state)
   const address = `${virtualIp}/32`
-  await host.must(['sh', '-ec', `${findInterface}; ip address replace "$1" dev "$interface"`, 'sh', address], { env: { IP: host.ip } })
+  await host.must(['sh', '-ec', `${findInterface('IP')}; ip address replace "$1" dev "$interface"`, 'sh', address], {
+    env: { IP: host.ip },
+  })
   const result = await init()
   const objects = endpointObjects({ virtualIP: virtualIp }).map((object) => writeYaml(object))
   await host.must(['kubectl', '--kubeconfig=/etc/kubernetes/admin.conf', 'apply', '--filename=-'], { stdin: objects.join('---\n'), signal })

@@ -14,7 +14,7 @@ import { fieldValues, replaceField } from '../../../api/kubeconfig-fields.js'
 import type { LocalContext } from '../../../context.js'
 import type { ProcessCluster } from '../process-cluster.js'
 import { adminUser, certificateFiles, certificatesIn, parseCertificate, readOrEmpty, type StoredCertificate } from './certificate-files.js'
-import { refreshMergedContexts } from './merged-contexts.js'
+import { refreshMergedContexts } from '../../../api/merged-contexts.js'
 
 /**
  * Gives the administrator an RSA key, in the merged kubeconfigs too, and returns a warning for each one that cannot be updated. A new

@@ -13,7 +13,7 @@ import { commandOn, type LocalContext } from '../../../context.js'
 import { stopProcesses } from '../down.js'
 import type { ProcessCluster } from '../process-cluster.js'
 import { adminUser, type CertificateFile, certificateFiles, certificatesIn, parseCertificate, readOrEmpty } from './certificate-files.js'
-import { refreshMergedContexts } from './merged-contexts.js'
+import { refreshMergedContexts } from '../../../api/merged-contexts.js'
 
 const renewWithinDays = 30
 const warnOfCaWithinDays = 90

@@ -6,31 +6,31 @@ import type { ImageFile } from '../../../../images/tar.js'
 import { shareClaimsScript } from '../../../../linux/mounted-claims.js'
 import { cgroupV1Arguments, maskUnits } from '../../../../linux/namespaces/boot-script.js'
 import type { Addresses } from '../../../../linux/namespaces/fabric.js'
-import { addressesEndingIn, findInterface, gatewayAddresses, hostAddresses } from '../../addresses.js'
-import type { LabHost, LabState } from '../../lab-state.js'
+import { addressesEndingIn, gatewayAddresses, hostAddresses } from '../../addresses.js'
+import { containerSettings, type LabHost, type LabState } from '../../lab-state.js'
+import { directList, directTargets, engineProxyScript } from '../../pull-proxy.js'
 import { borrowed } from '../../software/programs.js'
+import { addressesScript, followAddressScript } from './address-scripts.js'
 import { nameRelayScript } from './name-relay.js'
 import { loadRules } from './partitions.js'
 import { copyCommand, installedMarker, labDirectory } from './root-copy.js'
+import { isInternal } from './subnet-choice.js'
+
+/** The properties of the engine's network that a boot depends on. */
+export interface NetworkFacts {
+  /** The network's IPv4 subnet. */
+  readonly range: string
+  /** The engine's own IPv4 address in the network, if it reports one. */
+  readonly router: string | undefined
+  /** Whether the lab's subnet is a part of the network. */
+  readonly hasLabSubnet: boolean
+}
 
 export const bootFile = `${labDirectory}/boot.sh`
 export const partitionFile = `${labDirectory}/partition.nft`
 /** An archive that a host unpacks at its first boot. Files that the engine copies in would count as the image's, and never be saved. */
 export const firstFilesArchive = `${labDirectory}/first-files.tar`
 export const gatewayFile = `${labDirectory}/gateway.json`
-
-/** If the engine has assigned another address, the lab's goes in front of it, so that programs choose the lab's. */
-const addresses = `${findInterface}
-if [ -z "$(ip -4 -oneline address show to "$IP")" ]; then
-  read -r _ _ assigned _ <<< "$(ip -4 -brief address show dev "$interface")"
-  route=$(ip -4 route show default)
-  ip address delete "$assigned" dev "$interface"
-  ip address add "$IP/\${assigned#*/}" dev "$interface"
-  ip address add "$assigned" dev "$interface"
-  ip route replace $route
-fi
-ip link set "$interface" address "$MAC"
-if [ -n "$IPV6" ]; then ip address replace "$IPV6/64" dev "$interface" nodad; fi`
 
 /** The rest of /proc/sys belongs to the engine's machine, and stays read-only. */
 const kernel = `mount --bind /proc/sys/net /proc/sys/net
@@ -41,9 +41,11 @@ if [ -e /proc/swaps ]; then
   head -n 1 /proc/swaps > /run/swaps
   mount --bind -o ro /run/swaps /proc/swaps
 fi
-mkdir -p /dev/net
+mkdir -p /dev/net /lib/modules /run/systemd/journald.conf.d
 device() { [ -e "/dev/$2" ] || mknod -m "$1" "/dev/$2" "$3" "$4" "$5"; }
-device 666 fuse c 10 229; device 666 net/tun c 10 200; device 660 loop-control c 10 237
+device 666 fuse c 10 229; device 666 net/tun c 10 200; device 660 loop-control c 10 237; device 644 kmsg c 1 11
+# The kernel's log is that of the engine's machine.
+printf '[Journal]\\nReadKMsg=no\\n' > /run/systemd/journald.conf.d/quorate-lab.conf
 for each in {0..15}; do device 660 "loop$each" b 7 "$each"; done
 # Services need br_netfilter, which recent engines do not load. The kernel loads it when a rule first uses this match.
 [ -d /proc/sys/net/bridge ] || unshare --net iptables --append FORWARD --match physdev --physdev-is-bridged || true`
@@ -72,7 +74,8 @@ fi`
 /** The engine rewrites these files at each start. Its DNS server has a loopback address, which pods cannot use, so the gateway relays. */
 const engineFiles = ['/etc/hosts', '/etc/hostname', '/etc/resolv.conf']
 
-const files = String.raw`for file in $ENGINE_FILES; do umount "$file" || true; done
+const files = String.raw`[ -n "$HAS_OWN_SEARCH" ] || SEARCH=$(sed -n 's/^search *//p' /etc/resolv.conf || true)
+for file in $ENGINE_FILES; do umount "$file" || true; done
 [ -e ${installedMarker} ] || ${copyCommand} restore
 if [ ! -e ${installedMarker} ]; then
   if ! mountpoint -q /etc/machine-id; then
@@ -83,7 +86,7 @@ if [ ! -e ${installedMarker} ]; then
     case $file in
       /etc/hostname) echo "$HOSTNAME" ;;
       /etc/hosts) printf '127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n%s' "$PEERS" ;;
-      /etc/resolv.conf) echo "nameserver $GATEWAY" ;;
+      /etc/resolv.conf) echo "nameserver $GATEWAY"; [ -z "$SEARCH" ] || echo "search $SEARCH" ;;
     esac > "$file"
     chmod 644 "$file"
   done
@@ -127,14 +130,16 @@ fi
 ${files}
 ${unitOrder}
 ${shareClaimsScript}
-${addresses}
+${addressesScript}
+${followAddressScript}
 ${routes}
+[ -n "$OFFLINE" ] || { ${engineProxyScript}; }
 wait $masking
 mount --make-rshared /
 exec env -i container=quorate PATH="$PATH" SYSTEMD_COLORS=0 /lib/systemd/systemd --unit=multi-user.target $systemd_arguments`
 
 /** The hosts of an offline lab route through the gateway, which rejects their packets. */
-const gatewayScript = `${addresses}
+const gatewayScript = `${addressesScript}
 if [ -n "$OFFLINE" ]; then
   ip rule add iif "$interface" unreachable
 else
@@ -151,27 +156,40 @@ export function hasIpv6({ settings }: LabState): boolean {
   return familiesOf(settings).includes('IPv6')
 }
 
-/** Returns the script that a host runs at each start. `router` is the engine's address in the lab's network. */
-export function hostBootScript(state: LabState, entry: LabHost, router = ''): ImageFile {
+/** Returns the script that a host runs at each start. */
+export function hostBootScript(state: LabState, entry: LabHost, network: NetworkFacts): ImageFile {
+  const { dnsSearch } = state.settings ?? {}
   const notMounted = engineFiles.filter((file) => !entry.settings?.mounts?.some(({ target }) => target === file))
-  return bootScript(hostScript, state, hostAddresses(state, entry), {
-    ROUTER: router,
+  return bootScript(hostScript, state, network, hostAddresses(state, entry), {
+    ROUTER: network.router ?? '',
+    HAS_OWN_SEARCH: dnsSearch || state.offline ? 'yes' : '',
+    SEARCH: dnsSearch?.join(' ') ?? '',
+    DIRECT: directList(containerSettings(state).subnet, [network.range, ...directTargets({ settings: state.settings })]),
     PEERS: peersText([entry, ...state.hosts].map((host) => ({ name: host.name, ip: hostAddresses(state, host).ip }))),
     ENGINE_FILES: notMounted.join(' '),
     RELAYS_NAMES: !state.offline && notMounted.includes('/etc/resolv.conf') ? 'yes' : '',
   })
 }
 
-export function gatewayBootScript(state: LabState): ImageFile {
+export function gatewayBootScript(state: LabState, network: NetworkFacts): ImageFile {
   // The image of another lab may be older than the gateway's own bundle.
   const { compact } = state.settings ?? {}
-  return bootScript(gatewayScript, state, gatewayAddresses(state), { COMMAND: compact ? 'lab-gateway' : 'machine' })
+  return bootScript(gatewayScript, state, network, gatewayAddresses(state), { COMMAND: compact ? 'lab-gateway' : 'machine' })
 }
 
-function bootScript(script: string, state: LabState, { ip, ipv6, mac }: Addresses, additional: Record<string, string> = {}): ImageFile {
+function bootScript(
+  script: string,
+  state: LabState,
+  { range, hasLabSubnet }: NetworkFacts,
+  { ip, ipv6, mac }: Addresses,
+  additional: Record<string, string>,
+): ImageFile {
   const gateway = gatewayAddresses(state)
   const variables = Object.entries({
     PATH: systemPath,
+    RANGE: range,
+    HAS_LAB_SUBNET: hasLabSubnet ? 'yes' : '',
+    HAS_LOST_SUBNET: hasLabSubnet || isInternal(containerSettings(state).subnet) ? '' : 'yes',
     IP: ip,
     MAC: mac,
     IPV6: hasIpv6(state) ? ipv6 : '',

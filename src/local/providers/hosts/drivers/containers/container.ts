@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { readIfPresent, writeFileAtomically } from '../../../../../base/node/files.js'
 import { scaled } from '../../../../../base/timeout-scale.js'
 import { type ImageFile, tar } from '../../../../images/tar.js'
-import type { Addresses } from '../../../../linux/namespaces/fabric.js'
 import type { Power, StoredLab } from '../../driver.js'
 import { type ContainerSettings, containerSettings, type LabState } from '../../lab-state.js'
 import { bootFile } from './boot-scripts.js'
@@ -63,8 +62,8 @@ export class Container {
     return (await this.find())?.power ?? 'off'
   }
 
-  async create({ ip }: Addresses, flags: readonly string[]): Promise<void> {
-    const { image, network, subnet, isForeignNetwork } = containerSettings(this.#lab.state)
+  async create(flags: readonly string[]): Promise<void> {
+    const { image, network, subnet } = containerSettings(this.#lab.state)
     const id = await this.#inventory.engine.must([
       'create',
       `--name=${this.name}`,
@@ -74,8 +73,6 @@ export class Container {
       `--network=${network}`,
       // The boot script sets the MAC address, because a new client cannot do so on an old engine. This announces the change.
       '--sysctl=net.ipv4.conf.all.arp_notify=1',
-      // Docker rejects --ip in a network whose subnet it chose itself. The boot script then adds the address.
-      ...(isForeignNetwork ? [] : [`--ip=${ip}`]),
       '--restart=unless-stopped',
       '--pull=never',
       '--tmpfs=/run:exec,mode=755',
@@ -120,14 +117,20 @@ export class Container {
     return (stdout + stderr).trim().slice(-2000) || 'it printed no error'
   }
 
-  /** Returns the command that connects its input and output to a Unix socket in the container. */
+  /** Returns the command that connects its input and output to a Unix socket in the container, which may be created later. */
   socketCommand(path: string): string[] {
-    return [this.#inventory.engine.kind, ...this.execArgs(false), 'socat', 'STDIO', `UNIX-CONNECT:${path}`]
+    return [
+      this.#inventory.engine.kind,
+      ...this.execArgs(false, this.wasCreated ? this.id : this.name),
+      'socat',
+      'STDIO',
+      `UNIX-CONNECT:${path}`,
+    ]
   }
 
   /** Returns the engine's arguments up to the program. The default keys for detaching would take Ctrl+P from a shell. */
-  execArgs(terminal: boolean): string[] {
+  execArgs(terminal: boolean, container = this.id): string[] {
     // Podman looks for these keys even in binary input. Its local client can turn that off.
-    return ['exec', '--interactive', ...(terminal ? ['--tty', '--detach-keys=ctrl-^,ctrl-^'] : ['--detach-keys=']), this.id]
+    return ['exec', '--interactive', ...(terminal ? ['--tty', '--detach-keys=ctrl-^,ctrl-^'] : ['--detach-keys=']), container]
   }
 }

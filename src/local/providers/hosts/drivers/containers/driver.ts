@@ -2,24 +2,25 @@
 import { join } from 'node:path'
 import { QuorateError } from '../../../../../base/errors.js'
 import { pollUntil } from '../../../../../base/poll.js'
+import { registryRelays } from '../../../../config/layout/registries.js'
 import { engineInfo } from '../../../../engine/info.js'
 import { inspectImage } from '../../../../engine/node-image/inspect.js'
 import { nodeImage } from '../../../../engine/node-image/node-image.js'
 import { isListening } from '../../../../home/port-allotment.js'
-import { gatewayAddresses } from '../../addresses.js'
 import { allSettled } from '../../all-settled.js'
-import type { HostDriver, StartingGateway, StoredLab, Work } from '../../driver.js'
+import { type HostDriver, isActive, type StartingGateway, type StoredLab, type Work } from '../../driver.js'
 import { checkApiPort, isApiPublishedHere, withApiAddressAdvice } from '../../gateway/api-port.js'
 import { gatewayProcess, type InnerGatewayConfig, type InnerSettings, sockets } from '../../gateway/config.js'
-import { containerSettings, type LabHost } from '../../lab-state.js'
+import { containerSettings, type LabHost, withRole } from '../../lab-state.js'
 import { recordProxy } from '../../pull-proxy.js'
 import { gatewayBootScript, gatewayFile, untilSocket } from './boot-scripts.js'
 import { Container } from './container.js'
 import { gatewayFlags } from './flags.js'
 import { ContainerHost } from './host.js'
+import { isApiOnNode } from './internal-api.js'
 import { Inventory } from './inventory.js'
 import { checkMemory } from './memory.js'
-import { createNetwork } from './network.js'
+import { LabNetwork } from './network.js'
 import { readPartitions, writePartitions } from './partitions.js'
 import { recordOwner } from './removal.js'
 
@@ -30,11 +31,13 @@ const pollMs = 100
 export class ContainerDriver implements HostDriver {
   readonly #lab: StoredLab
   readonly #inventory: Inventory
+  readonly #network: LabNetwork
   readonly #gateway: Container
 
   constructor(lab: StoredLab) {
     this.#lab = lab
     this.#inventory = new Inventory(containerSettings(lab.state), lab.context.clock)
+    this.#network = new LabNetwork(lab, this.#inventory)
     this.#gateway = new Container(lab, this.#inventory, gatewayProcess)
   }
 
@@ -71,7 +74,7 @@ export class ContainerDriver implements HostDriver {
   }
 
   host(entry: LabHost): ContainerHost {
-    return new ContainerHost(this.#lab, this.#inventory, entry)
+    return new ContainerHost(this.#lab, this.#inventory, this.#network, entry)
   }
 
   async hasNetwork(): Promise<boolean> {
@@ -82,7 +85,7 @@ export class ContainerDriver implements HostDriver {
     recordOwner(this.#lab)
     // New hosts may boot before the gateway has started.
     recordProxy(this.#lab, process.env)
-    return createNetwork(this.#inventory, this.#lab)
+    return this.#network.ensure()
   }
 
   /** The engine's network stays, so that no other one takes its subnet. */
@@ -100,26 +103,57 @@ export class ContainerDriver implements HostDriver {
   async startGateway(settings: InnerSettings): Promise<StartingGateway> {
     const { state, context, paths } = this.#lab
     recordProxy(this.#lab, process.env)
-    const found = await this.#gateway.find()
-    if (!found) await this.#gateway.create(gatewayAddresses(state), gatewayFlags(state))
-    if (found?.power === 'paused') await this.#gateway.apply('unpause')
-    else if (found?.power !== 'on') await this.#startInnerHalf(settings)
+    if (isApiOnNode(state)) await this.#recordApiRelay()
+    const startsNow = this.#needsContainer()
+    if (startsNow) await this.completeGateway(settings)
+    const isRelayed = isApiOnNode(state) ? containerSettings(this.#lab.state).isApiRelayed : !(await isApiPublishedHere(this.#lab))
+    const { node, entry } = context.launcher
     return {
       link: {
         kind: 'container',
         inboundCommand: this.#gateway.socketCommand(`${socketDirectory}/${sockets.inbound}`),
         outboundCommand: this.#gateway.socketCommand(`${socketDirectory}/${sockets.outbound}`),
-        api: (await isApiPublishedHere(this.#lab)) ? undefined : { port: state.apiPort, gateway: settings.address },
+        api: isRelayed ? { port: state.apiPort, gateway: settings.address } : undefined,
+        start: startsNow ? undefined : { command: [node, entry, 'start', gatewayProcess, `--cluster=${state.name}`], home: context.home },
       },
       isReady: () => isListening(context.platform.socketAddress(join(paths.run, sockets.tunnel))),
     }
   }
 
+  /** The port of a node that is off proves nothing, and the gateway must not take it. */
+  async #recordApiRelay(): Promise<void> {
+    const { state, isNew } = this.#lab
+    const [node] = withRole(state.hosts, 'control-plane')
+    if (!node || !(isNew || (await isActive(this.host(node))))) return
+    const isApiRelayed = (await isApiPublishedHere(this.#lab)) ? undefined : true
+    const containers = containerSettings(this.#lab.state)
+    if (isApiRelayed !== containers.isApiRelayed) this.#lab.save({ containers: { ...containers, isApiRelayed } })
+  }
+
+  /** Otherwise, only Services need the container, and the outer half starts it for the first one. */
+  #needsContainer(): boolean {
+    const { state } = this.#lab
+    const { isProxied, isApiRelayed } = containerSettings(state)
+    const servesHosts = state.offline || isProxied || registryRelays(state.settings).length > 0
+    return !isApiOnNode(state) || isApiRelayed === true || servesHosts || this.#gateway.wasCreated
+  }
+
+  async completeGateway(settings: InnerSettings): Promise<void> {
+    const found = await this.#gateway.find()
+    if (!found)
+      await this.#gateway.create([...(await this.#network.flagsFor(undefined, '--network-alias')), ...gatewayFlags(this.#lab.state)])
+    if (found?.power === 'paused') await this.#gateway.apply('unpause')
+    else if (found?.power !== 'on') await this.#startInnerHalf(settings)
+  }
+
   async #startInnerHalf(settings: InnerSettings): Promise<void> {
     const { state, context } = this.#lab
-    await checkApiPort(this.#lab)
+    if (!isApiOnNode(state)) await checkApiPort(this.#lab)
     const config: InnerGatewayConfig = { ...settings, kind: 'inner-gateway', dir: socketDirectory, isContainer: true }
-    await this.#gateway.copyIn([gatewayBootScript(state), { path: gatewayFile, content: JSON.stringify(config) }])
+    await this.#gateway.copyIn([
+      gatewayBootScript(state, await this.#network.facts()),
+      { path: gatewayFile, content: JSON.stringify(config) },
+    ])
     await this.#gateway.apply('start').catch((error: unknown) => {
       throw withApiAddressAdvice(this.#lab, error)
     })
@@ -136,7 +170,11 @@ export class ContainerDriver implements HostDriver {
   }
 
   async hasGateway(): Promise<boolean> {
-    return (await this.#gateway.power()) === 'on'
+    return !this.#needsContainer() || (await this.#gateway.power()) === 'on'
+  }
+
+  async removeGateway(): Promise<void> {
+    if (await this.#gateway.find()) await this.#gateway.apply('rm', '--force')
   }
 
   async stopGateway(): Promise<boolean> {

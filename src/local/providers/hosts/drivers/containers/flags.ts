@@ -5,10 +5,11 @@ import type { Mount, PortMapping } from '../../../../config/layout/settings.js'
 import { apiServerPort } from '../../gateway/config.js'
 import { containerSettings, type LabHost, type LabState } from '../../lab-state.js'
 import { hasIpv6 } from './boot-scripts.js'
-import { balancerName } from './internal-api.js'
+import { isApiOnNode, publishesApi } from './internal-api.js'
 
 /** Unlike --privileged, these flags leave out the machine's devices, clock and kernel settings, and by default its modules. */
-export function hostFlags(state: LabState, { role, settings = {} }: LabHost, volume: string): string[] {
+export function hostFlags(state: LabState, host: LabHost, volume: string): string[] {
+  const { role, settings = {} } = host
   const { mounts = [], ports = [] } = settings
   const withheld = state.settings?.kernelModules ? ['SYS_TIME'] : ['SYS_TIME', 'SYS_MODULE']
   return [
@@ -29,20 +30,39 @@ export function hostFlags(state: LabState, { role, settings = {} }: LabHost, vol
     // An overlay cannot hold the upper layers of the pods' overlays.
     `--volume=${volume}:/var`,
     ...ipv6Flags(state),
-    ...mounts.map(mountFlag),
-    ...ports.map(portFlag),
+    ...[...moduleMounts(state, mounts), ...mounts].map(mountFlag),
+    ...[...apiMappings(state, host), ...ports].map(portFlag),
   ]
 }
 
+/** Agents for networks and storage read the kernel's modules. Podman would not start a container if its machine lacks the directory. */
+function moduleMounts(state: LabState, mounts: readonly Mount[]): Mount[] {
+  const isPossible = containerSettings(state).engine === 'docker' || state.settings?.kernelModules
+  const hasOwn = mounts.some(({ target }) => /^(\/usr)?\/lib\/modules(\/|$)/.test(target))
+  return isPossible && !hasOwn ? [{ source: '/lib/modules', target: '/lib/modules', readOnly: true }] : []
+}
+
+/** Scripts for kind ask the engine for the port of a control plane node's API server. */
+function apiMappings(state: LabState, host: LabHost): PortMapping[] {
+  const { kindNames, nodeApiPort = 0 } = containerSettings(state)
+  const mapping = { address: '127.0.0.1', nodePort: apiServerPort }
+  if (publishesApi(state, host)) return [{ ...mapping, hostPort: nodeApiPort }]
+  const isMapped = host.settings?.ports?.some(({ nodePort }) => nodePort === apiServerPort)
+  return kindNames && host.role === 'control-plane' && !isMapped ? [{ ...mapping, hostPort: 0 }] : []
+}
+
 export function gatewayFlags(state: LabState): string[] {
-  return [
+  // kind's clients take the API's port from the container with this label.
+  const asBalancer = [
     ...kindLabels(state, 'external-load-balancer'),
+    ...apiAddresses(state).map((address) => `--publish=${joinHostPort(address, state.apiPort)}:${apiServerPort}`),
+  ]
+  return [
+    ...(isApiOnNode(state) ? [] : asBalancer),
     '--cap-add=NET_ADMIN',
     // Without forwarding, the packets of an offline lab would time out instead of being rejected.
     `--sysctl=net.ipv4.ip_forward=${state.offline ? 1 : 0}`,
     ...ipv6Flags(state),
-    `--network-alias=${balancerName(state)}`,
-    ...apiAddresses(state).map((address) => `--publish=${joinHostPort(address, state.apiPort)}:${apiServerPort}`),
   ]
 }
 

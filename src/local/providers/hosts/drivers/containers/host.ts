@@ -25,13 +25,15 @@ import { type LogsOptions, noLogYet, withoutCriPrefix } from '../../../../logs/l
 import { outputOf, type RunOptions, type RunResult, runTimeoutMs } from '../../../../run-child.js'
 import { findInterface, hostAddresses } from '../../addresses.js'
 import { type Host, isActive, type Power, type StoredLab } from '../../driver.js'
-import type { LabHost } from '../../lab-state.js'
+import { checkApiPort } from '../../gateway/api-port.js'
+import { containerSettings, type LabHost } from '../../lab-state.js'
 import { firstFilesArchive, hostBootScript, partitionFile, untilSocket } from './boot-scripts.js'
 import { archiveOf, Container } from './container.js'
 import { hostFlags } from './flags.js'
+import { publishesApi } from './internal-api.js'
 import type { Inventory } from './inventory.js'
 import { noLogText, podLogScript, untilInputEnds } from './log-scripts.js'
-import { routerOf } from './network.js'
+import type { LabNetwork } from './network.js'
 import { loadRules, partitionRules, type Partitions, readPartitions, writePartitions } from './partitions.js'
 import { copyScriptFile, saveScript } from './root-copy.js'
 import { HostVolume, type RootCopy } from './volume.js'
@@ -52,11 +54,12 @@ export class ContainerHost extends CommandHost implements Host {
   readonly ipv6: string
   readonly #lab: StoredLab
   readonly #inventory: Inventory
+  readonly #network: LabNetwork
   readonly #entry: LabHost
   readonly #container: Container
   readonly #volume: HostVolume
 
-  constructor(lab: StoredLab, inventory: Inventory, entry: LabHost) {
+  constructor(lab: StoredLab, inventory: Inventory, network: LabNetwork, entry: LabHost) {
     super()
     const { ip, ipv6 } = hostAddresses(lab.state, entry)
     this.name = entry.name
@@ -64,6 +67,7 @@ export class ContainerHost extends CommandHost implements Host {
     this.ipv6 = ipv6
     this.#lab = lab
     this.#inventory = inventory
+    this.#network = network
     this.#entry = entry
     this.#container = new Container(lab, inventory, entry.name)
     this.#volume = new HostVolume(lab, inventory, entry.name)
@@ -71,6 +75,11 @@ export class ContainerHost extends CommandHost implements Host {
 
   power(): Promise<Power> {
     return this.#container.power()
+  }
+
+  async nodeIp(): Promise<string> {
+    if ((await this.#network.facts()).hasLabSubnet) return this.ip
+    return (await this.#network.addresses([this.#container.id]))[0] ?? this.ip
   }
 
   async boot(timeoutMs: number): Promise<void> {
@@ -120,7 +129,8 @@ export class ContainerHost extends CommandHost implements Host {
   async #create(): Promise<void> {
     const { state } = this.#lab
     await (this.#container.wasCreated ? this.#volume.checkRestorable(this.#container.name) : this.#volume.create())
-    await this.#container.create(hostAddresses(state, this.#entry), hostFlags(state, this.#entry, this.#volume.name))
+    const attaching = await this.#network.flagsFor(this.#entry, '--network-alias')
+    await this.#container.create([...attaching, ...hostFlags(state, this.#entry, this.#volume.name)])
   }
 
   /** Returns the copy from which the next boot restores the host, if its container has been removed. */
@@ -129,14 +139,25 @@ export class ContainerHost extends CommandHost implements Host {
   }
 
   async #start(files: readonly ImageFile[] = []): Promise<void> {
-    const rules = partitionRules(this.#lab.state, readPartitions(this.#lab), this.name)
-    await this.#container.copyIn([...(await this.#scripts()), { path: partitionFile, content: rules }, ...files])
+    const { state, isNew } = this.#lab
+    const { nodeApiPort, isApiRelayed } = containerSettings(state)
+    if (!isNew && !isApiRelayed && publishesApi(state, this.#entry)) await checkApiPort(this.#lab, nodeApiPort)
+    await this.#container.copyIn([...(await this.#scripts()), await this.#partitionFile(readPartitions(this.#lab)), ...files])
     await this.#container.apply('start')
   }
 
   async #scripts(): Promise<ImageFile[]> {
     const { state } = this.#lab
-    return [hostBootScript(state, this.#entry, await routerOf(this.#inventory.engine, state)), copyScriptFile]
+    return [hostBootScript(state, this.#entry, await this.#network.facts()), copyScriptFile]
+  }
+
+  async #partitionFile(partitions: Partitions): Promise<ImageFile> {
+    const { state } = this.#lab
+    const own = partitions[this.name]
+    const peers = state.hosts.filter(({ name }) => own !== undefined && name !== this.name && partitions[name] === own)
+    const found = await Promise.all(peers.map(({ name }) => new Container(this.#lab, this.#inventory, name).find()))
+    const assigned = await this.#network.addresses(found.flatMap((container) => container?.id ?? []))
+    return { path: partitionFile, content: partitionRules(state, partitions, this.name, assigned) }
   }
 
   async saveRoot(): Promise<void> {
@@ -177,14 +198,18 @@ export class ContainerHost extends CommandHost implements Host {
   /** Loads the host's rules. A host that is off or paused gets them when it starts or resumes. */
   async applyPartitions(partitions: Partitions): Promise<void> {
     if (!(await isActive(this))) return
-    const rules = { path: partitionFile, content: partitionRules(this.#lab.state, partitions, this.name) }
     // The boot script of an earlier release could not load these rules after a reboot.
-    const stdin = archiveOf([...(await this.#scripts()), rules])
-    await this.must(['sh', '-ec', `tar -x -m -f - -C /; ${findInterface}; ${loadRules(partitionFile)}`], { stdin, env: { IP: this.ip } })
+    const stdin = archiveOf([...(await this.#scripts()), await this.#partitionFile(partitions)])
+    await this.must(['sh', '-ec', `tar -x -m -f - -C /; ${findInterface('IP')}; ${loadRules(partitionFile)}`], {
+      stdin,
+      env: { IP: this.ip },
+    })
   }
 
   async setPeers(peers: readonly Peer[]): Promise<void> {
-    if (await isActive(this)) await this.must(['sh', '-ec', peersScript], { stdin: peersText([this, ...peers]) })
+    if (!(await isActive(this))) return
+    const own = { name: this.name, ip: await this.nodeIp() }
+    await this.must(['sh', '-ec', peersScript], { stdin: peersText([own, ...peers.filter(({ name }) => name !== this.name)]) })
   }
 
   command(argv: readonly string[], { terminal = false } = {}): string[] {

@@ -21,13 +21,16 @@ export function writePartitions(lab: StoredLab, partitions: Partitions): void {
   writeFileAtomically(fileOf(lab), JSON.stringify(partitions), { durable: true })
 }
 
-/** Returns a host's nftables script. The rules match the neighbor and not the packet's addresses, so they also cover the pods' traffic. */
-export function partitionRules(state: LabState, partitions: Partitions, host: string): string {
+/**
+ * Returns a host's nftables script. The rules match the neighbor and not the packet's addresses, so they also cover the pods' traffic.
+ * `assigned` has the addresses that the engine has given the partition's hosts.
+ */
+export function partitionRules(state: LabState, partitions: Partitions, host: string, assigned: readonly string[]): string {
   if (partitions[host] === undefined) return withoutTable
   const members = state.hosts.filter(({ name }) => partitions[name] === partitions[host])
   const peers = members.map((member) => hostAddresses(state, member))
   const mayShareVirtualIp = members.length > 1 && members.some(({ role }) => role === 'control-plane')
-  const nextHops = [...peers.map(({ ip }) => ip), ...(mayShareVirtualIp ? [virtualIpOf(state)] : [])]
+  const nextHops = [...new Set([...peers.map(({ ip }) => ip), ...assigned]), ...(mayShareVirtualIp ? [virtualIpOf(state)] : [])]
   return `${withoutTable}table ${table} {
   chain incoming {
     type filter hook prerouting priority -450;

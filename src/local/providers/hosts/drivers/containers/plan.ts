@@ -6,10 +6,11 @@ import { Engine, type EngineKind } from '../../../../engine/engine.js'
 import { type EngineInfo, engineInfo } from '../../../../engine/info.js'
 import { nodeImage } from '../../../../engine/node-image/node-image.js'
 import { gatewayProcess } from '../../gateway/config.js'
-import type { ContainerSettings, LabState } from '../../lab-state.js'
+import { type ContainerSettings, type LabState, withRole } from '../../lab-state.js'
 import { containerName } from './container.js'
+import { labels } from './inventory.js'
 import { checkMemory } from './memory.js'
-import { nameTaken, planNetwork } from './network.js'
+import { nameTaken, planNetwork } from './network-plan.js'
 
 export async function planContainers(
   context: LocalContext,
@@ -21,11 +22,14 @@ export async function planContainers(
   const engine = new Engine(kind, context.clock)
   const info = options.engineInfo ?? (await engineInfo(engine))
   checkMemory(kind, info, state)
-  const existing = await engine.lines(['ps', '--all', '--format={{.Names}}'])
+  const containers = await engine.lines(['ps', '--all', '--format={{.Names}} {{.Labels}}'])
+  const existing = containers.map((line) => line.split(' ')[0])
+  // Docker prints a label as NAME=VALUE, and Podman as NAME:VALUE.
+  const ofOtherLabs = containers.flatMap((line) => line.split(labels.subnet)[1]?.match(/[\d.]+\/24/)?.[0] ?? [])
   const names = [...state.hosts.map(({ name }) => name), gatewayProcess].map((part) => containerName(state, options, part))
   const taken = names.find((name) => existing.includes(name))
   if (taken) throw nameTaken(engine, 'container', taken)
-  const network = await planNetwork(engine, state, options)
+  const network = await planNetwork(engine, state, options, ofOtherLabs)
   const image = await nodeImage(context, engine, {
     architecture: info.architecture,
     variant: state.settings?.compact ? 'compact' : 'full',
@@ -43,8 +47,14 @@ export async function planContainers(
     prebuiltImage: options.nodeImage,
     kindNames,
     ...network,
+    ...(needsNoBalancer(state, options) ? { nodeApiPort: state.apiPort } : {}),
     missingCapabilities: await missingCapabilities(engine, info, image),
   }
+}
+
+/** A second control plane node moves the API to another port, which must not happen to one that the user has chosen. */
+function needsNoBalancer({ settings, hosts }: LabState, { apiPort }: ProviderOptions): boolean {
+  return settings?.compact === true && withRole(hosts, 'control-plane').length === 1 && !apiPort && settings.apiAddress === undefined
 }
 
 /** An engine that runs in a sandbox may lack this capability, and then fails to start a container that asks for it. */

@@ -31,19 +31,19 @@ export async function removeContainers({ clock }: LocalContext, owner: EngineOwn
   }
   const volumes = await inventory.volumes()
   if (volumes.length > 0) await engine.must(['volume', 'rm', ...volumes])
-  await removeNetwork(engine, owner)
+  await removeNetworks(engine, owner)
 }
 
-/** A shared network stays while any container is attached to it. */
-async function removeNetwork(engine: Engine, { id, network }: EngineOwner): Promise<void> {
-  const found = (await listNetworks(engine)).find(({ name }) => name === network)
-  if (!found) return
-  const guests = await engine.lines(['ps', '--all', '--quiet', `--filter=network=${network}`])
-  if (found.labels[labels.lab] === id) {
-    for (const guest of guests) await engine.must(['network', 'disconnect', network, guest])
-    await engine.must(['network', 'rm', network])
-  } else if (labels.shared in found.labels && guests.length === 0) {
-    // This fails if another lab has just joined or removed the network.
-    await engine.run(['network', 'rm', network])
+/** A shared network stays while any container is attached to it. An interrupted command can leave temporary networks. */
+async function removeNetworks(engine: Engine, { id, network }: EngineOwner): Promise<void> {
+  const guestsOf = (name: string): Promise<string[]> => engine.lines(['ps', '--all', '--quiet', `--filter=network=${name}`])
+  for (const { name, labels: own } of await listNetworks(engine)) {
+    if (own[labels.lab] === id) {
+      for (const guest of await guestsOf(name)) await engine.must(['network', 'disconnect', name, guest])
+      await engine.must(['network', 'rm', name])
+    } else if (name === network && labels.shared in own && (await guestsOf(name)).length === 0) {
+      // This fails if another lab has just joined or removed the network.
+      await engine.run(['network', 'rm', name])
+    }
   }
 }

@@ -1,12 +1,11 @@
 /** Keeps the copies of a cluster's context in users' kubeconfigs up to date. */
-import { messageOf } from '../../../../base/errors.js'
-import { readTextFileIfPresent } from '../../../../base/node/text-file.js'
-import { entryNamed, parseKubeconfig } from '../../../../client/kubeconfig/config.js'
-import { selectContext } from '../../../api/kubeconfig-merge.js'
-import { writeContext } from '../../../api/user-kubeconfig.js'
-import type { LocalContext } from '../../../context.js'
-import { contextName } from '../../../home/cluster-state.js'
-import type { ProcessCluster } from '../process-cluster.js'
+import { messageOf } from '../../base/errors.js'
+import { readTextFileIfPresent } from '../../base/node/text-file.js'
+import { entryNamed, parseKubeconfig } from '../../client/kubeconfig/config.js'
+import { selectContext } from './kubeconfig-merge.js'
+import { type ClusterFiles, writeContext } from './user-kubeconfig.js'
+import type { LocalContext } from '../context.js'
+import { contextName } from '../home/cluster-state.js'
 
 export interface RefreshedContexts {
   readonly refreshed: string[]
@@ -20,7 +19,7 @@ export interface RefreshedContexts {
  */
 export async function refreshMergedContexts(
   context: LocalContext,
-  cluster: ProcessCluster,
+  cluster: ClusterFiles,
   isStale: (text: string) => boolean,
 ): Promise<RefreshedContexts> {
   const { name, mergedInto } = cluster.state

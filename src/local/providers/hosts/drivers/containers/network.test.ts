@@ -1,0 +1,180 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { Engine } from '../../../../engine/engine.js'
+import { gatewayFlags, hostFlags } from './flags.js'
+import { Inventory } from './inventory.js'
+import { planNetwork } from './network-plan.js'
+import { LabNetwork } from './network.js'
+import { overlaps } from './subnet-choice.js'
+
+const node = { name: 'cp-1', role: 'control-plane', index: 1 }
+let networks: { Id: string; Name: string; Labels: object; IPAM: { Config: { Subnet: string }[] } }[]
+/** The subnets that the engine hands out, in order. */
+let pool: string[]
+/** The ID of the network that the lab's stopped container refers to. */
+let attachedTo: string | undefined
+let commands: string[]
+let beforeCreate: (name: string) => void
+
+const subnetsOf = (name: string) => networks.find(({ Name }) => Name === name)?.IPAM.Config.map(({ Subnet }) => Subnet)
+const isFree = (cidr: string) => !networks.some(({ IPAM }) => IPAM.Config.some(({ Subnet }) => overlaps(Subnet, cidr)))
+
+function add(Name: string, subnets: string[], Labels = {}) {
+  networks.push({ Id: `id-${commands.length}`, Name, Labels, IPAM: { Config: subnets.map((Subnet) => ({ Subnet })) } })
+}
+
+/** Returns the output of a command of Docker, or throws its error. */
+function docker([type, verb, ...args]: readonly string[]): string {
+  const values = (flag: string) => args.filter((arg) => arg.startsWith(`${flag}=`)).map((arg) => arg.slice(flag.length + 1))
+  if (type === 'ps') return 'c0ffee quorate-lab-cp-1 exited'
+  if (type === 'container') return `/quorate-lab-cp-1 ${JSON.stringify({ 'quorate-lab': { NetworkID: attachedTo } })}`
+  if (verb === 'ls') return networks.map(({ Name }) => Name).join('\n')
+  if (verb === 'rm') networks = networks.filter(({ Name }) => !args.includes(Name))
+  if (verb === 'inspect') {
+    const found = networks.filter(({ Name }) => args.includes(Name))
+    if (found.length === 0) throw new Error('No such network')
+    return JSON.stringify(found)
+  }
+  if (verb === 'create') {
+    beforeCreate(args.at(-1))
+    const subnets = values('--subnet').length > 0 ? values('--subnet') : [pool.find(isFree)]
+    if (!subnets.every(isFree) || subnetsOf(args.at(-1))) throw new Error('Pool overlaps with other one on this address space')
+    add(args.at(-1), subnets, Object.fromEntries(values('--label').map((label) => label.split('='))))
+  }
+  return ''
+}
+
+beforeEach(() => {
+  networks = []
+  commands = []
+  attachedTo = undefined
+  beforeCreate = () => undefined
+  pool = Array.from({ length: 20 }, (_, at) => `10.${200 + at}.0.0/16`)
+  vi.stubEnv('KIND_EXPERIMENTAL_DOCKER_NETWORK', '')
+  vi.spyOn(Engine.prototype, 'run').mockImplementation(async (args) => {
+    commands.push(args.join(' '))
+    try {
+      return { code: 0, stdout: docker(args), stderr: '' }
+    } catch (error) {
+      return { code: 1, stdout: '', stderr: error.message }
+    }
+  })
+})
+afterEach(() => {
+  vi.restoreAllMocks()
+  vi.unstubAllEnvs()
+})
+
+async function newLab(options = {}, settings = {}) {
+  const state = { name: 'lab', portBlock: 20_000, apiPort: 20_000, hosts: [node], settings }
+  const plan = await planNetwork(new Engine('docker', undefined), state, options, [])
+  const containers = { engine: 'docker', id: '0123456789ab', missingCapabilities: [], ...options, ...plan }
+  const lab = { isNew: true, state: { ...state, containers }, save: (change) => Object.assign(lab.state, change) }
+  const network = new LabNetwork(lab, new Inventory(containers, undefined))
+  await network.ensure()
+  return { lab, network }
+}
+
+describe("a lab's own network", () => {
+  it('is in the range that the engine offers, and has fixed addresses', async () => {
+    const { lab, network } = await newLab()
+    expect(networks.map(({ Name }) => Name)).toEqual(['quorate-lab'])
+    expect([subnetsOf('quorate-lab'), lab.state.containers.subnet]).toEqual([['10.200.0.0/24'], '10.200.0.0/24'])
+    expect(await network.flagsFor(node, '--alias')).toEqual(['--ip=10.200.0.11'])
+  })
+
+  it.each([
+    ['the nodes are compact', ['10.200.0.0/16'], { compact: true }],
+    ['the range is too small for a lab', ['10.200.0.32/27'], {}],
+  ])('lets the engine assign the addresses if %s', async (_, offered, settings) => {
+    pool = offered
+    const { lab, network } = await newLab({}, settings)
+    expect(lab.state.containers.subnet).toMatch(/^198\.19\./)
+    expect(await network.facts()).toMatchObject({ range: offered[0], hasLabSubnet: false })
+    expect(await network.flagsFor(node, '--alias')).toEqual([])
+  })
+
+  it("avoids the pods' range, and leaves no temporary network if that is impossible", async () => {
+    await expect(newLab({}, { podSubnet: '10.192.0.0/10' })).rejects.toThrow("its subnets overlap the pods' network")
+    expect(networks).toEqual([])
+    await newLab({}, { podSubnet: '10.200.0.0/15' })
+    expect(subnetsOf('quorate-lab')).toEqual(['10.202.0.0/24'])
+  })
+
+  it('asks again if another network takes the offered range, but not forever', async () => {
+    let thieves = 5
+    beforeCreate = (name) => name === 'quorate-lab' && thieves-- > 0 && add(`thief-${thieves}`, [pool.find(isFree)])
+    await expect(newLab()).rejects.toThrow('Pool overlaps')
+    thieves = 1
+    await newLab()
+    expect(subnetsOf('quorate-lab')).toEqual(['10.206.0.0/24'])
+  })
+
+  it.each([
+    ['is still free', [], '10.200.0.0/24', '--ip=10.200.0.11 '],
+    ['has been taken', ['10.200.0.0/16'], '10.201.0.0/16', ''],
+  ])('returns after a prune if its subnet %s', async (_, taken, range, flags) => {
+    const { lab, network } = await newLab()
+    attachedTo = networks[0].Id
+    lab.isNew = false
+    await network.ensure()
+    expect(commands.join()).not.toContain('connect')
+
+    networks = []
+    add('compose', taken)
+    await network.ensure()
+
+    expect([subnetsOf('quorate-lab'), lab.state.containers.subnet]).toEqual([[range], '10.200.0.0/24'])
+    expect(commands.at(-1)).toBe(`network connect ${flags}quorate-lab quorate-lab-cp-1`)
+  })
+})
+
+describe("the network of labs with kind's names", () => {
+  const kindNames = true
+
+  it('gets IPv6 for later clusters if the engine has it', async () => {
+    await newLab({ kindNames })
+    expect(subnetsOf('kind')).toEqual(['10.200.0.0/16', 'fd89:ffff:0123:4567::/64'])
+    networks = []
+    beforeCreate = () => {
+      if (commands.at(-1).includes('--ipv6')) throw new Error('Cannot read IPv6 setup for bridge')
+    }
+    await newLab({ kindNames })
+    expect(subnetsOf('kind')).toEqual(['10.200.0.0/16'])
+  })
+
+  it('can be one that another command has just created', async () => {
+    beforeCreate = (name) => name === 'kind' && !subnetsOf('kind') && add('kind', ['172.30.0.0/16'])
+    expect(await (await newLab({ kindNames })).network.facts()).toMatchObject({ range: '172.30.0.0/16' })
+  })
+
+  it.each(['job', 'bridge'])('can be the existing /28 network %s', async (name) => {
+    vi.stubEnv('KIND_EXPERIMENTAL_DOCKER_NETWORK', name)
+    add(name, ['192.168.5.16/28'])
+    const { lab, network } = await newLab({ kindNames })
+    expect(lab.state.containers.network).toBe(name)
+    expect(await network.flagsFor(undefined, '--alias')).toEqual(name === 'bridge' ? [] : ['--alias=lab-external-load-balancer'])
+  })
+
+  it.each([
+    ['--help', [], {}, 'invalid KIND_EXPERIMENTAL_DOCKER_NETWORK'],
+    ['host', [], {}, 'gives containers no IPv4 address'],
+    ['kind', ['10.244.3.0/24'], {}, "overlaps the pods' network"],
+    ['kind', ['172.18.0.0/16'], { podSubnet: 'fd00:10:244::/56', serviceSubnet: 'fd00:10:96::/112' }, 'has only IPv4'],
+  ])('cannot be %s with %j', async (name, subnets, settings, message) => {
+    vi.stubEnv('KIND_EXPERIMENTAL_DOCKER_NETWORK', name)
+    add(name, subnets)
+    await expect(newLab({ kindNames }, settings)).rejects.toThrow(message)
+  })
+
+  it("has the API's port on the only control plane node, and on the gateway after a move", async () => {
+    const { state } = (await newLab({ kindNames, nodeApiPort: 20_000 })).lab
+    const published = (flags: string[]) => flags.filter((flag) => /^--publish|load-balancer/.test(flag))
+    expect(published(hostFlags(state, node, 'volume'))).toEqual(['--publish=127.0.0.1:20000:6443/tcp'])
+    expect(published(hostFlags(state, { ...node, index: 2 }, 'volume'))).toEqual(['--publish=127.0.0.1::6443/tcp'])
+    expect(published(gatewayFlags(state))).toEqual([])
+    expect(published(gatewayFlags({ ...state, apiPort: 20_019 }))).toEqual([
+      '--label=io.x-k8s.kind.role=external-load-balancer',
+      '--publish=127.0.0.1:20019:6443',
+    ])
+  })
+})
