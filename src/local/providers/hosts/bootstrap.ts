@@ -217,14 +217,12 @@ async function run(
   args: readonly string[],
   { signal, config = '', patch = '' }: RunSettings,
 ): Promise<string> {
-  const { code, stdout, stderr } = await host.exec(
-    [...(config ? ['sh', '-ec', writingConfig, 'sh', patch] : []), ...inTurn(program, args)],
-    {
-      stdin: config,
-      timeoutMs: startLimitMs(lab.context, commandTimeoutMs),
-      ...(signal ? { signal } : {}),
-    },
-  )
+  const prefix = config ? ['sh', '-ec', writingConfig, 'sh', patch] : []
+  const { code, stdout, stderr } = await host.exec([...prefix, ...inTurn(program, args)], {
+    stdin: config,
+    timeoutMs: startLimitMs(lab.context, commandTimeoutMs),
+    ...(signal ? { signal } : {}),
+  })
   signal?.throwIfAborted()
   if (code === 0) return stdout
   const reason = stderr.trim().split('\n').slice(-errorLines).join('\n')

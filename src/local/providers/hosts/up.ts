@@ -12,6 +12,7 @@ import { parseState } from '../../home/cluster-state.js'
 import { clusterPaths } from '../../home/paths.js'
 import { checkInotify } from '../../linux/inotify-needs.js'
 import { allSettled } from './all-settled.js'
+import { moveApiToGateway } from './api-move.js'
 import { bootHosts } from './boot.js'
 import { bootstrap } from './bootstrap.js'
 import { installServices } from './control-plane-services/install.js'
@@ -125,6 +126,8 @@ async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport
   const booted = (await withPower(lab.hosts(), 'off')).map((host) => host.name)
   await bootHosts(lab, lab.hosts())
   if (followsHosts) startedGateway = await ensureGateway(lab)
+  // An interrupted `node add` may have left this to do.
+  await moveApiToGateway(lab, progress)
   progress.done(booted.length === 0 ? 'All hosts are already running' : `Started hosts: ${booted.join(', ')}`)
   for (const host of lab.hosts()) for (const warning of await mountWarnings(lab, host)) progress.done(`Warning: ${warning}`)
   signal.throwIfAborted()

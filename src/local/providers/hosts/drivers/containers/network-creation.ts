@@ -1,5 +1,6 @@
 /** Creates the engine's network for a lab. The engine chooses its subnet, because only the engine knows its machine's routes and pools. */
 import { randomBytes } from 'node:crypto'
+import { type Cidr, formatIp, parseCidr } from '../../../../../api/ip.js'
 import { QuorateError } from '../../../../../base/errors.js'
 import type { Engine } from '../../../../engine/engine.js'
 import { findNetwork, ipv4Subnet, listNetworks } from '../../../../engine/networks.js'
@@ -23,7 +24,7 @@ export async function createNetwork(inventory: Inventory, lab: StoredLab): Promi
   const mtu = await mtuFlags(engine)
   for (let attempt = 1; ; attempt++) {
     const { range, isLabSubnet } = await chooseRange(inventory, lab)
-    const result = await create(inventory, lab.state, [...(isLabSubnet ? fixedFlags(range) : [`--subnet=${range}`]), ...mtu])
+    const result = await create(inventory, lab.state, [...rangeFlags(range, isLabSubnet), ...mtu])
     if (result.code === 0 && isLabSubnet) lab.save({ containers: { ...settings, subnet: range } })
     // Another lab may create the shared network at the same time.
     if (result.code === 0 || (settings.kindNames && (await findNetwork(engine, settings.network)))) return
@@ -57,26 +58,27 @@ async function offeredRange({ engine, label }: Inventory, state: LabState): Prom
       await engine.must(['network', 'create', `--label=${label}`, name])
       temporary.push(name)
       const range = ipv4Subnet(await findNetwork(engine, name))
-      if (range === undefined) throw noSubnet(engine, 'it reports no IPv4 subnet for a new network')
+      if (range === undefined) throw noSubnet(engine, state, 'it reports no IPv4 subnet for a new network')
       const conflict = conflictOf(range, clusterRanges(state))
       if (!conflict) return range
-      if (temporary.length === offersMax) throw noSubnet(engine, `its subnets overlap ${conflict.user} (${conflict.cidr})`)
+      if (temporary.length === offersMax) throw noSubnet(engine, state, `its subnets overlap ${conflict.user} (${conflict.cidr})`)
     }
   } finally {
     if (temporary.length > 0) await engine.must(['network', 'rm', ...temporary])
   }
 }
 
-function noSubnet({ kind }: Engine, cause: string): QuorateError {
+function noSubnet({ kind }: Engine, { name }: LabState, cause: string): QuorateError {
   return new QuorateError('SubnetBusy', `cannot get a subnet from ${kind}: ${cause}`, {
-    remedy: "Check the engine's default address pools and the cluster's ranges. With `quorate up`, you can also specify --subnet.",
+    remedy: `Change the engine's default address pools. Or run \`quorate delete ${name}\`, and create the cluster with other ranges or with --subnet.`,
   })
 }
 
-/** Other containers that join the network get addresses from the half that the lab does not use. */
-function fixedFlags(subnet: string): string[] {
-  const prefix = subnet.replace(/\.0\/24$/, '')
-  return [`--subnet=${subnet}`, `--gateway=${prefix}.1`, `--ip-range=${prefix}.128/25`]
+/** Docker reports its own address only if that was specified. In a lab's subnet, other containers get the half that the lab does not use. */
+function rangeFlags(range: string, isLabSubnet: boolean): string[] {
+  const { first } = parseCidr(range) as Cidr
+  const address = (offset: bigint): string => formatIp({ family: 'IPv4', value: first + offset })
+  return [`--subnet=${range}`, `--gateway=${address(1n)}`, ...(isLabSubnet ? [`--ip-range=${address(128n)}/25`] : [])]
 }
 
 /** The engine's firewall drops IPv6 in a network without it. As in kind, a shared network gets it for later clusters, if that works. */

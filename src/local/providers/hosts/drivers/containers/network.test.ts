@@ -80,6 +80,7 @@ describe("a lab's own network", () => {
     expect(networks.map(({ Name }) => Name)).toEqual(['quorate-lab'])
     expect([subnetsOf('quorate-lab'), lab.state.containers.subnet]).toEqual([['10.200.0.0/24'], '10.200.0.0/24'])
     expect(await network.flagsFor(node, '--alias')).toEqual(['--ip=10.200.0.11'])
+    expect(commands.join()).toContain('--gateway=10.200.0.1 --ip-range=10.200.0.128/25')
   })
 
   it.each([
