@@ -16,6 +16,8 @@ import { certificatesOf, type InitContext } from './context.js'
 import { hostedIfCompact } from '../../compact/node.js'
 
 const pollMs = 200
+const requestStepMs = 500
+const requestTimeoutMs = 5_000
 
 /** kubeadm has no such phase, because it requires an external load balancer. */
 export const endpointPhase: Phase<InitContext> = {
@@ -68,10 +70,14 @@ async function waitForVirtualIp(context: InitContext): Promise<void> {
   const { print, clock, cluster, init, endpoint } = context
   const timeout = init.timeouts.kubernetesAPICall
   const url = clusterUrl(cluster, init.localAPIEndpoint)
-  const transport = httpsTransport({ url, tls: { ca: certificatesOf(context).pemOf('ca') }, clock })
+  const ca = certificatesOf(context).pemOf('ca')
+  let attempts = 0
   try {
     await retry({ clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: pollMs }, async () => {
-      const { status } = await transport.request({ method: 'GET', path: '/readyz', timeoutMs: scaled(2_000) })
+      // A connection that starts before this host has the address keeps its route to the network, so each attempt opens its own.
+      const transport = httpsTransport({ url, tls: { ca }, clock })
+      const timeoutMs = scaled(Math.min(++attempts * requestStepMs, requestTimeoutMs))
+      const { status } = await transport.request({ method: 'GET', path: '/readyz', timeoutMs }).finally(() => void transport.close())
       if (status !== 200) throw new Error(`the endpoint returned HTTP ${status}`)
     })
     print(`[endpoint] The API server is reachable at ${url}`)
@@ -83,7 +89,5 @@ async function waitForVirtualIp(context: InitContext): Promise<void> {
         remedy: `To find out why this node does not hold the virtual IP ${endpoint?.virtualIP ?? ''}, check the log in /var/log/pods/kube-system_quorate-virtual-ip-*. ${slowMachineHint}`,
       },
     )
-  } finally {
-    await transport.close()
   }
 }
