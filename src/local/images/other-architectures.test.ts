@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { importFlags } from '../linux/container-host/ctr.js'
+import { platformFlags } from '../linux/container-host/ctr.js'
 import { admitOtherArchitectures } from './other-architectures.js'
 import { tar } from './tar.js'
 
@@ -28,7 +28,7 @@ async function onArm64(archive: Uint8Array) {
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const path = join(directory, 'image.tar')
   writeFileSync(path, archive)
-  return { flags: importFlags('', await admitOtherArchitectures(path, 'arm64')), content: readFileSync(path) }
+  return { flags: platformFlags(await admitOtherArchitectures(path, 'arm64')), content: readFileSync(path) }
 }
 
 it("imports all platforms from Docker's older format", async () => {

@@ -1,5 +1,6 @@
 /** Imports image archives with `ctr`, containerd's own client, in a way that behaves the same in containerd 1.6, 1.7 and 2.x. */
 import { basename, dirname } from 'node:path'
+import { messageOf } from '../../../base/errors.js'
 import { spawn } from '../../../base/node/child-process.js'
 import { programPath } from '../container-needs.js'
 import { imageArchitecture } from './image-archive.js'
@@ -11,25 +12,36 @@ export type Archive = string | Uint8Array
 export const allArchitectures = 'all'
 
 /** Returns the names of the imported images, which are none if the archive names none. Rejects with the error that ctr printed. */
-export async function importImages(socket: string, archive: Archive, architecture?: string): Promise<string[]> {
-  const flags = importFlags(await ctr(socket, ['images', 'import', '--help']), architecture)
-  return importedNames(await ctr(socket, ['images', 'import', ...flags, typeof archive === 'string' ? archive : '-'], archive))
+export function importImages(socket: string, archive: Archive, architecture: string = imageArchitecture): Promise<string[]> {
+  return importWith(
+    (flags) => ctr(socket, ['images', 'import', ...flags, typeof archive === 'string' ? archive : '-'], archive),
+    architecture,
+  )
 }
 
 /**
- * By default, ctr 2 imports through the transfer service and prints only a progress display, which shortens names.
- * `--local` selects the import that ctr 1.6 always uses, but ctr 1.6 rejects the flag.
- *
+ * Like `importImages`, with a function that runs `ctr images import` and returns its output. By default, ctr 2 imports through the transfer
+ * service and prints only a progress display, which shortens names. `--local` selects the import that ctr 1.6 always uses.
+ */
+export async function importWith(run: (flags: readonly string[]) => Promise<string>, architecture: string): Promise<string[]> {
+  const platforms = platformFlags(architecture)
+  const output = await run(['--local', ...platforms]).catch((error: unknown) => {
+    if (messageOf(error).includes('flag provided but not defined: -local')) return run(platforms)
+    throw error
+  })
+  return importedNames(output)
+}
+
+/**
  * Docker's containerd image store saves an image's whole index, but only the platforms that it has pulled. Without `--platform`, ctr
  * also requires the other platforms that the CPU can run, such as linux/386 on amd64.
  */
-export function importFlags(help: string, architecture: string = imageArchitecture): string[] {
-  const platforms = architecture === allArchitectures ? ['--all-platforms'] : ['--platform', `linux/${architecture}`]
-  return [...(/^\s*--local\b/m.test(help) ? ['--local'] : []), ...platforms]
+export function platformFlags(architecture: string): string[] {
+  return architecture === allArchitectures ? ['--all-platforms'] : ['--platform', `linux/${architecture}`]
 }
 
 /** A local import prints one such line for every name in the archive, even if the node already has the image. */
-export function importedNames(output: string): string[] {
+function importedNames(output: string): string[] {
   return [...new Set([...output.matchAll(/^unpacking (\S+) \(/gm)].map(([, name = '']) => name))]
 }
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { importInto, localImport } from './runtime-import.js'
 
 const imported = (name: string, output = ''): Promise<string[]> =>
-  importInto({ name, socket: '/socket' }, { architecture: 'amd64', run: async () => '', feed: async () => output })
+  importInto({ name, socket: '/socket' }, { architecture: 'amd64', feed: async () => output })
 
 it('returns the names that Docker has loaded', async () => {
   expect(await imported('docker', 'Loaded image: web:1\nLoaded image ID: sha256:ab\nLoaded image: a.example/b:2\n')).toEqual([

@@ -3,7 +3,7 @@ import { runProgram } from '../../../base/node/run-program.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import { containerd, dockerEngine, runtimeNamed } from '../../../kubelet/runtimes/cri/known-runtimes.js'
 import { programPath } from '../container-needs.js'
-import { importedNames, importFlags } from './ctr.js'
+import { importWith } from './ctr.js'
 import { imageArchitecture } from './image-archive.js'
 
 export interface RuntimeAddress {
@@ -14,9 +14,7 @@ export interface RuntimeAddress {
 
 export interface ImportHost {
   readonly architecture: string
-  /** Runs a program, and returns its standard output. */
-  run(argv: readonly string[]): Promise<string>
-  /** Like `run`, with the archive as the program's standard input. */
+  /** Runs a program with the archive as its standard input, and returns its standard output. It can be called again. */
   feed(argv: readonly string[]): Promise<string>
 }
 
@@ -41,20 +39,19 @@ export async function importInto({ name, socket }: RuntimeAddress, host: ImportH
 
 /** Returns this machine as the host that imports a small archive. */
 export function localImport(archive: Uint8Array): ImportHost {
-  const run = async ([program = '', ...args]: readonly string[], input?: Uint8Array): Promise<string> => {
+  const feed = async ([program = '', ...args]: readonly string[]): Promise<string> => {
     const env = { ...process.env, PATH: programPath(process.env.PATH) }
     const running = runProgram(program, args, { env, timeout: scaled(localTimeoutMs) })
     // If the program exits before it has read everything, its own error says why.
-    running.child.stdin?.on('error', () => undefined).end(input)
+    running.child.stdin?.on('error', () => undefined).end(archive)
     return (await running).stdout
   }
-  return { architecture: imageArchitecture, run, feed: (argv) => run(argv, archive) }
+  return { architecture: imageArchitecture, feed }
 }
 
-async function withCtr(host: ImportHost, socket: string): Promise<string[]> {
+function withCtr(host: ImportHost, socket: string): Promise<string[]> {
   const command = ['ctr', '--address', socket, '--namespace', 'k8s.io', 'images', 'import']
-  const flags = importFlags(await host.run([...command, '--help']), host.architecture)
-  return importedNames(await host.feed([...command, ...flags, '-']))
+  return importWith((flags) => host.feed([...command, ...flags, '-']), host.architecture)
 }
 
 async function withDocker(host: ImportHost): Promise<string[]> {

@@ -17,7 +17,7 @@ export async function loadLabImages(context: LocalContext, name: string, archive
     let names: string[] = []
     for (const host of hosts) {
       const runtime = await runtimeOn(host)
-      names = await importImages(host, createReadStream(copy), architecture, runtime)
+      names = await importImages(host, () => createReadStream(copy), architecture, runtime)
     }
     return names
   })

@@ -10,13 +10,12 @@ const importTimeoutMs = 3_600_000
 /** Returns the names of the imported images, which are none if the archive names none. Rejects with the error of the runtime's client. */
 export function importImages(
   host: Target,
-  archive: Uint8Array | Readable,
+  archive: Uint8Array | (() => Readable),
   architecture: string,
   runtime: RuntimeAddress = containerd,
 ): Promise<string[]> {
   return importInto(runtime, {
     architecture,
-    run: (argv) => host.must(argv),
-    feed: (argv) => host.must(argv, { stdin: archive, timeoutMs: importTimeoutMs }),
+    feed: (argv) => host.must(argv, { stdin: typeof archive === 'function' ? archive() : archive, timeoutMs: importTimeoutMs }),
   })
 }

@@ -52,7 +52,7 @@ export async function installUpstream(
 export async function importFor(lab: DistributionLab, host: Host, images: readonly LayeredImage[]): Promise<string[]> {
   const needed = isOnlyWorker(lab, host) ? images.filter((image) => !isControlPlaneImage(image)) : images
   const architecture = hostArchitecture(lab.state)
-  return importImages(host, archiveOf(needed, architecture), architecture)
+  return importImages(host, () => archiveOf(needed, architecture), architecture)
 }
 
 export function isOnlyWorker(lab: DistributionLab, { name }: Host): boolean {

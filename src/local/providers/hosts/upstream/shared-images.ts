@@ -27,7 +27,7 @@ async function restoreOrImport({ context, state }: StoredLab, host: SharingHost,
   if (await whileStopped(host, () => restoreImages(context, key, host.containerdDirectory))) return
   const architecture = hostArchitecture(state)
   await host.must(['sh', '-ec', importBuiltInImages])
-  await importImages(host, archiveOf(images, architecture), architecture)
+  await importImages(host, () => archiveOf(images, architecture), architecture)
   await whileStopped(host, () => saveImages(context, key, host.containerdDirectory))
 }
 
