@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { parse } from 'yaml'
 import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
@@ -110,6 +110,18 @@ describe('connectKubeconfig', () => {
     await expect(rest()).rejects.toMatchObject({ name: 'ConnectionError' })
     expect((await client.raw(version)).status).toBe(200)
     expect(served.connections()).toBe(before + 1)
+  })
+
+  it('sends a token to an in-process API server', async () => {
+    const config = parse(readFileSync(join(folder, await adminFile()), 'utf8')) as { users: { user: object }[] }
+    config.users[0].user = { token: 'secret' }
+    const transport = { request: vi.fn().mockResolvedValue({ status: 200 }), stream: vi.fn().mockRejectedValue(new Error('no watch')) }
+    const find = () => ({ transport: () => transport })
+    const client = connect(write('with-token.conf', JSON.stringify(config)), { hostedApiServers: { add: () => () => undefined, find } })
+    await client.raw(version)
+    const watch = client.resource({ group: '', version: 'v1', resource: 'namespaces' }).watch({})
+    await expect(watch[Symbol.asyncIterator]().next()).rejects.toThrow('no watch')
+    for (const call of [transport.request, transport.stream]) expect(call.mock.lastCall[0].headers.authorization).toBe('Bearer secret')
   })
 
   it('uses HTTPS if the in-process server rejects the certificate', async () => {

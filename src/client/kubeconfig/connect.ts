@@ -84,9 +84,9 @@ export function accessTransport(access: ClusterAccess, deps: HostedDeps, renewed
   if (access.credentials) return refreshingTransport(wire, access.credentials, deps.clock)
   const { hostedApiServers } = deps
   const hasHeaders = Object.keys(access.headers).length > 0
-  if (!hostedApiServers || hasHeaders || access.token || access.tokenFile) return wire
+  if (!hostedApiServers || hasHeaders) return wire
   const address = port === '' ? `${host}:443` : host
-  return new HostedTransport(() => hostedApiServers.find(address), access.cert, wire)
+  return new HostedTransport(() => hostedApiServers.find(address), { certificate: access.cert, token: tokenOf(access, deps) }, wire)
 }
 
 /** Returns the transport for a command, whose cluster may be far away. It requests gzip, and its timeouts measure a lack of progress. */
@@ -164,16 +164,21 @@ function tokenOf({ token, tokenFile, credentials }: ClusterAccess, { clock, logg
   }
 }
 
+interface HostedUser {
+  readonly certificate: string | undefined
+  token(): string | undefined
+}
+
 /** Sends requests to the in-process API server while it runs, and over HTTPS otherwise. */
 class HostedTransport implements Transport {
   readonly #find: () => HostedApiServer | undefined
-  readonly #certificate: string | undefined
+  readonly #user: HostedUser
   readonly #wire: Transport
   #known: { readonly server: HostedApiServer; readonly transport: Transport | undefined } | undefined
 
-  constructor(find: () => HostedApiServer | undefined, certificate: string | undefined, wire: Transport) {
+  constructor(find: () => HostedApiServer | undefined, user: HostedUser, wire: Transport) {
     this.#find = find
-    this.#certificate = certificate
+    this.#user = user
     this.#wire = wire
   }
 
@@ -181,17 +186,18 @@ class HostedTransport implements Transport {
     const hosted = this.#hosted()
     if (!hosted) return this.#wire.request(request)
     const { gone } = hosted.server
-    return gone ? orGone(hosted.transport.request(request), gone) : hosted.transport.request(request)
+    const response = hosted.transport.request(this.#withToken(request))
+    return gone ? orGone(response, gone) : response
   }
 
   async stream(request: TransportRequest): Promise<TransportStream> {
     const hosted = this.#hosted()
     if (!hosted) return this.#wire.stream(request)
     const { gone } = hosted.server
-    if (!gone) return hosted.transport.stream(request)
+    if (!gone) return hosted.transport.stream(this.#withToken(request))
     // Either signal ends the stream silently, so `untilGone` throws if the server stopped.
     const signal = request.signal ? AbortSignal.any([request.signal, gone]) : gone
-    const stream = await orGone(hosted.transport.stream({ ...request, signal }), gone)
+    const stream = await orGone(hosted.transport.stream({ ...this.#withToken(request), signal }), gone)
     return { ...stream, body: untilGone(stream.body, gone) }
   }
 
@@ -200,11 +206,16 @@ class HostedTransport implements Transport {
     return this.#wire.close()
   }
 
+  #withToken(request: TransportRequest): TransportRequest {
+    const token = this.#user.token()
+    return token ? { ...request, headers: { ...request.headers, authorization: `Bearer ${token}` } } : request
+  }
+
   #hosted(): { readonly server: HostedApiServer; readonly transport: Transport } | undefined {
     const server = this.#find()
     if (!server) return undefined
     if (this.#known?.server !== server) {
-      this.#known = { server, transport: server.transport(this.#certificate) }
+      this.#known = { server, transport: server.transport(this.#user.certificate) }
       // Every request and watch in flight listens to this signal, so many listeners are expected.
       if (server.gone) setMaxListeners(0, server.gone)
     }
