@@ -4,7 +4,7 @@
 const { accessSync, appendFileSync, constants, readFileSync, renameSync, statSync, writeFileSync } = require('node:fs')
 const { createRequire, isBuiltin } = require('node:module')
 const { dirname } = require('node:path')
-const { cachedDataVersionTag } = require('node:v8')
+const { cachedDataVersionTag, setFlagsFromString } = require('node:v8')
 const vm = require('node:vm')
 
 /** By this time, a process has compiled most of the code that it will ever run. */
@@ -38,13 +38,19 @@ function runCached(file, command, withDefaultFlags) {
  * Runs the bundle to create its common cache, unless that is intact.
  * @param {string} file
  * @param {WithDefaultFlags} withDefaultFlags
+ * @param {boolean} isComplete Whether the cache also gets the functions that do not run.
  * @returns {Promise<void>}
  */
-async function prepareCache(file, withDefaultFlags) {
+async function prepareCache(file, withDefaultFlags, isComplete) {
   const path = `${cachePrefix(file, withDefaultFlags)}.cache`
   const bundleSum = checksum(readFileSync(file), 0)
   if (bundleSum === undefined || readFirst([path], bundleSum)) return
-  const compiled = withDefaultFlags(() => compile(file, []))
+  const compiled = withDefaultFlags(() => {
+    if (isComplete) setFlagsFromString('--no-lazy')
+    const result = compile(file, [])
+    setFlagsFromString('--lazy')
+    return result
+  })
   run(compiled.script, file, withDefaultFlags)
   // A bundle loads some of its modules through promises.
   await new Promise((resolve) => setImmediate(resolve))

@@ -31,4 +31,4 @@ if (!existsSync(file)) {
   console.error('quorate: cannot start: dist/quorate.cjs is missing\nRun `make build` in the repository to build it.')
   process.exit(1)
 }
-runCached(file, command, tuneV8(command, process.execArgv))
+runCached(file, command, tuneV8([command, ...flags], process.execArgv))

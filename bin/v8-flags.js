@@ -4,16 +4,17 @@ const { defaults, isTuningOff, profiles, toFlags } = require('./v8-profiles.js')
 
 const largeHeapBytes = 64 * 2 ** 20
 const heapCheckMs = 5_000
+const startingMs = 10_000
 
 /**
  * Returns a function that runs its argument under V8's defaults, and then sets this process's flags. Code must load that way, because V8
  * accepts a code cache only under the flags that created it. That includes the cache of Node's own modules.
- * @param {string} command
+ * @param {readonly string[]} words The command and its flags.
  * @param {readonly string[]} execArgv The flags with which Node.js started. The sizes among them have already taken effect.
  * @param {Pick<typeof v8, 'setFlagsFromString' | 'getHeapSpaceStatistics'>} engine
  * @returns {<T>(act: () => T) => T}
  */
-function tuneV8(command, execArgv, engine = v8) {
+function tuneV8([command = '', ...flags], execArgv, engine = v8) {
   if (isTuningOff()) return (act) => act()
   const set = (settings) => {
     for (const flag of toFlags(settings)) engine.setFlagsFromString(flag)
@@ -21,14 +22,17 @@ function tuneV8(command, execArgv, engine = v8) {
   const active = activeProfiles(command, execArgv)
   const own = Object.assign(givenSettings(execArgv), ...active.map(({ running }) => running))
   for (const { largeHeap } of active) if (largeHeap) whenHeapIsLarge(engine, () => set(Object.assign(own, largeHeap)))
-  return (act) => {
+  let isStarting = ['init', 'join'].includes(command) || flags.includes('--compact-node')
+  const withDefaults = (act) => {
     set(defaults)
     try {
       return act()
     } finally {
-      set(own)
+      set({ ...own, ...(isStarting ? profiles.starting.running : {}) })
     }
   }
+  if (isStarting) setTimeout(() => withDefaults(() => (isStarting = false)), startingMs).unref()
+  return withDefaults
 }
 
 /**

@@ -44,6 +44,9 @@ const profiles = {
 
   // `quorate kubelet`. As a service with 30 pods, it uses 79 MiB instead of 90 MiB or more, for a few percent more CPU time.
   kubelet: { running: { 'heap-growing-percent': 20 } },
+
+  // The first seconds of `init`, `join` and a compact node. Most of their new objects live on, so a full collection would free little.
+  starting: { running: { 'heap-growing-percent': 300, 'semi-space-growth-factor': 4 } },
 }
 
 /** V8's default for each flag above. A process cannot query them, so a test compares them with `node --v8-options`. */

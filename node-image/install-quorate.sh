@@ -17,10 +17,16 @@ trust_extra_cas() {
   tee /usr/local/share/ca-certificates/extra-ca.crt < "$extra_cas" >> /etc/ssl/certs/ca-certificates.crt
 }
 
-# Pods cannot write V8's code caches.
+# Pods cannot write V8's code caches. The arguments are the components that get a cache of all their code.
 create_code_caches() {
   $node bin/quorate.js help > /dev/null
-  $node bin/prepare-caches.js > /dev/null
+  $node bin/prepare-caches.js "$@" > /dev/null
+}
+
+# A dry run writes no file, except for the cache of the code that it has run. If it fails, init uses the common cache.
+create_init_cache() {
+  $node bin/quorate.js init --dry-run --ignore-preflight-errors=all --feature-gates=CompactNodes=true \
+    --apiserver-advertise-address=192.0.2.11 --pod-network-cidr=10.244.0.0/16 > /dev/null 2>&1 || true
 }
 
 # Takes a bundle and its commands. A command without a cache of its own would spend time on writing one on every new node.
@@ -29,7 +35,7 @@ link_code_cache() {
   shift
   for cache in dist/"$bundle".v*[0-9].cache; do
     [ -e "$cache" ] || continue
-    for command; do ln "$cache" "${cache%.cache}.$command.cache"; done
+    for command; do [ -e "${cache%.cache}.$command.cache" ] || ln "$cache" "${cache%.cache}.$command.cache"; done
   done
 }
 
@@ -79,12 +85,15 @@ mask_idle_units() {
 
 set_modes
 trust_extra_cas
-create_code_caches
 if [ "$QUORATE_NODE_VARIANT" = compact ]; then
+  create_code_caches kubelet coredns
+  create_init_cache
   link_code_cache quorate init join
   link_code_cache quorate-kubelet kubelet
   link_code_cache quorate-lab-gateway lab-gateway
   add_host_files
   import_images
   mask_idle_units
+else
+  create_code_caches
 fi

@@ -36,6 +36,17 @@ it("runs a component's own bundle if its flags have one dash", () => {
   expect(install('quorate', 'quorate-coredns').run(['coredns', '-conf', 'Corefile']).stdout).toBe('quorate-coredns\n')
 })
 
+it('prepares a cache of the code that does not run, for the components in its arguments', () => {
+  const size = (...args: string[]) => {
+    const { caches, dist } = install()
+    const unused = Array.from({ length: 100 }, (_, at) => `exports.f${at} = function () { return [${at}, Date.now()].join() }`)
+    writeFileSync(join(dist, 'quorate-kubelet.cjs'), `(function (exports) { ${unused.join(';')} })`)
+    spawnSync(process.execPath, [join(dist, '../bin/prepare-caches.js'), ...args])
+    return statSync(caches()[0]).size
+  }
+  expect(size('kubelet')).toBeGreaterThan(size())
+})
+
 it("prepares a missing or damaged cache that a component's container accepts", () => {
   const { run, caches, dist } = install('quorate', 'quorate-kube-proxy')
   const prepare = () => spawnSync(process.execPath, [join(dist, '../bin/prepare-caches.js')], { encoding: 'utf8' }).stdout

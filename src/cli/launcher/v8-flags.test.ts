@@ -16,7 +16,7 @@ function start(command: string, execArgv: string[] = []) {
     const [, name = '', value = ''] = /^--([^=]+)=(.*)$/.exec(flag) ?? []
     flags[name] = value
   }
-  const withDefaults = tuneV8(command, execArgv, { setFlagsFromString, getHeapSpaceStatistics: () => [heap] })
+  const withDefaults = tuneV8(command.split(' '), execArgv, { setFlagsFromString, getHeapSpaceStatistics: () => [heap] })
   const load = () => withDefaults(() => ({ ...flags }))
   return { flags, heap, load, whileLoading: load() }
 }
@@ -40,6 +40,13 @@ it('collects less often once an elastic heap is large, also after more code is l
   load()
   expect(flags).toMatchObject({ 'semi-space-growth-factor': '2', 'heap-growing-percent': '70' })
   expect(vi.getTimerCount()).toBe(0)
+})
+
+it("lets a compact node's heap grow only while it starts", () => {
+  const { flags } = start('kubelet --compact-node')
+  expect(flags).toMatchObject({ 'heap-growing-percent': '300' })
+  vi.advanceTimersByTime(10_000)
+  expect(flags).toEqual(start('kubelet').flags)
 })
 
 it('sets no flag, now or later, if tuning is off', () => {
