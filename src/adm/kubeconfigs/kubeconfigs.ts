@@ -6,6 +6,7 @@ import { joinHostPort } from '../../base/host-port.js'
 import { type Config, currentCluster, parseKubeconfig } from '../../client/kubeconfig/config.js'
 import { EntryReader } from '../../client/kubeconfig/files.js'
 import { generateAdminKeys } from '../../pki/admin-key.js'
+import type { Keys } from '../../pki/key-pool.js'
 import { createKubeconfig, type Kubeconfig, kubeconfigText } from '../../pki/kubeconfig.js'
 import type { CertificateDirectory, Outcome } from '../certs/directory.js'
 import { hostOf, portOf } from '../certs/specs.js'
@@ -22,6 +23,8 @@ export interface KubeconfigOwner {
   readonly nowMs: number
   /** Whether the node reaches the API servers through a node-local load balancer. */
   readonly nodeLoadBalancer?: boolean
+  /** The result of `adminKeysFor`, if the command has called it in advance. */
+  readonly adminKeys?: Promise<Keys> | undefined
 }
 
 export type KubeconfigName = 'admin' | 'super-admin' | 'kubelet' | 'controller-manager' | 'scheduler'
@@ -96,14 +99,15 @@ export async function makeKubeconfig(
     groups,
     nowMs,
     clusterName: cluster.clusterName,
-    keys: name === 'admin' && hasCompactKeys(cluster) ? generateAdminKeys() : certificates.keys,
+    keys: (name === 'admin' ? (owner.adminKeys ?? adminKeysFor(cluster)) : undefined) ?? certificates.keys,
     days: (parseDurationMs(cluster.certificateValidityPeriod) ?? 0) / dayMs,
   })
 }
 
-/** Returns whether the keys are ECDSA only because the nodes are compact. The user's own key must then be one that every client reads. */
-function hasCompactKeys(cluster: ClusterConfiguration): boolean {
-  return hasCompactNodes(cluster) && cluster.encryptionAlgorithm === 'ECDSA-P256' && !cluster.featureGates?.PublicKeysECDSA
+/** Starts to generate a key that every client reads, if the cluster's keys are ECDSA only because its nodes are compact. */
+export function adminKeysFor(cluster: ClusterConfiguration): Promise<Keys> | undefined {
+  const hasCompactKeys = hasCompactNodes(cluster) && cluster.encryptionAlgorithm === 'ECDSA-P256' && !cluster.featureGates?.PublicKeysECDSA
+  return hasCompactKeys ? generateAdminKeys() : undefined
 }
 
 /** Returns the user, groups and server of a kubeconfig. */

@@ -2,7 +2,7 @@
 import { createSocket } from 'node:dgram'
 import { lookup } from 'node:dns/promises'
 import { existsSync } from 'node:fs'
-import { availableParallelism, totalmem } from 'node:os'
+import { availableParallelism, networkInterfaces, totalmem } from 'node:os'
 import { createServer } from 'node:net'
 import { delimiter, resolve as resolvePath } from 'node:path'
 import { runProgram } from '../../base/node/run-program.js'
@@ -120,6 +120,8 @@ async function runtimeError(files: NodeFiles, socket: string): Promise<string | 
 
 /** Sends a packet to trigger an ARP request, and reads the result from the kernel's neighbor table. */
 async function isAddressTaken(address: string): Promise<boolean> {
+  // The kernel sends no ARP request for an address of its own.
+  if (Object.values(networkInterfaces()).some((own) => own?.some((each) => each.address === address))) return false
   const socket = createSocket('udp4')
   try {
     // The kernel would keep the entry of a host that no longer has the address, such as a node of a cluster that was reset.

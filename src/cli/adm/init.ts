@@ -9,7 +9,7 @@ import { badConfig } from '../../adm/config/documents.js'
 import { loadInit } from '../../adm/config/load.js'
 import { defaultBackend } from '../../adm/config/network.js'
 import { dryTransport } from '../../adm/dry-run/transport.js'
-import { kubeconfigPath, localUrl } from '../../adm/kubeconfigs/kubeconfigs.js'
+import { adminKeysFor, kubeconfigPath, localUrl } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
 import { machineEtcd, machineFacts } from '../../adm/machine/facts.js'
 import { installedEndpoint } from '../../adm/machine/installed.js'
@@ -195,7 +195,7 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
     withheld: { token: flags.skipTokenPrint === true, certificateKey: flags.skipCertificateKeyPrint === true },
     ignoredErrors: flags.ignorePreflightErrors ?? [],
     skippedPhases: [...(init.skipPhases ?? []), ...(flags.skipPhases ?? [])],
-    ...(path === undefined ? { keys: keysFor('init', cluster) } : {}),
+    ...(path === undefined ? { keys: keysFor('init', cluster), adminKeys: adminKeysFor(cluster) } : {}),
     uploadCerts: flags.uploadCerts === true,
     // The super-admin works before any RBAC binding exists, and the local API server works before the control plane endpoint does.
     client: async () =>

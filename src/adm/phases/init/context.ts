@@ -10,7 +10,7 @@ import type { PatchSet, PatchTarget } from '../../patches/patches.js'
 import type { PhaseContext } from '../phase.js'
 import type { KubeconfigOwner } from '../../kubeconfigs/kubeconfigs.js'
 import type { Clock } from '../../../base/clock.js'
-import type { KeyPool } from '../../../pki/key-pool.js'
+import type { KeyPool, Keys } from '../../../pki/key-pool.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
 import type { Client } from '../../../client/client.js'
 import type { EtcdVersion } from '../../../manifests/etcd.js'
@@ -47,13 +47,14 @@ export interface InitContext extends PhaseContext {
   joinToken?: string | undefined
   /** Keys generated in advance for new certificates. Without it, each key is generated on demand. */
   readonly keys?: KeyPool
+  readonly adminKeys?: Promise<Keys> | undefined
   /** The patches from --patches, if any. */
   readonly patches?: PatchSet
   /** --skip-token-print, --skip-certificate-key-print */
   readonly withheld?: { readonly token: boolean; readonly certificateKey: boolean }
 }
 
-export function ownerOf({ cluster, init, nowMs, endpoint }: InitContext): CertificateOwner & KubeconfigOwner & ManifestOwner {
+export function ownerOf({ cluster, init, nowMs, endpoint, adminKeys }: InitContext): CertificateOwner & KubeconfigOwner & ManifestOwner {
   const { nodeRegistration, localAPIEndpoint, timeouts } = init
   const nodeLoadBalancer = endpoint?.nodeLoadBalancer === true
   return {
@@ -62,6 +63,7 @@ export function ownerOf({ cluster, init, nowMs, endpoint }: InitContext): Certif
     endpoint: localAPIEndpoint,
     nowMs,
     nodeLoadBalancer,
+    adminKeys,
     startTimeout: timeouts.controlPlaneComponentHealthCheck,
   }
 }

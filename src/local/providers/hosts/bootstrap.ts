@@ -5,7 +5,7 @@ import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../../base/errors.js'
 import type { SetupRole } from '../../config/layout/node-files.js'
 import { startLimitMs } from '../../context.js'
-import { virtualIpOf } from './addresses.js'
+import { findInterface, virtualIpOf } from './addresses.js'
 import { allSettled } from './all-settled.js'
 import { addCertSans, assignedIpOf } from './assigned-addresses.js'
 import type { Installer } from './distribution.js'
@@ -80,7 +80,8 @@ async function setUp<T>(lab: Lab, entry: LabHost, role: SetupRole, options: Work
   await checkSetup(lab, host, role)
   markSetup(lab, entry.name, 'started')
   const result = await act(host)
-  await host.saveRoot?.()
+  // A new compact lab has nothing to lose yet, and its hosts save their roots themselves within a minute.
+  if (!(lab.isNew && lab.state.settings?.compact)) await host.saveRoot?.()
   markSetup(lab, entry.name, 'done')
   return result
 }
@@ -128,9 +129,11 @@ async function init(lab: Lab, host: Host, { progress, signal }: Work): Promise<J
   // `node add` uploads the certificates when another control plane node needs them.
   const skipsUpload = lab.state.settings?.compact && lab.hosts('control-plane').length === 1
   const args = ['init', `--config=${configFile}`, ...(skipsUpload ? [] : ['--upload-certs']), ignoredChecks(lab, host)]
+  const virtualIp = lab.state.settings?.compact ? virtualIpOf(lab.state) : ''
+  const settings = { signal, config, patch: advertisePatch(lab.state, node), virtualIp }
   const printed = await lab.distribution.init(
     host,
-    (flags) => run(lab, host, lab.distribution.installer, [...args, ...flags], { signal, config, patch: advertisePatch(lab.state, node) }),
+    (flags) => run(lab, host, lab.distribution.installer, [...args, ...flags], settings),
     signal,
   )
   progress.done(`Ran ${lab.distribution.installer} init on ${host.name}`)
@@ -202,12 +205,15 @@ interface RunSettings {
   readonly config?: string
   /** The content of `patchFile`. */
   readonly patch?: string | undefined
+  /** An address that the host gets for a short time. The virtual IP's pod keeps it, instead of first checking that no other node has it. */
+  readonly virtualIp?: string
 }
 
-/** Reads the configuration from its input, and takes the patch and the command. */
-const writingConfig = `new=$(mktemp ${configFile}.XXXXXX); cat > "$new"; mv -fT "$new" ${configFile}
+/** Reads the configuration from its input, and takes the patch, the virtual IP and the command. */
+const preparation = `new=$(mktemp ${configFile}.XXXXXX); cat > "$new"; mv -fT "$new" ${configFile}
 if [ -n "$1" ]; then mkdir -p ${posix.dirname(patchFile)}; printf %s "$1" > ${patchFile}; fi
-shift; exec "$@"`
+if [ -n "$2" ]; then ${findInterface('2')}; ip address replace "$2/32" dev "$interface" valid_lft 20 preferred_lft 20; fi
+shift 2; exec "$@"`
 
 /** Returns the command's standard output. An error quotes only standard error, because the output can contain secrets. */
 async function run(
@@ -215,9 +221,9 @@ async function run(
   host: Host,
   program: Installer,
   args: readonly string[],
-  { signal, config = '', patch = '' }: RunSettings,
+  { signal, config = '', patch = '', virtualIp = '' }: RunSettings,
 ): Promise<string> {
-  const prefix = config ? ['sh', '-ec', writingConfig, 'sh', patch] : []
+  const prefix = config ? ['sh', '-ec', preparation, 'sh', patch, virtualIp] : []
   const { code, stdout, stderr } = await host.exec([...prefix, ...inTurn(program, args)], {
     stdin: config,
     timeoutMs: startLimitMs(lab.context, commandTimeoutMs),

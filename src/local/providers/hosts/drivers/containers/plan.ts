@@ -61,7 +61,8 @@ function needsNoBalancer({ settings, hosts }: LabState, { apiPort }: ProviderOpt
 async function missingCapabilities(engine: Engine, { dockerVersion = '' }: EngineInfo, image: string): Promise<string[]> {
   // From this version, "ALL" means the capabilities that Docker has.
   if (Number.parseInt(dockerVersion, 10) >= 23) return []
-  const { code, stderr } = await engine.run(['run', '--rm', '--network=none', '--cap-add=SYS_RESOURCE', image, 'true'])
+  // Setting up a network, even an empty one, would take most of the time.
+  const { code, stderr } = await engine.run(['run', '--rm', '--network=host', '--cap-add=SYS_RESOURCE', image, 'true'])
   // Newer versions of Docker know that they lack it, and reject even a request to drop it.
   return code === 0 || stderr.includes('not available in the current environment') ? [] : ['SYS_RESOURCE']
 }
