@@ -5,8 +5,8 @@
 import { mkdirSync, rmSync } from 'node:fs'
 import { sh } from '../../../src/base/shell-word.js'
 import { downloadTimeoutMs } from '../../../src/local/engine/node-image/build.js'
-import { imageContract } from '../../../src/local/engine/node-image/prebuilt.js'
-import { stagesOf } from '../../../src/local/engine/node-image/stages.js'
+import { imageContract, variantLabel } from '../../../src/local/engine/node-image/prebuilt.js'
+import { stagesOf, type Variant } from '../../../src/local/engine/node-image/stages.js'
 import { tar } from '../../../src/local/images/tar.js'
 import { root } from '../../docs/pages.js'
 import { startEngine, type TestEngine, whyNoEngine } from '../../support/engine/engine.js'
@@ -17,7 +17,7 @@ export const nodeImage = 'localhost/quorate-node:vm'
 
 const limit = { timeoutMs: downloadTimeoutMs }
 
-export async function writeNodeImageDisk(disk: string): Promise<void> {
+export async function writeNodeImageDisk(disk: string, variant: Variant): Promise<void> {
   const obstacle = whyNoEngine('docker')
   if (obstacle) throw new Error(`cannot build the node image: ${obstacle}`)
   const archive = `${disk}.tar`
@@ -25,7 +25,7 @@ export async function writeNodeImageDisk(disk: string): Promise<void> {
   for (const path of [disk, files]) rmSync(path, { recursive: true, force: true })
   const engine = await startEngine('docker')
   try {
-    await exportNodeImage(engine, archive)
+    await exportNodeImage(engine, archive, variant)
   } finally {
     await engine.close()
   }
@@ -35,8 +35,8 @@ export async function writeNodeImageDisk(disk: string): Promise<void> {
   for (const path of [archive, files]) rmSync(path, { recursive: true })
 }
 
-async function exportNodeImage(engine: TestEngine, archive: string): Promise<void> {
-  const { tools, node } = stagesOf(root, 'amd64', { ...process.env, ...engine.env })
+async function exportNodeImage(engine: TestEngine, archive: string, variant: Variant): Promise<void> {
+  const { tools, node } = stagesOf(root, 'amd64', { ...process.env, ...engine.env }, variant)
   for (const { reference, files, buildArguments } of [tools, node]) {
     if ((await engine.run(['images', '--quiet', reference])) !== '') continue
     console.log(`  Building ${reference}`)
@@ -48,8 +48,8 @@ async function exportNodeImage(engine: TestEngine, archive: string): Promise<voi
   await engine.run(['rm', container])
 }
 
-export async function mountNodeImage(guest: Guest): Promise<void> {
-  const label = `LABEL ${imageContract.label}=${imageContract.version}`
+export async function mountNodeImage(guest: Guest, variant: Variant): Promise<void> {
+  const label = `LABEL ${imageContract.label}=${imageContract.version} ${variantLabel}=${variant}`
   await guest.shell(sh`docker import --change ${label} - ${nodeImage}`, { input: tar([{ path: 'placeholder/' }]) })
   await guest.shell(`mount -o ro /dev/vdb "$(docker image inspect --format '{{.GraphDriver.Data.UpperDir}}' ${nodeImage})"`)
 }

@@ -3,7 +3,7 @@ import { ordinaryUser } from './image.js'
 import { writeNodeImageDisk } from './node-image.js'
 import type { Scenario } from './scenario.js'
 import { init, join, reset, serve } from './steps/cluster.js'
-import { dockerSteps } from './steps/docker.js'
+import { compactSteps, dockerSteps } from './steps/docker.js'
 import { checkLimits } from './steps/limits.js'
 import { localSteps, prepareWorkstation } from './steps/local.js'
 import { cutPower, loseModule, reboot } from './steps/power.js'
@@ -49,7 +49,14 @@ export const scenarios: readonly Scenario[] = [
   },
   {
     name: 'docker',
-    guests: [{ name: 'engine', number: 41, memoryMiB: 4096, runsDocker: true, writeDataDisk: writeNodeImageDisk }],
+    guests: [{ name: 'engine', number: 41, memoryMiB: 4096, runsDocker: true, writeDataDisk: (disk) => writeNodeImageDisk(disk, 'full') }],
     steps: dockerSteps,
+  },
+  {
+    name: 'compact',
+    guests: [
+      { name: 'engine', number: 42, memoryMiB: 4096, runsDocker: true, writeDataDisk: (disk) => writeNodeImageDisk(disk, 'compact') },
+    ],
+    steps: compactSteps,
   },
 ]

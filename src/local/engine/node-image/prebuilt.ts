@@ -10,7 +10,7 @@ import type { Variant } from './stages.js'
 /** The Dockerfile sets this label. Raise the version in both places when the driver can no longer run the earlier images. */
 export const imageContract = { label: 'dev.quorate.node-image', version: '1' } as const
 /** An image without this label is a full one. */
-const variantLabel = 'dev.quorate.node-variant'
+export const variantLabel = 'dev.quorate.node-variant'
 
 interface PullOptions extends BuildOptions {
   readonly variant: Variant
