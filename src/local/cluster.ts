@@ -42,8 +42,10 @@ export interface LocalCluster extends ClusterFiles, PowerControls {
   readonly workers: readonly string[]
   /** The processes other than control plane nodes, such as "store" and "lb". */
   readonly processes: readonly string[]
-  /** The process through which this machine reaches the API. */
+  /** The process through which this machine reaches the API, unless `isApiDirect` is true. */
   readonly apiProcess: string
+  /** Whether the engine publishes the API server of the only control plane node on this machine. */
+  readonly isApiDirect?: boolean
   /** The process through which this machine reaches Services, with the `realPods` capability. */
   readonly serviceProcess: string | undefined
   readonly store: LocalStore

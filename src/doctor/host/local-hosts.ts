@@ -27,7 +27,7 @@ export async function localHosts(cluster: LocalCluster, clock: Clock): Promise<D
     cluster: cluster.name,
     hosts: await Promise.all(status.nodes.map((node) => withView(cluster, hostOf(status, node), node.address))),
     // The user builds a --no-init cluster, so its plan does not say which etcd members should exist.
-    shared: [...(cluster.isNoInit ? [] : [storePart(cluster, status)]), balancerPart(cluster, status)],
+    shared: [...(cluster.isNoInit ? [] : [storePart(cluster, status)]), ...(cluster.isApiDirect ? [] : [balancerPart(cluster, status)])],
     ...(endpoints ? { storeAnswers: () => Promise.all(endpoints.map((endpoint) => queryStore(cluster, endpoint, clock))) } : {}),
     ...(cluster.capabilities.hosts ? {} : { testLoopback: (origin: string) => testLoopback(origin, clock) }),
   })

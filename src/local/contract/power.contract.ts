@@ -60,10 +60,12 @@ function componentPowerTests(fixture: Fixture, { hosts }: Capabilities): void {
 }
 
 function processPowerTests(fixture: Fixture, { pauseProcesses }: Capabilities): void {
-  it.each(['kill', 'stop'] as const)('loses the API after `%s` of the process in front of it', async (verb) => {
+  it.each(['kill', 'stop'] as const)('loses the API after `%s` of a process only if that is in front of it', async (verb) => {
     const { cluster } = fixture
     await cluster[verb](cluster.apiProcess)
-    await expectOff(fixture, cluster.apiProcess)
+    if (cluster.isApiDirect)
+      await eventually(async () => expect(await cluster.status()).toMatchObject({ state: 'Degraded', apiAnswers: true }))
+    else await expectOff(fixture, cluster.apiProcess)
     expect(await cluster.start(cluster.apiProcess)).toContain('Started')
     expect(await cluster.isOn(cluster.apiProcess)).toBe(true)
     expect(await cluster.start(cluster.apiProcess)).toContain('already running')

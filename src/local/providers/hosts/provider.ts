@@ -6,7 +6,7 @@ import type { LocalContext } from '../../context.js'
 import { clusterPaths } from '../../home/paths.js'
 import type { ClusterSummary, Provider } from '../provider.js'
 import { isActive } from './driver.js'
-import { internalApiUrl } from './drivers/containers/internal-api.js'
+import { internalApiUrl, isApiOnNode } from './drivers/containers/internal-api.js'
 import { hasVanished } from './drivers/containers/vanished.js'
 import { gatewayProcess } from './gateway/config.js'
 import { labConnection, requireKubeconfig } from './kubeconfig.js'
@@ -79,6 +79,7 @@ function open(context: LocalContext, name: string): LocalCluster {
     workers: namesOf(lab, 'worker'),
     processes: [gatewayProcess],
     apiProcess: gatewayProcess,
+    isApiDirect: isApiOnNode(state) && !state.containers?.isApiRelayed,
     serviceProcess: gatewayProcess,
     store: labStore(lab),
     node: (node) => nodeOf(lab, lab.entry(node)),
