@@ -33,8 +33,12 @@ async function up(guest: Guest, controlPlane: 'pods' | 'compact'): Promise<void>
   assert.equal(await guest.shell(`docker exec ${container} cat /proc/sys/net/bridge/bridge-nf-call-iptables`), '1\n')
 }
 
-async function runPods(guest: Guest): Promise<void> {
+async function loadTestImage(guest: Guest): Promise<void> {
   await guest.shell('cat > image.tar; quorate load image.tar', { user, input: busyboxImage(testImage) })
+}
+
+async function runPods(guest: Guest): Promise<void> {
+  await loadTestImage(guest)
   const api = await Api.connect(guest, kubeconfig)
   await createService(api, node, node)
   // Neither the engine's systemd nor the node's may undo the limits.
@@ -44,7 +48,9 @@ async function runPods(guest: Guest): Promise<void> {
   await assertNoRestarts(api)
 }
 
+/** The node has no room for this pod's CPU request beside those of `runPods`. */
 async function exceedMemory(guest: Guest): Promise<void> {
+  await loadTestImage(guest)
   await assertOomKill(await Api.connect(guest, kubeconfig), node)
 }
 
@@ -84,7 +90,7 @@ export const compactSteps: readonly Step[] = [
   { name: 'compact-engine', run: (guest) => prepareEngine(guest, 'compact') },
   { name: 'compact-up', after: 'compact-engine', run: (guest) => up(guest, 'compact') },
   { name: 'compact-pods', after: 'compact-up', run: runPods },
-  { name: 'compact-oom', after: 'compact-pods', run: exceedMemory },
+  { name: 'compact-oom', after: 'compact-up', run: exceedMemory },
   { name: 'compact-restart', after: 'compact-pods', run: restartEngine },
   { name: 'compact-delete', after: 'compact-pods', run: remove },
 ]
