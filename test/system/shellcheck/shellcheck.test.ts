@@ -19,8 +19,10 @@ const shells = {
   'src/drills/hosts/tasks/engineroom.ts': 'sh -e',
   'src/local/linux/namespaces/boot-script.ts': 'bash',
   'src/local/linux/namespaces/package-layer.ts': 'bash -e',
+  [`${hosts}/drivers/containers/address-scripts.ts`]: 'bash -e',
   [`${hosts}/drivers/containers/boot-scripts.ts`]: 'bash -e',
   [`${hosts}/drivers/containers/host.ts`]: 'bash',
+  [`${hosts}/pull-proxy.ts`]: 'bash -e',
   [`${hosts}/upstream/image-cache.ts`]: 'sh -e',
 }
 
@@ -37,6 +39,11 @@ const accepted = {
   'src/adm/provider/host-edits.ts': { SC3043: 'dash and Bash have local variables' },
   'src/cli/completion/scripts.ts': { SC2207: 'the Bash of macOS has no mapfile, and the candidates are plain words' },
   'src/doctor/host/local-hosts.ts': { SC2046: 'the output is a list of process IDs' },
+  [`${hosts}/drivers/containers/address-scripts.ts`]: {
+    SC2034: 'a later part reads the address',
+    SC2154: 'an earlier part sets the address',
+  },
+  [`${hosts}/drivers/containers/boot-scripts.ts`]: { SC2034: "only a host's script reads the node's address" },
   [`${hosts}/pull-proxy.ts`]: { SC2154: 'no_proxy comes from the environment' },
   [`${hosts}/software/nslookup.ts`]: { SC3060: 'BusyBox can replace strings' },
   [`${hosts}/software/survey.ts`]: { SC2046: 'the splitting joins the lines' },
