@@ -7,7 +7,10 @@ import { randomCluster } from '../testdata/random-clusters.js'
 
 const seeds = Array.from({ length: Number(process.env.FORECAST_SEEDS ?? 4) }, (_, at) => at + 1)
 
-test.each(seeds)('the default passes nothing that the full simulation fails, in random cluster %i', async (seed) => {
+/** A cluster is rehearsed twice, which takes a whole core for 20 seconds, and several times as long next to other tests. */
+const timeout = 300_000
+
+test.each(seeds)('the default passes nothing that the full simulation fails, in random cluster %i', { timeout }, async (seed) => {
   const { manifests, request } = randomCluster(seed)
   const copy = await exportOf(manifests)
   const short = await rehearse(structuredClone(copy), { ...request, runs: 2 })
