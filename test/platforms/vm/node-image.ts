@@ -16,6 +16,7 @@ import type { Guest } from './guest.js'
 export const nodeImage = 'localhost/quorate-node:vm'
 
 const limit = { timeoutMs: downloadTimeoutMs }
+const layerCommand = `docker image inspect --format '{{.GraphDriver.Data.UpperDir}}' ${nodeImage}`
 
 export async function writeNodeImageDisk(disk: string, variant: Variant): Promise<void> {
   const obstacle = whyNoEngine('docker')
@@ -51,5 +52,13 @@ async function exportNodeImage(engine: TestEngine, archive: string, variant: Var
 export async function mountNodeImage(guest: Guest, variant: Variant): Promise<void> {
   const label = `LABEL ${imageContract.label}=${imageContract.version} ${variantLabel}=${variant}`
   await guest.shell(sh`docker import --change ${label} - ${nodeImage}`, { input: tar([{ path: 'placeholder/' }]) })
-  await guest.shell(`mount -o ro /dev/vdb "$(docker image inspect --format '{{.GraphDriver.Data.UpperDir}}' ${nodeImage})"`)
+  await guest.shell(`mount -o ro /dev/vdb "$(${layerCommand})"`)
+}
+
+/** The engine unmounts everything in its directory when it stops, including the node image's disk. */
+export async function restartDocker(guest: Guest): Promise<void> {
+  await guest.shell(`layer=$(${layerCommand})
+    systemctl stop docker.socket docker
+    mount -o ro /dev/vdb "$layer"
+    systemctl start docker`)
 }

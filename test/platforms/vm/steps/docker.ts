@@ -5,7 +5,7 @@ import { busyboxImage } from '../../../support/hosts/images.js'
 import { Api, testImage } from '../api.js'
 import type { Guest } from '../guest.js'
 import { ordinaryUser as user } from '../image.js'
-import { mountNodeImage, nodeImage } from '../node-image.js'
+import { mountNodeImage, nodeImage, restartDocker } from '../node-image.js'
 import type { Step } from '../scenario.js'
 import { eventually } from '../waiting.js'
 import { assertNoRestarts } from './cluster.js'
@@ -56,7 +56,7 @@ async function exceedMemory(guest: Guest): Promise<void> {
 
 /** The engine starts the node again without any command of Quorate's. */
 async function restartEngine(guest: Guest): Promise<void> {
-  await guest.shell('systemctl restart docker')
+  await restartDocker(guest)
   const api = await Api.connect(guest, kubeconfig)
   // Until the kubelet reports them, the pods have the status of the last boot.
   for (const pod of ['web', 'client']) await eventually(() => assertLimits(api, guest, pod))
