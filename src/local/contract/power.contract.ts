@@ -63,9 +63,7 @@ function processPowerTests(fixture: Fixture, { pauseProcesses }: Capabilities): 
   it.each(['kill', 'stop'] as const)('loses the API after `%s` of a process only if that is in front of it', async (verb) => {
     const { cluster } = fixture
     await cluster[verb](cluster.apiProcess)
-    if (cluster.isApiDirect)
-      await eventually(async () => expect(await cluster.status()).toMatchObject({ state: 'Degraded', apiAnswers: true }))
-    else await expectOff(fixture, cluster.apiProcess)
+    await expectOff(fixture, cluster.apiProcess, cluster.isApiDirect)
     expect(await cluster.start(cluster.apiProcess)).toContain('Started')
     expect(await cluster.isOn(cluster.apiProcess)).toBe(true)
     expect(await cluster.start(cluster.apiProcess)).toContain('already running')
@@ -120,9 +118,8 @@ function nodePowerTests(fixture: Fixture, { hosts }: Capabilities): void {
   })
 }
 
-/** Expects that a target that the API depends on is off. */
-async function expectOff(fixture: Fixture, target: string): Promise<void> {
-  await expectOutage(fixture, target)
+async function expectOff(fixture: Fixture, target: string, apiAnswers = false): Promise<void> {
+  await expectDegraded(fixture, target, apiAnswers)
   await expectError('NotRunning', () => fixture.cluster.kill(target))
   expect(await fixture.cluster.stop(target)).toContain('already stopped')
 }
@@ -132,15 +129,15 @@ async function expectPauses(fixture: Fixture, target: string): Promise<void> {
   const { cluster } = fixture
   expect(await cluster.pause(target)).toContain('Paused')
   expect(await cluster.pause(target)).toContain('already paused')
-  await expectOutage(fixture, target)
+  await expectDegraded(fixture, target, false)
   expect(await cluster.resume(target)).toContain('Resumed')
   expect(await cluster.resume(target)).toContain('not paused')
   expect(await cluster.isOn(target)).toBe(true)
 }
 
-async function expectOutage(fixture: Fixture, target: string): Promise<void> {
+async function expectDegraded(fixture: Fixture, target: string, apiAnswers: boolean): Promise<void> {
   expect(await fixture.cluster.isOn(target)).toBe(false)
-  expect(await fixture.cluster.status()).toMatchObject({ state: 'Degraded', apiAnswers: false })
+  expect(await fixture.cluster.status()).toMatchObject({ state: 'Degraded', apiAnswers })
   expect(await fixture.listedState()).toBe('Degraded')
 }
 
