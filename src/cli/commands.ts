@@ -28,6 +28,7 @@ const local: readonly Commands[] = [
   { names: ['node'], load: async () => (await import('./local/node.js')).addNode },
   { names: ['logs'], load: async () => (await import('./local/logs.js')).addLogs },
   { names: ['load'], load: async () => (await import('./local/load.js')).addLoad },
+  { names: ['save'], load: async () => (await import('./local/save.js')).addSave },
   { names: ['service'], load: async () => (await import('./local/service.js')).addService },
   { names: ['ssh'], load: async () => (await import('./local/hosts.js')).addSsh },
   { names: ['kind'], load: async () => (await import('./kind/kind.js')).addKind },

@@ -7,13 +7,14 @@ import type { Client } from '../client/client.js'
 import type { ClusterFiles } from './api/user-kubeconfig.js'
 import type { Capabilities, Runtime } from './capabilities.js'
 import type { NodeSettings } from './config/layout/settings.js'
-import type { DriverKind, NodeAddition, Progress } from './config/options.js'
+import type { DriverKind, NodeAddition, Progress, Work } from './config/options.js'
 import type { StoreKind } from './home/cluster-state.js'
 import type { LogsOptions } from './logs/logs.js'
 import type { RunOptions, RunResult } from './run-child.js'
 import type { ClusterProbes } from './status/probes.js'
 import type { ClusterStatus } from './status/status.js'
 import type { ObtainOptions, ReleaseRequest } from './upstream/obtain.js'
+import type { SavePlan } from './saved/plan.js'
 
 export type PowerVerb = 'kill' | 'stop' | 'start' | 'pause' | 'resume'
 
@@ -34,6 +35,8 @@ export interface LocalCluster extends ClusterFiles, PowerControls {
   readonly capabilities: Capabilities
   /** Whether the user runs `init` and `join`, so that the nodes may not form a cluster yet. */
   readonly isNoInit: boolean
+  /** Whether this is a lab from a file, whose hosts brought their own binaries. */
+  readonly isRestoredLab?: boolean
   /** The upstream versions that `loadRelease` has added, if any. */
   readonly loadedVersions?: readonly string[] | undefined
   readonly nodes: readonly LocalNode[]
@@ -76,6 +79,8 @@ export interface LocalCluster extends ClusterFiles, PowerControls {
   partition(nodes: readonly string[]): Promise<void>
   /** Returns the names of the nodes that were isolated. */
   heal(): Promise<string[]>
+  /** Describes the cluster for `quorate save`. The caller holds its lock. Throws QuorateError NotSupported if it cannot be saved. */
+  planSave(work: Work): Promise<SavePlan>
   /** Stops the cluster, and returns the names of the processes and hosts that were running. */
   down(): Promise<string[]>
 }

@@ -60,5 +60,9 @@ export function removeCluster(context: LocalContext, name: string): Promise<bool
 
 /** Deletes the cluster only if it is a copy that no command will finish, and returns whether it was one. */
 export function removeAbandonedCopy(context: LocalContext, name: string): Promise<boolean> {
-  return withClusterLock(context, name, async () => isAbandonedCopy(context, name) && processesProvider.delete(context, name))
+  return withClusterLock(
+    context,
+    name,
+    async () => isAbandonedCopy(context, name) && (providerOf(context, name) ?? processesProvider).delete(context, name),
+  )
 }

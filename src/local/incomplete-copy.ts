@@ -1,6 +1,6 @@
 /**
- * The mark of a copy that lacks some of its source's objects. It is the first file that `quorate up --from` writes, and removing it is the
- * last step, so no interruption leaves a partial copy that looks like a whole one.
+ * The mark of a copy that lacks some of its source's objects. It is the first file that `quorate up --from` or `--restore` writes, and it is
+ * removed after all data is stored, so no interruption leaves a partial copy that looks like a whole one.
  */
 import { existsSync } from 'node:fs'
 import { QuorateError } from '../base/errors.js'
@@ -45,6 +45,6 @@ export function rejectIncompleteCopy(context: LocalContext, name: string): void 
 
 export function copyIncomplete(name: string, reason: string): QuorateError {
   return new QuorateError('CopyIncomplete', `cluster "${name}" is an incomplete copy: ${reason}`, {
-    remedy: `To replace it with a new copy, run \`quorate up ${name}\` with --from again. To remove it, run \`quorate delete ${name}\`.`,
+    remedy: `To replace it with a new copy, run \`quorate up ${name}\` with --from or --restore again. To remove it, run \`quorate delete ${name}\`.`,
   })
 }

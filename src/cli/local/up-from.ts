@@ -5,7 +5,7 @@ import { seedOf } from '../../copy/seed/seed.js'
 import { settingsOf } from '../../copy/seed/settings.js'
 import { findCluster, removeAbandonedCopy } from '../../local/clusters.js'
 import { copyNeedsNewCluster } from '../../local/config/layout/differences.js'
-import type { UpOptions } from '../../local/config/options.js'
+import type { Work } from '../../local/config/options.js'
 import { checkNeeds } from '../../local/config/up-options/needs.js'
 import { defaultClusterName, type LocalContext } from '../../local/context.js'
 import { isAbandonedCopy } from '../../local/incomplete-copy.js'
@@ -13,12 +13,13 @@ import { resolveFrom } from '../from-flag.js'
 import { readCopy } from '../read-copy.js'
 import type { UpFlags } from './up-flags.js'
 import { type UpRequest, upRequest } from './up-request.js'
-
-type Work = Pick<UpOptions, 'progress' | 'signal'>
+import { QuorateError } from '../../base/errors.js'
+import { isSavedCluster } from '../../local/saved/entries.js'
 
 export async function copyRequest(context: LocalContext, given: string | undefined, flags: UpFlags, work: Work): Promise<UpRequest> {
   const name = given ?? defaultClusterName
   checkFlags(flags)
+  await rejectSavedClusters(flags.from ?? [])
   const startsOver = isAbandonedCopy(context, name)
   if (!startsOver && findCluster(context, name)) throw copyNeedsNewCluster(name)
   const source = await resolveFrom(context, { from: flags.from, kubeconfig: flags.kubeconfig }, { unknownCode: 'BadUsage' })
@@ -42,4 +43,12 @@ function checkFlags(flags: UpFlags): void {
   // An empty version or directory selects no release, and gets its own error later.
   const given = { ...flags, kubernetesVersion: flags.kubernetesVersion || undefined, kubernetesDir: flags.kubernetesDir || undefined }
   checkNeeds(given, { ownWorkloads: false, ownTopology: false, anyControlPlane: false })
+}
+
+async function rejectSavedClusters(sources: readonly string[]): Promise<void> {
+  for (const source of sources)
+    if (await isSavedCluster(source))
+      throw new QuorateError('BadUsage', `${source} is a saved cluster, from which --from cannot make a simulated copy`, {
+        remedy: 'To start it, pass it to --restore instead.',
+      })
 }

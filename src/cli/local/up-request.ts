@@ -77,8 +77,13 @@ export async function upRequest(
     ignored: await ignoredFields(flags, target, choices),
     applied,
     missingDirectories,
-    binaries: capabilitiesOf[target.existing?.runtime ?? target.runtime].hosts ? binariesFor.lab : binariesFor.processes,
+    binaries: binariesOf(target),
   }
+}
+
+function binariesOf({ existing, runtime }: Target): readonly UpstreamBinary[] {
+  if (existing?.isRestoredLab) return []
+  return capabilitiesOf[existing?.runtime ?? runtime].hosts ? binariesFor.lab : binariesFor.processes
 }
 
 async function chooseTarget(context: LocalContext, name: string, flags: UpFlags, { progress }: ObtainOptions): Promise<Target> {

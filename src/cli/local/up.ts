@@ -5,7 +5,7 @@ import { withExamples } from '../../component-base/help-examples.js'
 import { upCluster } from '../../local/clusters.js'
 import { createMountSource } from '../../local/config/kind/mounts.js'
 import type { IgnoredField } from '../../local/config/kind/review.js'
-import { defaultClusterName } from '../../local/context.js'
+import { defaultClusterName, type LocalContext } from '../../local/context.js'
 import { apiUrl, contextName } from '../../local/home/cluster-state.js'
 import type { UpOutcome } from '../../local/providers/provider.js'
 import { distributionOf } from '../../local/status/distribution.js'
@@ -15,11 +15,12 @@ import { namedCluster, withClusterArgument } from './cluster-option.js'
 import { localContext } from './context.js'
 import { warnIgnored } from './ignored-warning.js'
 import { outputOption } from './output.js'
-import { silentProgress, terminalProgress } from './progress.js'
 import { type UpFlags, withUpOptions } from './up-flags.js'
 import { type KindFile, readKindFile } from './up-kind-file.js'
 import { type UpRequest, upRequest } from './up-request.js'
 import { waitOption } from './values.js'
+import { checkNeeds } from '../../local/config/up-options/needs.js'
+import { type TerminalWork, withInterruption } from './interruption.js'
 
 const description = `Create or start a local cluster. There are three kinds:
 
@@ -47,6 +48,7 @@ export function addUp(program: Command): void {
     ['quorate up', 'Create a simulated cluster with three control plane nodes and two workers'],
     ['quorate up lab --driver docker', 'Create a lab in Docker, with the context quorate-lab'],
     ['quorate up copy --from prod', 'Create a simulated copy of the cluster of the context "prod"'],
+    ['quorate up test --restore prepared.tar.gz', 'Start a copy of a cluster that `quorate save` has written to a file'],
     ['quorate up big --workers 1000 --zones 3', 'Simulate 1,000 workers in zone-a, zone-b and zone-c'],
     ['quorate up --etcd stacked', 'Replicate the data with an etcd member on each control plane node'],
     ['quorate up --kubernetes-version 1.34', 'Download Kubernetes 1.34 and run its own control plane'],
@@ -73,44 +75,48 @@ export async function startCluster(
   out: NodeJS.WriteStream | undefined,
 ): Promise<Outcome> {
   const context = localContext()
-  const interrupted = new AbortController()
-  const interrupt = () => {
-    if (interrupted.signal.aborted) process.exit(130)
-    interrupted.abort()
+  checkNeeds(flags, { savedCluster: flags.restore !== undefined })
+  const { restore } = flags
+  return withInterruption(context.clock, out, async (work) => {
+    if (restore === undefined) return createOrStart(context, name, flags, file, work)
+    const { restoreFromFile } = await import('./up-restore.js')
+    const outcome = await restoreFromFile(context, name ?? defaultClusterName, restore, flags, work)
+    return { ...outcome, text: outcomeText(outcome, flags), ignored: [], applied: [] }
+  })
+}
+
+async function createOrStart(
+  context: LocalContext,
+  name: string | undefined,
+  flags: UpFlags,
+  file: KindFile | undefined,
+  work: TerminalWork,
+): Promise<Outcome> {
+  const {
+    options: requested,
+    ignored,
+    applied,
+    missingDirectories,
+    binaries,
+  } = flags.from === undefined
+    ? await upRequest(context, name, flags, file, work)
+    : await (await import('./up-from.js')).copyRequest(context, name, flags, work)
+  work.progress.end()
+  warnIgnored(ignored)
+  const release = requested.layout?.settings?.upstream
+  if (release) await obtainRelease(context, release, binaries, work)
+  for (const directory of missingDirectories) {
+    createMountSource(directory)
+    console.error(escapeLine(`Created the empty directory ${directory} for extraMounts.`))
   }
-  process.on('SIGINT', interrupt)
-  process.on('SIGTERM', interrupt)
-  const progress = out ? terminalProgress(context.clock, out) : silentProgress
-  try {
-    const work = { progress, signal: interrupted.signal }
-    const {
-      options: requested,
-      ignored,
-      applied,
-      missingDirectories,
-      binaries,
-    } = flags.from === undefined
-      ? await upRequest(context, name, flags, file, work)
-      : await (await import('./up-from.js')).copyRequest(context, name, flags, work)
-    progress.end()
-    warnIgnored(ignored)
-    const release = requested.layout?.settings?.upstream
-    if (release) await obtainRelease(context, release, binaries, work)
-    for (const directory of missingDirectories) {
-      createMountSource(directory)
-      console.error(escapeLine(`Created the empty directory ${directory} for extraMounts.`))
-    }
-    const outcome = await upCluster(context, { ...requested, ...work })
-    progress.end()
-    const dropped = reportApiAddress(requested.layout?.settings?.apiAddress, outcome.cluster.state.settings?.apiAddress)
-    const ready = outcome.hasKubeconfig ? `${readyText(requested.name, flags)}\n` : ''
-    return { ...outcome, text: ready + outcome.note, ignored: [...ignored, ...dropped], applied }
-  } finally {
-    progress.end()
-    process.off('SIGINT', interrupt)
-    process.off('SIGTERM', interrupt)
-    if (interrupted.signal.aborted) process.exitCode = 130
-  }
+  const outcome = await upCluster(context, { ...requested, ...work })
+  work.progress.end()
+  const dropped = reportApiAddress(requested.layout?.settings?.apiAddress, outcome.cluster.state.settings?.apiAddress)
+  return { ...outcome, text: outcomeText(outcome, flags), ignored: [...ignored, ...dropped], applied }
+}
+
+function outcomeText({ cluster, hasKubeconfig, note }: UpOutcome, flags: UpFlags): string {
+  return (hasKubeconfig ? `${readyText(cluster.state.name, flags)}\n` : '') + note
 }
 
 /** Warns if the API is exposed, or if it does not use the requested address. In the second case, it returns the ignored field. */

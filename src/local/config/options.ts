@@ -5,6 +5,7 @@ import type { StoreKind, CommonState } from '../home/cluster-state.js'
 import type { Layout, NodeSettings } from './layout/settings.js'
 import { checkControlPlanes } from './quorum.js'
 import type { Seed } from '../../copy/seed/seed.js'
+import type { SavedSource } from '../saved/reader.js'
 
 /** The ways to provide the hosts of a lab. */
 export const driverKinds = ['docker', 'podman', 'namespaces'] as const
@@ -22,12 +23,20 @@ export interface UpOptions {
   readonly layout?: Layout | undefined
   /** The first contents of a new cluster. */
   readonly seed?: Seed | undefined
+  /** The file from which a new cluster is restored. */
+  readonly saved?: SavedSource | undefined
   /** Fails instead of creating the cluster, which another command may have deleted. */
   readonly mustExist?: true
   /** The maximum time to wait for the nodes to be Ready. With 0, the call waits only for the API. */
   readonly waitMs: number
   readonly progress: Progress
   /** Aborting it stops the processes that this call started. */
+  readonly signal: AbortSignal
+}
+
+/** The means to follow and to interrupt a long operation. */
+export interface Work {
+  readonly progress: Progress
   readonly signal: AbortSignal
 }
 

@@ -2,6 +2,7 @@
 import type { Clock } from '../../base/clock.js'
 import { spawn } from '../../base/node/child-process.js'
 import { type ChildControl, outputOf, type RunOptions, type RunResult, runChild } from '../run-child.js'
+import type { ChildProcessWithoutNullStreams } from 'node:child_process'
 
 export const engineKinds = ['docker', 'podman'] as const
 export type EngineKind = (typeof engineKinds)[number]
@@ -9,6 +10,8 @@ export type EngineKind = (typeof engineKinds)[number]
 export function isEngine(driver: string | undefined): driver is EngineKind {
   return engineKinds.some((kind) => kind === driver)
 }
+
+const errorBytesMax = 4096
 
 /** The command keeps this process's environment, which selects the engine, as DOCKER_HOST does. */
 export class Engine {
@@ -21,13 +24,29 @@ export class Engine {
   }
 
   run(args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
-    // Ctrl+C must not end the command: the engine would finish its work, unseen by the cleanup that follows.
-    const detached = process.platform !== 'win32'
-    const control: ChildControl = {
-      start: () => spawn(this.kind, args, { detached, windowsHide: true, env: { ...process.env, ...options.env } }),
-      kill: (child) => child.kill('SIGKILL'),
-    }
+    const control: ChildControl = { start: () => this.#start(args, options), kill: (child) => child.kill('SIGKILL') }
     return runChild(control, this.#clock, options)
+  }
+
+  /** Yields the standard output of a command that must succeed. The command's input stays open until the reader is done. */
+  async *stream(args: readonly string[]): AsyncGenerator<Buffer> {
+    const child = this.#start(args, {})
+    let stderr = ''
+    child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr = (stderr + text).slice(-errorBytesMax)))
+    child.once('error', (error) => (stderr += error.message))
+    const exit = new Promise<number | null>((resolve) => child.once('close', resolve))
+    try {
+      yield* child.stdout
+      outputOf(`\`${this.kind} ${args[0]}\``, { code: (await exit) ?? 1, stdout: '', stderr })
+    } finally {
+      child.stdin.destroy()
+      child.kill('SIGKILL')
+    }
+  }
+
+  #start(args: readonly string[], { env }: RunOptions): ChildProcessWithoutNullStreams {
+    // Ctrl+C must not end the command: the engine would finish its work, unseen by the cleanup that follows.
+    return spawn(this.kind, args, { detached: process.platform !== 'win32', windowsHide: true, env: { ...process.env, ...env } })
   }
 
   /** Returns the standard output of a command that must succeed. */

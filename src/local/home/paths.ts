@@ -12,7 +12,7 @@ export interface ClusterPaths {
   readonly store: string
   /** Records of running processes, their sockets and logs. */
   readonly run: string
-  /** Exists until `up --from` has stored all objects. */
+  /** Exists until `up --from` or `--restore` has stored all data. */
   readonly incompleteCopy: string
   record(process: string): string
   /** The list of the suspended processes, while `process` is paused. */

@@ -3,6 +3,7 @@ import { QuorateError } from '../../base/errors.js'
 import { slowMachineHint } from '../../base/timeout-scale.js'
 import { commandOn } from '../context.js'
 import { quotedLines } from '../logs/log-excerpt.js'
+import type { Pod } from '../../api/types/core-v1.js'
 
 export interface Unready {
   readonly name: string
@@ -27,4 +28,10 @@ export function notReadyInTime(cluster: string, unready: readonly Unready[], dia
   return new QuorateError('NotReady', `timed out waiting for cluster "${cluster}" to be Ready: ${namesOf(unready)}${causes}`, {
     remedy: `The cluster is still running. To find the cause, run \`quorate status ${cluster}\` and \`${commandOn(cluster, diagnosis)}\`. ${slowMachineHint}`,
   })
+}
+
+export function whyPodNotReady({ status }: Pod): string | undefined {
+  const { state, lastState } = status?.containerStatuses?.find(({ ready }) => !ready) ?? {}
+  const exit = (state?.terminated ?? lastState?.terminated)?.message?.trim()
+  return exit || state?.waiting?.message || state?.waiting?.reason || status?.conditions?.find(({ message }) => message)?.message
 }

@@ -32,7 +32,7 @@ function collide(one: PortMapping, other: PortMapping): boolean {
   return shareAddress && one.hostPort === other.hostPort && one.protocol === other.protocol
 }
 
-async function tryListening(mapping: PortMapping): Promise<NodeJS.ErrnoException | undefined> {
+export async function tryListening(mapping: PortMapping): Promise<NodeJS.ErrnoException | undefined> {
   // Node.js has no SCTP sockets.
   if (mapping.protocol === 'sctp') return undefined
   return mapping.protocol === 'udp' ? tryUdp(mapping) : tryTcp(mapping)

@@ -29,6 +29,7 @@ const rejections: Readonly<Record<Need, Rejection>> = {
   ownTopology: { error: notInCopy('the source determines the nodes and networks') },
   anyControlPlane: { error: notInCopy("a copy needs Quorate's own store and control plane") },
   newNodes: { error: notInCopy('the copied nodes keep their own zones') },
+  savedCluster: { error: orOmit('works only with --restore', 'Add --restore FILE') },
   noDriver: { error: (flag) => badUsage(`--driver conflicts with ${flag}, because it creates a lab`, omitOne) },
   engine: { error: orOmit('works only with nodes that are containers', 'Add --driver docker or --driver podman') },
   noEngine: {

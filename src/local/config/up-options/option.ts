@@ -41,6 +41,8 @@ export type Need =
   | 'ownTopology'
   | 'anyControlPlane'
   | 'newNodes'
+  // This is met with --restore.
+  | 'savedCluster'
   // These depend on the driver.
   | 'noDriver'
   | 'engine'

@@ -14,6 +14,8 @@ import { groups, type UpOption } from './option.js'
 export interface OptionValues extends DistributionFlags {
   readonly driver?: DriverKind
   readonly from?: readonly string[]
+  readonly restore?: string
+  readonly trust?: true
   readonly controlPlanes?: number
   readonly workers?: number
   readonly zones?: string[]
@@ -58,6 +60,19 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
       groups.kind,
       'Create a simulated copy of a file, directory, archive or - for standard input (can be repeated), or else of a kubeconfig context',
     ],
+  },
+  restore: {
+    flag: '--restore',
+    value: { name: 'file' },
+    help: [
+      groups.kind,
+      "Create the cluster from a file of `quorate save`. A lab's programs run with a node's privileges, as those of an image do",
+    ],
+  },
+  trust: {
+    flag: '--trust',
+    help: [groups.kind, "With --restore, allow the file's mounts, non-loopback ports, and settings that can run programs on this machine"],
+    needs: ['savedCluster'],
   },
   controlPlanes: {
     flag: '--control-planes',

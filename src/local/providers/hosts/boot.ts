@@ -12,8 +12,9 @@ import { connectToLab } from './kubeconfig.js'
 import type { Lab } from './lab.js'
 import { directTargets } from './pull-proxy.js'
 import { recordMounts } from './software/files.js'
-import { clusterFiles, type PrepareOptions, prepareHost } from './software/prepare.js'
+import { clusterFiles, type PrepareOptions, prepareHost, proxySetting } from './software/prepare.js'
 import { compactToolFiles, installTools } from './tools/install.js'
+import type { ImageFile } from '../../images/tar.js'
 
 /** A host that is already running is only resumed and prepared again, in case an earlier command was interrupted. */
 export async function bootHosts(lab: Lab, hosts: readonly Host[]): Promise<void> {
@@ -35,10 +36,14 @@ export async function bootHosts(lab: Lab, hosts: readonly Host[]): Promise<void>
  */
 async function bootPrepared(lab: Lab, host: Host): Promise<boolean> {
   if (!lab.state.settings?.compact || !host.bootWith || lab.entry(host.name).settings?.mounts?.length) return false
-  const files = [...clusterFiles(lab.distribution.software, prepareOptions(lab)), ...compactToolFiles(lab, host)]
-  const scale = timeoutScaleText()
-  if (scale) files.push({ path: hostScaleFile.path.slice(1), content: scale, mode: hostScaleFile.mode })
+  const files = [...clusterFiles(lab.distribution.software, prepareOptions(lab)), ...compactToolFiles(lab, host), ...machineFiles(lab)]
   return host.bootWith(files, startLimitMs(lab.context, bootTimeoutMs))
+}
+
+/** Returns the files that depend on this machine, which are the proxy setting and the timeout scale. */
+export function machineFiles(lab: Lab): ImageFile[] {
+  const scale = timeoutScaleText()
+  return [proxySetting(prepareOptions(lab)), ...(scale ? [{ ...hostScaleFile, path: hostScaleFile.path.slice(1), content: scale }] : [])]
 }
 
 async function bootHost(lab: Lab, host: Host): Promise<void> {

@@ -9,7 +9,7 @@ import { findInterface, virtualIpOf } from './addresses.js'
 import { allSettled } from './all-settled.js'
 import { addCertSans, assignedIpOf } from './assigned-addresses.js'
 import type { Installer } from './distribution.js'
-import { type Host, withPower, type Work } from './driver.js'
+import { type Host, withPower } from './driver.js'
 import {
   advertisePatch,
   apiEndpoint,
@@ -23,6 +23,7 @@ import {
 import { type LabHost, withRole } from './lab-state.js'
 import { inTurn, type Lab } from './lab.js'
 import { checkReset, checkSetup, mountInResetPaths, startOverAdvice } from './user-mounts.js'
+import type { Work } from '../../config/options.js'
 
 interface JoinSecrets {
   readonly token: string

@@ -21,6 +21,8 @@ import { planContainers } from './drivers/containers/plan.js'
 import { type HostRole, type LabHost, type LabState, planHosts, withRole } from './lab-state.js'
 import { Lab } from './lab.js'
 import { hostPrograms } from './software/programs.js'
+import { markCopyIncomplete } from '../../incomplete-copy.js'
+import { loadedReleases, savedHosts, savedLab } from './saved/hosts.js'
 
 const externalEtcdMembers = 3
 
@@ -31,25 +33,17 @@ export async function createLab(context: LocalContext, options: ProviderOptions)
     throw new QuorateError('BadUsage', 'a lab cannot use the embedded store, because `quorate init` uses etcd', {
       remedy: 'Specify --etcd stacked or --etcd external, or omit the flag.',
     })
-  const { settings, controlPlanes, workers } = options.layout ?? {}
+  const { settings } = options.layout ?? {}
   if (settings?.upstream) checkLabRelease(settings.upstream.version, await labMachine(context.clock, driver, options.engineInfo))
   checkNeeds(options, { ownComponents: !settings?.upstream })
-  const plan = (role: HostRole, count: number, nodes: readonly NodeSettings[] = []): LabHost[] =>
-    inZones(
-      planHosts([], role, count, options.kindNames && name).map((host, index) => ({ ...host, ...settingsField(nodes[index]) })),
-      settings?.zones,
-    )
-  const hosts = [
-    ...plan('control-plane', options.controlPlanes ?? 3, controlPlanes),
-    ...plan('worker', options.workers ?? 2, workers),
-    ...plan('etcd', store === 'external' ? externalEtcdMembers : 0),
-  ]
+  const saved = savedLab(options)
+  const hosts = saved ? await savedHosts(saved, options.progress) : newHosts(options)
   await checkPortMappings(options.layout, driver !== 'namespaces')
   if (apiPort !== 0 && !(await isPortFree(apiPort)))
     throw portInUse(apiPort, 'the API (--api-port)', 'Specify another --api-port, or 0 to choose a free port.')
   checkNeeds(options, { noInit: !init })
   const root = driver === 'namespaces' ? await chooseRoot(context, options) : undefined
-  const claim = await claimFreeBlock(clusterPaths(context.home, name).dir, reservedBlocks(context.home))
+  const claim = await claimFreeBlock(clusterPaths(context.home, name).dir, reservedBlocks(context.home), saved?.portBlock)
   const state: LabState = {
     version: formatOf(options),
     runtime: 'hosts',
@@ -61,21 +55,38 @@ export async function createLab(context: LocalContext, options: ProviderOptions)
     offline,
     init,
     ...(root ? { root } : {}),
-    hosts: init ? withSchedulableLoneNode(hosts, settings?.compact === true) : hosts,
+    hosts,
     mergedInto: [],
     ...settingsField(settings),
+    ...(saved?.loadedVersions.length ? { loadedReleases: loadedReleases(saved, settings) } : {}),
   }
   try {
     const containers = driver === 'namespaces' ? undefined : await planContainers(context, driver, state, options)
     const planned = containers ? await withUsableApiAddress(context, { ...state, containers }) : state
     const lab = new Lab(context, planned, { isNew: true })
     if (!defersInotifyCheck(lab.state)) await checkInotify(context.clock, lab.state, options)
+    if (saved) markCopyIncomplete(context, name)
     lab.save()
     return { lab, claim }
   } catch (error) {
     await claim.release()
     throw error
   }
+}
+
+function newHosts(options: ProviderOptions): readonly LabHost[] {
+  const { settings, controlPlanes, workers } = options.layout ?? {}
+  const plan = (role: HostRole, count: number, nodes: readonly NodeSettings[] = []): LabHost[] =>
+    inZones(
+      planHosts([], role, count, options.kindNames && options.name).map((host, index) => ({ ...host, ...settingsField(nodes[index]) })),
+      settings?.zones,
+    )
+  const hosts = [
+    ...plan('control-plane', options.controlPlanes ?? 3, controlPlanes),
+    ...plan('worker', options.workers ?? 2, workers),
+    ...plan('etcd', options.store === 'external' ? externalEtcdMembers : 0),
+  ]
+  return options.init ? withSchedulableLoneNode(hosts, settings?.compact === true) : hosts
 }
 
 /** The check takes a container of its own, and one compact node needs few instances. Such a lab is checked only if it fails to start. */

@@ -1,6 +1,6 @@
 /** A driver provides a lab's hosts and the network between them. Everything that runs on the hosts is the same for all drivers. */
 import type { CommandHost, Peer } from '../../command-host.js'
-import type { Progress } from '../../config/options.js'
+import type { Work } from '../../config/options.js'
 import type { LocalContext } from '../../context.js'
 import type { ClusterPaths } from '../../home/paths.js'
 import type { ImageFile } from '../../images/tar.js'
@@ -18,11 +18,6 @@ export interface StoredLab {
   /** Whether this command is creating the lab. A part of it then exists only if this command has created that part. */
   readonly isNew: boolean
   save(change: Partial<LabState>): void
-}
-
-export interface Work {
-  readonly progress: Progress
-  readonly signal: AbortSignal
 }
 
 export interface HostDriver {
@@ -76,6 +71,8 @@ export interface Host extends CommandHost {
   turnOff(how: 'stop' | 'kill'): Promise<void>
   /** Copies the running host's root to lasting storage, if it is not there already. Call it before recording a change as done. */
   saveRoot?(): Promise<void>
+  /** Returns the host's disk, if it is independent of this machine's files. */
+  disk?(): Disk
   pause(): Promise<void>
   resume(): Promise<void>
   /** Deletes the host and its disk. */
@@ -93,6 +90,43 @@ export interface Host extends CommandHost {
   /** Prints the newest log of the pods whose directories start with `prefix`. */
   printPodLog(prefix: string, options: LogsOptions): Promise<void>
   copyPodLogs(directory: string): Promise<void>
+}
+
+/** The storage of a host, whatever its power. Paths are those on the host, and can have wildcards. */
+export interface Disk {
+  /** Returns undefined if the disk lacks the host's root. */
+  rootCopy(): Promise<RootCopy | undefined>
+  /** Stops all writes of the running host. */
+  freeze(): Promise<FrozenHost>
+  /** Returns the small files in and under the paths. */
+  read(paths: readonly string[]): Promise<DiskFile[]>
+  /** Yields a tar archive of the disk. */
+  archive(excluded: readonly string[]): AsyncIterable<Buffer>
+  /** Creates the disk from such an archive and additional files, and returns the result of `read`. */
+  create(archive: AsyncIterable<Buffer>, files: readonly DiskFile[], paths: readonly string[], signal: AbortSignal): Promise<DiskFile[]>
+  /** Call it only before the host's first boot. */
+  write(files: readonly DiskFile[], signal: AbortSignal): Promise<void>
+}
+
+export interface DiskFile {
+  readonly path: string
+  readonly text: string
+  readonly mode: number
+  /** The owner and the group default to root. */
+  readonly uid?: number
+  readonly gid?: number
+}
+
+export interface RootCopy {
+  /** The time of the last save, in RFC 3339 format. */
+  readonly savedAt: string
+  /** Whether the host saved the copy when it shut down. */
+  readonly isComplete: boolean
+}
+
+export interface FrozenHost {
+  /** Lets the host continue, and returns whether it was frozen until this call. */
+  thaw(): Promise<boolean>
 }
 
 /** Returns the hosts that are in one of these states. */

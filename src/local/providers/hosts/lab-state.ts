@@ -58,6 +58,8 @@ export interface ContainerSettings extends EngineOwner {
   readonly nodeApiPort?: number
   /** Set if that port is on another machine's loopback, so that the gateway serves it on this one. */
   readonly isApiRelayed?: true | undefined
+  /** Set if the lab comes from a file. It has the addresses that the saved lab's engine had assigned, by host. */
+  readonly restored?: { readonly formerAddresses: Readonly<Record<string, string>> }
   /** The Linux capabilities that the engine cannot grant. */
   readonly missingCapabilities: readonly string[]
   /** Set once the lab has started on a machine that has an HTTPS proxy. */

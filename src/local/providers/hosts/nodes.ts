@@ -20,6 +20,8 @@ import { type Lab, openLab } from './lab.js'
 import { isGatewayOn } from './network.js'
 import { untilReady } from './ready.js'
 import { mountInResetPaths } from './user-mounts.js'
+import { binariesFor } from '../../upstream/binaries.js'
+import { obtainRelease } from '../../upstream/obtain.js'
 
 /** Returns the names of the new nodes. In a lab that was created with `--no-init`, they are empty hosts. */
 export function addNodes(context: LocalContext, name: string, addition: NodeAddition): Promise<string[]> {
@@ -38,6 +40,9 @@ async function addHosts(context: LocalContext, name: string, addition: NodeAddit
       throw new QuorateError('BadUsage', `cannot set labels or taints: cluster "${name}" was created with --no-init`, {
         remedy: `Omit these flags, and set the labels and taints in the configuration that you pass to \`${lab.distribution.installer} join\`.`,
       })
+    // A restored lab has not needed the binaries before.
+    const release = lab.state.settings?.upstream
+    if (release && lab.state.containers?.restored) await obtainRelease(context, release, binariesFor.lab, { progress, signal })
     const resumed = record.resume(lab.state.hosts.map((host) => host.name))
     if (resumed) progress.done('Continuing an interrupted `node add`')
     const nodes = (resumed ?? (await saveHosts(lab, addition, record))).map((host) => lab.host(host))

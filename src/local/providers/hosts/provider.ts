@@ -44,7 +44,7 @@ export const hostsProvider: Provider = {
   },
   async up(context, options) {
     const { lab, ...report } = await upLab(context, options)
-    const nextSteps = (report.created ? newLabNotes(lab) : '') + (report.needsPodNetwork ? podNetworkNote(lab) : '')
+    const nextSteps = (report.created && !options.saved ? newLabNotes(lab) : '') + (report.needsPodNetwork ? podNetworkNote(lab) : '')
     const note = report.hasKubeconfig ? labNote(lab) + nextSteps : emptyLabNote(lab)
     return { ...report, cluster: lab, renewed: [], nodes: lab.state.hosts, note }
   },
@@ -73,6 +73,7 @@ function open(context: LocalContext, name: string): LocalCluster {
     internalApiUrl: state.containers && internalApiUrl(state),
     capabilities: capabilitiesOf[state.runtime],
     isNoInit: !state.init,
+    isRestoredLab: state.containers?.restored !== undefined,
     loadedVersions: state.loadedReleases?.map(({ version }) => version),
     nodes: state.hosts.map((entry) => nodeOf(lab, entry)),
     controlPlanes: namesOf(lab, 'control-plane'),
@@ -104,6 +105,7 @@ function open(context: LocalContext, name: string): LocalCluster {
     removeNode: (node) => removeNode(context, name, node),
     partition: (nodes) => partition(context, name, nodes),
     heal: () => heal(context, name),
+    planSave: async (work) => (await import('./saved/save.js')).planSave(openLab(context, name), work),
     down: () => downLab(context, name),
   }
 }

@@ -11,7 +11,7 @@ import { cniConfDirectory } from '../../../manifests/host-paths.js'
 import { isOtherConfig } from '../../../network/cni/conflist.js'
 import type { Progress } from '../../config/options.js'
 import { whyNotReady } from '../../status/status.js'
-import { namesOf, notReadyInTime, type Unready } from '../not-ready.js'
+import { namesOf, notReadyInTime, type Unready, whyPodNotReady } from '../not-ready.js'
 import { type Host, withPower } from './driver.js'
 import { labConnection } from './kubeconfig.js'
 import type { Lab } from './lab.js'
@@ -133,10 +133,4 @@ async function unreadyPods(
   const dnsNodes = new Set(pods.filter(({ metadata }) => metadata.labels?.['k8s-app'] === 'kube-dns').map(({ spec }) => spec?.nodeName))
   if (dnsNodes.size === 0) return [{ kind: 'pod', name: 'CoreDNS' }]
   return dnsNodes.size < Math.min(dnsNodesMax, nodeCount) ? [{ kind: 'pod', name: 'the CoreDNS replicas to run on separate nodes' }] : []
-}
-
-function whyPodNotReady({ status }: Pod): string | undefined {
-  const { state, lastState } = status?.containerStatuses?.find(({ ready }) => !ready) ?? {}
-  const exit = (state?.terminated ?? lastState?.terminated)?.message?.trim()
-  return exit || state?.waiting?.message || state?.waiting?.reason || status?.conditions?.find(({ message }) => message)?.message
 }

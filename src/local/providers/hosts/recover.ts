@@ -28,6 +28,10 @@ function pendingFile(lab: Lab): string {
   return join(lab.paths.dir, 'pending-rejoins.json')
 }
 
+export function hasPendingRejoins(lab: Lab): boolean {
+  return readIfPresent(pendingFile(lab)) !== undefined
+}
+
 /** Call it with the cluster's lock. */
 export async function recoverLab(lab: Lab, { dryRun }: RecoverOptions, progress: Progress): Promise<Recovery> {
   progress.working('Checking that no etcd member has quorum, and reading the data of the survivors')

@@ -32,6 +32,9 @@ import { rejoinPending } from './recover.js'
 import { untilServicesWork } from './services-ready.js'
 import { removeLab } from './teardown.js'
 import { mountWarnings } from './user-mounts.js'
+import { markCopyComplete } from '../../incomplete-copy.js'
+import { restoreNeedsNewCluster } from '../../saved/plan.js'
+import type { SavedSource } from '../../saved/reader.js'
 
 export interface LabReport {
   readonly lab: Lab
@@ -51,6 +54,8 @@ export async function upLab(context: LocalContext, options: ProviderOptions): Pr
   await checkDriver(context, options)
   const report = await withClusterLock(context, name, () => openAndStart(context, options))
   const { lab, bootstrapped } = report
+  // The caller waits for the parts that worked when the lab was saved.
+  if (options.saved) return report
   if (!lab.state.init || waitMs === 0) {
     await assertNoneFenced(lab)
     return report
@@ -85,12 +90,13 @@ async function openAndStart(context: LocalContext, options: ProviderOptions): Pr
   const { name, signal } = options
   const exists = isLab(clusterPaths(context.home, name))
   if (!exists && options.mustExist) throw clusterUnknown(context, name)
+  if (options.saved && parseState(clusterPaths(context.home, name)) !== undefined) throw restoreNeedsNewCluster(name)
   // Another command may have created the cluster while this one waited for the lock.
   if (!exists && parseState(clusterPaths(context.home, name)) !== undefined) throw clusterDiffers(name, ['--runtime is not hosts'])
   const { lab, claim } = exists ? { lab: openLab(context, name), claim: undefined } : await createLab(context, options)
   if (exists) checkUnchanged(lab, options)
   try {
-    return { lab, created: !exists, ...(await start(lab, options)) }
+    return { lab, created: !exists, ...(await (options.saved ? restore(lab, options.saved, options) : start(lab, options))) }
   } catch (error) {
     if (!signal.aborted) {
       await warnOfInotify(lab, options)
@@ -152,6 +158,27 @@ async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport
     hasKubeconfig,
     needsPodNetwork: await needsPodNetwork(lab),
   }
+}
+
+/** Boots the hosts that were running when the lab was saved. */
+async function restore(lab: Lab, saved: SavedSource, options: ProviderOptions): Promise<Omit<LabReport, 'lab' | 'created'>> {
+  const { context, state } = lab
+  const { restoreDisks } = await import('./saved/restore.js')
+  await restoreDisks(lab, saved, options).catch(async (error: unknown) => {
+    await removeLab(context, state.name)
+    throw error
+  })
+  markCopyComplete(context, state.name)
+  const names = saved.manifest.cluster.nodes.flatMap(({ name, power }) => (power === 'off' ? [] : name))
+  const hosts = names.map((name) => lab.host(name))
+  options.progress.working('Starting the hosts')
+  if (isApiOnNode(state)) await bootHosts(lab, hosts).then(() => ensureGateway(lab))
+  else await allSettled([ensureGateway(lab), bootHosts(lab, hosts)])
+  options.progress.done(`Started hosts: ${names.join(', ')}`)
+  options.signal.throwIfAborted()
+  const hasKubeconfig = await refreshKubeconfig(lab)
+  if (hasKubeconfig) await writeContext(context, lab, options.kubeconfig)
+  return { started: [gatewayProcess, ...names], bootstrapped: false, hasKubeconfig, needsPodNetwork: await needsPodNetwork(lab) }
 }
 
 const addOnTimeoutMs = 120_000

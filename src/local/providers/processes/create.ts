@@ -37,18 +37,22 @@ import { permitStoreCreation } from './store/store-access.js'
 import type { UnknownObject } from '../../../api/object.js'
 import { fillStore } from './copy.js'
 
-export interface ClusterShape {
-  readonly name: string
-  readonly controlPlanes: number
-  readonly workers: number
-  readonly store: StoreKind
+/** The things that a new cluster gets from this machine. */
+export interface ClusterPlace {
   /** The downloaded release of etcd, if the cluster runs one. */
   readonly etcdRelease?: string | undefined
-  readonly runtime: RuntimeKind
   /** The port of the API, or 0 for any free port. */
   readonly apiPort: number
   /** The first port of a block that the caller has claimed. */
   readonly portBlock: number
+}
+
+export interface ClusterShape extends ClusterPlace {
+  readonly name: string
+  readonly controlPlanes: number
+  readonly workers: number
+  readonly store: StoreKind
+  readonly runtime: RuntimeKind
   readonly kubeconfig: string | undefined
   readonly layout?: Layout | undefined
   /** The first contents of the embedded store. */
@@ -68,7 +72,7 @@ export async function createCluster(context: LocalContext, shape: ClusterShape):
   if (shape.objects) markCopyIncomplete(context, shape.name)
   makeDirectory(paths.dir)
   const nowMs = clock.now()
-  const state = plan(context, { ...shape, etcdVersion }, nowMs)
+  const state = planState(context, { ...shape, etcdVersion }, nowMs)
   const pki = await createCas(paths, nowMs)
   const cluster: ProcessCluster = { state, paths, processes: processesOf(context, paths) }
   const credentials: Credentials = { state, paths, pki, nowMs }
@@ -88,9 +92,9 @@ export async function createCluster(context: LocalContext, shape: ClusterShape):
   return cluster
 }
 
-type PlannedShape = ClusterShape & { readonly etcdVersion: EtcdVersion | undefined }
+export type PlannedShape = ClusterShape & { readonly etcdVersion: EtcdVersion | undefined }
 
-function plan(context: LocalContext, { etcdVersion, portBlock: block, ...shape }: PlannedShape, nowMs: number): ClusterState {
+export function planState(context: LocalContext, { etcdVersion, portBlock: block, ...shape }: PlannedShape, nowMs: number): ClusterState {
   const { settings, ...nodes } = shape.layout ?? {}
   const controlPlanes = Array.from({ length: shape.controlPlanes }, (_, index) =>
     plannedControlPlane(block, index, nodes.controlPlanes?.[index], settings),
@@ -139,19 +143,29 @@ export function plannedWorker(index: number, settings?: NodeSettings, cluster?: 
 
 export async function writeControlPlane(credentials: Credentials, controlPlane: ControlPlane, admins: AdminConfigs): Promise<void> {
   const root = credentials.paths.node(controlPlane.name)
-  const { settings, realNode, portBlock } = credentials.state
+  // An interrupted creation with stacked etcd may have left this manifest.
+  remove(join(root, etcdManifestPath))
+  for (const [path, text] of Object.entries(nodeConfiguration(credentials.state, controlPlane))) writeFileAtomically(join(root, path), text)
+  makeDirectory(join(root, 'var/log'))
+  await writeControlPlaneCredentials(credentials, controlPlane, admins)
+}
+
+export const etcdManifestPath = 'etc/kubernetes/manifests/etcd.yaml'
+export const kubeletConfigPath = 'var/lib/kubelet/config.yaml'
+
+/** Returns the text of a node's kubelet configuration and manifests, except etcd's, by their paths in its root. */
+export function nodeConfiguration(state: ClusterState, controlPlane: ControlPlane): Record<string, string> {
+  const { settings, realNode, portBlock } = state
   const manifests = controlPlaneManifests({
     controlPlane,
-    etcdServers: etcdServersOf(credentials.state, controlPlane),
+    etcdServers: etcdServersOf(state, controlPlane),
     loadBalancerCidr: loadBalancerCidr(realNode?.runtime ?? 'sim', portBlock),
     settings,
   })
-  // An interrupted creation with stacked etcd may have left this manifest.
-  remove(join(root, 'etc/kubernetes/manifests/etcd.yaml'))
-  for (const [file, text] of Object.entries(manifests)) writeFileAtomically(join(root, 'etc/kubernetes/manifests', file), text)
-  writeFileAtomically(join(root, 'var/lib/kubelet/config.yaml'), kubeletConfigText(settings, controlPlane.ports))
-  makeDirectory(join(root, 'var/log'))
-  await writeControlPlaneCredentials(credentials, controlPlane, admins)
+  return {
+    ...Object.fromEntries(Object.entries(manifests).map(([file, text]) => [`etc/kubernetes/manifests/${file}`, text])),
+    [kubeletConfigPath]: kubeletConfigText(settings, controlPlane.ports),
+  }
 }
 
 /** The smallest number of members that tolerates one failure. */
@@ -162,21 +176,25 @@ function plannedEtcdMembers(block: number): EtcdMember[] {
 }
 
 function writeEtcdManifests({ state, paths }: ProcessCluster, version: EtcdVersion): void {
-  const initialCluster = state.controlPlanes.map(({ name, ports }) => ({ name, peerUrl: loopbackUrl(ports.etcdPeer) }))
-  for (const { name, ports } of state.controlPlanes) {
-    const pod = etcdPod({
+  for (const controlPlane of state.controlPlanes) {
+    writeFileAtomically(join(paths.node(controlPlane.name), etcdManifestPath), etcdManifest(state, controlPlane, version))
+    makeDirectory(join(paths.node(controlPlane.name), 'var/lib/etcd'))
+  }
+}
+
+export function etcdManifest({ controlPlanes }: ClusterState, { name, ports }: ControlPlane, version: EtcdVersion): string {
+  return manifestText(
+    etcdPod({
       name,
       clientUrl: loopbackUrl(ports.etcdClient),
       peerUrl: loopbackUrl(ports.etcdPeer),
       metricsPort: ports.etcdMetrics,
-      initialCluster,
+      initialCluster: controlPlanes.map((member) => ({ name: member.name, peerUrl: loopbackUrl(member.ports.etcdPeer) })),
       pki: '/etc/kubernetes/pki/etcd',
       dataDir: '/var/lib/etcd',
       version,
-    })
-    writeFileAtomically(join(paths.node(name), 'etc/kubernetes/manifests/etcd.yaml'), manifestText(pod))
-    makeDirectory(join(paths.node(name), 'var/lib/etcd'))
-  }
+    }),
+  )
 }
 
 function loopbackUrl(port: number): string {

@@ -109,7 +109,7 @@ export async function finishMove(context: LocalContext, cluster: ProcessCluster)
 }
 
 /** A manifest has ports inside of flags, and a file that the user has broken must work once it is fixed, so both are edited as text. */
-function withNewPorts(text: string, newPort: (old: string) => string): string {
+export function withNewPorts(text: string, newPort: (old: string) => string): string {
   const inText = (part: string): string => part.replace(/(?<=[\d\]]:|localhost:|port=|[pP]ort"?: *"?)\d{5}\b/g, newPort)
   return fieldValues(text, 'server').length > 0 ? replaceField(text, 'server', inText) : inText(text)
 }

@@ -95,6 +95,7 @@ function open(context: LocalContext, name: string): LocalCluster {
     removeNode: (node) => removeNode(context, name, node),
     partition: () => Promise.reject(hostsRequired(name, 'partition')),
     heal: () => Promise.reject(hostsRequired(name, 'heal')),
+    planSave: async (work) => (await import('./saved/save.js')).planSave(context, current(), work),
     down: () => down(context, name),
   }
 }

@@ -130,7 +130,9 @@ export async function waitForNodes(
   { signal, forReady, onProgress }: NodesWait,
 ): Promise<void> {
   const controlPlanes = state.settings?.copy?.hasNodes ? [] : state.controlPlanes
-  const waiting = new Set(forReady ? nodeNames({ ...state, controlPlanes }) : [])
+  // Only a restored cluster starts with workers that are off.
+  const workers = state.workers.filter(({ stopped }) => !stopped)
+  const waiting = new Set(forReady ? nodeNames({ ...state, controlPlanes, workers }) : [])
   const of = waiting.size
   const unmarked = new Set(controlPlanes.map(({ name }) => name))
   const seen = new Map<string, Node>()

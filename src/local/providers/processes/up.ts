@@ -14,13 +14,13 @@ import { reservedBlocks, apiUrl, runtimeKinds, type StoreKind } from '../../home
 import { clusterPaths } from '../../home/paths.js'
 import { portInUse, type BlockClaim, claimFreeBlock, isPortFree } from '../../home/port-allotment.js'
 import type { StartedProcess } from '../../home/process-table.js'
-import { copyIncomplete, markCopyComplete, rejectIncompleteCopy } from '../../incomplete-copy.js'
+import { copyIncomplete, markCopyComplete, markCopyIncomplete, rejectIncompleteCopy } from '../../incomplete-copy.js'
 import { checkContainerNeeds, containerWarnings, thisContainerMachine } from '../../linux/container-needs.js'
 import { obtainEtcd } from '../../upstream/etcd.js'
 import { killOutdatedBalancer } from './balancer-backends.js'
 import { giveAdminRsaKey, restrictKubeletClients } from './certificates/outdated.js'
 import { renewalMessage, renewCertificates } from './certificates/renewal.js'
-import { checkWorkers, createCluster } from './create.js'
+import { checkWorkers, createCluster, type ClusterPlace } from './create.js'
 import { deleteFiles } from './delete.js'
 import { stopProcesses } from './down.js'
 import { writeFleetNodes } from './fleet-nodes.js'
@@ -46,6 +46,9 @@ import { provideEtcd } from './store/cluster-etcd.js'
 import { finishRestore } from './store/restore.js'
 import { mayHoldData } from './store/store-access.js'
 import { applySeed } from './copy.js'
+import { discardDirectory } from '../../home/discard.js'
+import { restoreNeedsNewCluster } from '../../saved/plan.js'
+import type { SavedSource } from '../../saved/reader.js'
 
 export interface UpReport {
   readonly cluster: ProcessCluster
@@ -98,6 +101,7 @@ async function prepare(context: LocalContext, options: UpOptions, claims: BlockC
   rejectIncompleteCopy(context, options.name)
   const existing = (options.mustExist ? openProcessCluster : findProcessCluster)(context, options.name)
   if (options.seed && (existing || mayHoldData(clusterPaths(context.home, options.name)))) throw copyNeedsNewCluster(options.name)
+  if (options.saved) return prepareRestored(context, options, options.saved, claims)
   if (existing) checkUnchanged(existing, options)
   if ((existing ? existing.state.realNode?.runtime : options.runtime) === 'cri') {
     const machine = thisContainerMachine(context.platform)
@@ -122,6 +126,24 @@ async function prepare(context: LocalContext, options: UpOptions, claims: BlockC
   for (const warning of warnings) progress.done(`Warning: ${warning}`)
   restrictKubeletClients(cluster, context.clock.now())
   return { cluster, created: false, ownsDirectory: false, hasMoved: messages.length > 0, renewed, warnings }
+}
+
+async function prepareRestored(context: LocalContext, options: UpOptions, saved: SavedSource, claims: BlockClaim[]): Promise<Prepared> {
+  const paths = clusterPaths(context.home, options.name)
+  if (existsSync(paths.state) || mayHoldData(paths)) throw restoreNeedsNewCluster(options.name)
+  const { restoreFiles } = await import('./saved/restore.js')
+  const place = await choosePlace(context, options, claims)
+  try {
+    markCopyIncomplete(context, options.name)
+    const cluster = await restoreFiles(context, saved, { ...options, ...place })
+    const { renewed, warnings } = await renewCertificates(context, cluster)
+    if (renewed.length > 0) options.progress.done(renewalMessage(renewed.length))
+    markCopyComplete(context, options.name)
+    return { cluster, created: true, ownsDirectory: true, hasMoved: true, renewed, warnings }
+  } catch (error) {
+    discardDirectory(paths)
+    throw error
+  }
 }
 
 function powerOnWorkers(cluster: ProcessCluster, progress: Progress): ProcessCluster {
@@ -204,7 +226,8 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
       await waitForMetricsApi(context, client, waiting)
     } else if (waitMs > 0)
       await Promise.all(cluster.state.controlPlanes.map(({ name }) => untilCandidatesStarted(context, cluster, name, waiting)))
-    if (waitMs > 0 && !cluster.state.settings?.copy?.hasNodes) progress.done(`All nodes are Ready (${nodeNames(cluster.state).length})`)
+    const hasAllNodes = !cluster.state.settings?.copy?.hasNodes && !cluster.state.workers.some(({ stopped }) => stopped)
+    if (waitMs > 0 && hasAllNodes) progress.done(`All nodes are Ready (${nodeNames(cluster.state).length})`)
   }
   try {
     const crashed = watchStaticPods(context, cluster, started, waiting)
@@ -281,26 +304,29 @@ async function restartJustKilled(context: LocalContext, { cluster, started }: La
   })
 }
 
-async function create(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<ProcessCluster> {
+/** Returns the ports of a new cluster and its etcd. */
+async function choosePlace(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<ClusterPlace> {
   const apiPort = options.apiPort ?? defaults.apiPort
   if (apiPort !== 0 && !(await isPortFree(apiPort)))
     throw portInUse(apiPort, 'the API (--api-port)', 'Specify another --api-port, or 0 to choose a free port.')
   await checkPortMappings(options.layout)
-  const runtime = runtimeKinds.find((kind) => kind === options.runtime) ?? defaults.runtime
-  const store = storeOf(options)
-  const etcdRelease = store === 'embedded' || options.layout?.settings?.upstream ? undefined : await provideEtcd(context, options)
+  const isProvided = storeOf(options) === 'embedded' || options.layout?.settings?.upstream
+  const etcdRelease = isProvided ? undefined : await provideEtcd(context, options)
   const claim = await claimFreeBlock(clusterPaths(context.home, options.name).dir, reservedBlocks(context.home))
   claims.push(claim)
+  return { apiPort, portBlock: claim.block, etcdRelease }
+}
+
+async function create(context: LocalContext, options: UpOptions, claims: BlockClaim[]): Promise<ProcessCluster> {
+  const runtime = runtimeKinds.find((kind) => kind === options.runtime) ?? defaults.runtime
   const cluster = await createCluster(context, {
     name: options.name,
     controlPlanes: options.controlPlanes ?? defaults.controlPlanes,
     // A cluster with a real node has no simulated workers by default, because they would take pods that are meant to run.
     workers: options.workers ?? (runtime === 'sim' ? defaults.workers : 0),
     runtime,
-    store,
-    etcdRelease,
-    apiPort,
-    portBlock: claim.block,
+    store: storeOf(options),
+    ...(await choosePlace(context, options, claims)),
     kubeconfig: options.kubeconfig,
     layout: options.layout,
     objects: options.seed?.objects,

@@ -14,11 +14,12 @@ import { containerState } from '../../../../kubelet/runtimes/cri/api/types.js'
 import { type ImageFile, tar } from '../../../images/tar.js'
 import { allSettled } from '../all-settled.js'
 import { newestContainer, withRuntime } from '../containers.js'
-import { type Host, withPower, type Work } from '../driver.js'
+import { type Host, withPower } from '../driver.js'
 import type { Lab } from '../lab.js'
 import { stateDirectory, unpackFiles } from '../software/files.js'
 import { kubeProxyPod, replaceAddon } from './kube-proxy.js'
 import { unitOf } from './unit.js'
+import type { Work } from '../../../config/options.js'
 
 /** This file exists once a host's services have started. From then on, the units are the user's to change. */
 const marker = `${stateDirectory}/services`

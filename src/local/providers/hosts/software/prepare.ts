@@ -90,10 +90,9 @@ ${importBuiltInImages}
 
 /** Call it after each boot. If it fails or is interrupted, the next call starts over. */
 export async function prepareHost(host: Target, software: HostSoftware, options: PrepareOptions = {}): Promise<void> {
-  const { proxy, noProxy, containers } = options
-  const proxySetting = { path: `${proxyFile.slice(1)}.new`, content: proxyEnvironment(proxy, containers?.subnet, noProxy), mode: 0o600 }
-  const survey = await surveyHost(host, containers ? 'image' : 'machine')
-  const files = [...software.commands, proxySetting, ...(survey ? firstFiles(survey, software, options) : [])]
+  const newProxySetting = { ...proxySetting(options), path: `${proxyFile.slice(1)}.new` }
+  const survey = await surveyHost(host, options.containers ? 'image' : 'machine')
+  const files = [...software.commands, newProxySetting, ...(survey ? firstFiles(survey, software, options) : [])]
   await host.must(['sh', '-ec', script, 'prepare', survey?.cniDir ?? pluginDirectory], { stdin: tar(files) })
 }
 
@@ -102,16 +101,15 @@ export function compactImageFiles(busybox: Busybox): ImageFile[] {
   return [...quorateCommands, ...commonFiles(busybox, imageArchitecture)]
 }
 
-/** Returns the files that the compact node image lacks. A host that has them at its first boot does not need `prepareHost`. */
+export function proxySetting({ proxy, noProxy, containers }: PrepareOptions): ImageFile {
+  return { path: proxyFile.slice(1), content: proxyEnvironment(proxy, containers?.subnet, noProxy), mode: 0o600 }
+}
+
+/** Returns the files that the compact node image lacks. A host that boots with them and `proxySetting` does not need `prepareHost`. */
 export function clusterFiles(software: HostSoftware, options: PrepareOptions): ImageFile[] {
-  const { proxy, noProxy, containers } = options
   // This suits every host: it limits the pods' OOM scores to containerd's own, which is lower than any of them if the host allows that.
   const canLowerScores = false
-  return [
-    ...settingFiles(canLowerScores, software, options),
-    { path: proxyFile.slice(1), content: proxyEnvironment(proxy, containers?.subnet, noProxy), mode: 0o600 },
-    { path: preparedMarker.slice(1) },
-  ]
+  return [...settingFiles(canLowerScores, software, options), { path: preparedMarker.slice(1) }]
 }
 
 function firstFiles({ busybox, canLowerScores }: Survey, software: HostSoftware, options: PrepareOptions): ImageFile[] {

@@ -8,25 +8,25 @@ import type { ImageFile } from '../../../images/tar.js'
 const unit = 'quorate-lab-load-balancers.service'
 const path = `etc/systemd/system/${unit}`
 
-/** Returns the enabled unit that adds the route at each boot, or nothing if all Services share 127.0.0.1. */
-export function loadBalancerRouteFiles(cidr: string, hostIp: string): ImageFile[] {
+/** Returns the unit that adds the route at each boot. It adds none if all Services share 127.0.0.1. */
+export function loadBalancerRouteUnit(cidr: string, hostIp: string): ImageFile {
   const content = `[Unit]
 Description=Route to the LoadBalancer addresses of a Quorate lab
 
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-ExecStart=ip route replace local ${cidr} dev lo src ${hostIp}
+ExecStart=${cidr.endsWith('/32') ? 'true' : `ip route replace local ${cidr} dev lo src ${hostIp}`}
 
 [Install]
 WantedBy=multi-user.target
 `
-  return cidr.endsWith('/32')
-    ? []
-    : [
-        { path, content },
-        { path: `etc/systemd/system/multi-user.target.wants/${unit}`, target: `/${path}` },
-      ]
+  return { path, content }
+}
+
+/** Returns the enabled unit. A host always has it, because a restore on another machine can give the lab a range. */
+export function loadBalancerRouteFiles(cidr: string, hostIp: string): ImageFile[] {
+  return [loadBalancerRouteUnit(cidr, hostIp), { path: `etc/systemd/system/multi-user.target.wants/${unit}`, target: `/${path}` }]
 }
 
 export const loadBalancerRouteScript = `if [ -e /${path} ]; then systemctl start ${unit}; fi`

@@ -74,7 +74,7 @@ export const moveFlagsFunction = String.raw`move_flags() {
 }`
 
 /** This file has the node's address of the last boot. A node without it has only had its address in the lab's subnet. */
-const addressFile = `${stateDirectory}/node-address`
+export const addressFile = `${stateDirectory}/node-address`
 
 /** Runs after `addressesScript`. A host whose files the user has broken must still boot. */
 export const followAddressScript = String.raw`${coverAddressFunction}
@@ -85,5 +85,9 @@ if [ "$former" != "$node_ip" ]; then
   move_flags "$former" "$node_ip" ${kubeletFlagsPath} /etc/kubernetes/manifests/kube-apiserver.yaml || true
   mountpoint -q /etc/hosts || sed -i "s/^[0-9.]* \($HOSTNAME # quorate\)$/$node_ip \1/" /etc/hosts || true
   mkdir -p ${stateDirectory} && echo "$node_ip" > ${addressFile} || true
+  # The objects of a restored lab name the old addresses for a while. They must lead to its own nodes, and not to the lab that was saved.
+  while read -r old owner && [ -n "$old" ]; do
+    if [ "$owner" = "$IP" ]; then ip address add "$old/32" dev lo; else ip route add "$old" via "$owner"; fi || true
+  done <<< "$FORMER_ADDRESSES"
 fi
 if [ "$engine_ip" != "$IP" ]; then cover_address /etc/kubernetes/pki "$engine_ip" || true; fi`

@@ -14,7 +14,7 @@ import { addressesScript, followAddressScript } from './address-scripts.js'
 import { nameRelayScript } from './name-relay.js'
 import { loadRules } from './partitions.js'
 import { copyCommand, installedMarker, labDirectory } from './root-copy.js'
-import { isInternal } from './subnet-choice.js'
+import { isInternal, overlaps } from './subnet-choice.js'
 
 /** The properties of the engine's network that a boot depends on. */
 export interface NetworkFacts {
@@ -166,9 +166,21 @@ export function hostBootScript(state: LabState, entry: LabHost, network: Network
     SEARCH: dnsSearch?.join(' ') ?? '',
     DIRECT: directList(containerSettings(state).subnet, [network.range, ...directTargets({ settings: state.settings })]),
     PEERS: peersText([entry, ...state.hosts].map((host) => ({ name: host.name, ip: hostAddresses(state, host).ip }))),
+    FORMER_ADDRESSES: formerAddresses(state, network),
     ENGINE_FILES: notMounted.join(' '),
     RELAYS_NAMES: !state.offline && notMounted.includes('/etc/resolv.conf') ? 'yes' : '',
   })
+}
+
+/** Returns a line for each address that a host of a restored lab had in another network, with the host's address in the lab's subnet. */
+function formerAddresses(state: LabState, { range }: NetworkFacts): string {
+  const { restored, subnet } = containerSettings(state)
+  const lines = state.hosts.flatMap((host) => {
+    const former = restored?.formerAddresses[host.name]
+    const isElsewhere = former !== undefined && ![range, subnet].some((cidr) => overlaps(cidr, `${former}/32`))
+    return isElsewhere ? `${former} ${hostAddresses(state, host).ip}` : []
+  })
+  return lines.join('\n')
 }
 
 export function gatewayBootScript(state: LabState, network: NetworkFacts): ImageFile {

@@ -24,7 +24,7 @@ import { copyLogs } from '../../../../logs/copy-logs.js'
 import { type LogsOptions, noLogYet, withoutCriPrefix } from '../../../../logs/logs.js'
 import { outputOf, type RunOptions, type RunResult, runTimeoutMs } from '../../../../run-child.js'
 import { findInterface, hostAddresses } from '../../addresses.js'
-import { type Host, isActive, type Power, type StoredLab } from '../../driver.js'
+import { type Host, isActive, type Power, type StoredLab, type Disk, type RootCopy } from '../../driver.js'
 import { checkApiPort } from '../../gateway/api-port.js'
 import { containerSettings, type LabHost } from '../../lab-state.js'
 import { firstFilesArchive, hostBootScript, partitionFile, untilSocket } from './boot-scripts.js'
@@ -36,7 +36,9 @@ import { noLogText, podLogScript, untilInputEnds } from './log-scripts.js'
 import type { LabNetwork } from './network.js'
 import { loadRules, partitionRules, type Partitions, readPartitions, writePartitions } from './partitions.js'
 import { copyScriptFile, saveScript } from './root-copy.js'
-import { HostVolume, type RootCopy } from './volume.js'
+import { HostVolume } from './volume.js'
+import { volumeArchive } from './disk.js'
+import { freeze } from './freeze.js'
 
 const bootPollMs = 250
 /** Waits a few seconds for the boot to finish, and prints systemd's state. */
@@ -172,6 +174,10 @@ export class ContainerHost extends CommandHost implements Host {
     // The shutdown has time only for the last changes. A broken host must still stop, and a restore then warns of the incomplete copy.
     await this.saveRoot().catch(() => undefined)
     await this.#container.stop(shutDownTimeoutMs)
+  }
+
+  disk(): Disk {
+    return { ...volumeArchive(this.#inventory.engine, this.#volume), rootCopy: () => this.#volume.rootCopy(), freeze: () => freeze(this) }
   }
 
   pause(): Promise<void> {

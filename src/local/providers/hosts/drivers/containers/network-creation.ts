@@ -25,7 +25,7 @@ export async function createNetwork(inventory: Inventory, lab: StoredLab): Promi
   for (let attempt = 1; ; attempt++) {
     const { range, isLabSubnet } = await chooseRange(inventory, lab)
     const result = await create(inventory, lab.state, [...rangeFlags(range, isLabSubnet), ...mtu])
-    if (result.code === 0 && isLabSubnet) lab.save({ containers: { ...settings, subnet: range } })
+    if (result.code === 0 && isLabSubnet) lab.save({ containers: { ...containerSettings(lab.state), subnet: range } })
     // Another lab may create the shared network at the same time.
     if (result.code === 0 || (settings.kindNames && (await findNetwork(engine, settings.network)))) return
     if (attempt === attemptsMax) outputOf(`\`${engine.kind} network create\``, result)
@@ -33,7 +33,12 @@ export async function createNetwork(inventory: Inventory, lab: StoredLab): Promi
 }
 
 async function chooseRange(inventory: Inventory, { state, isNew }: StoredLab): Promise<{ range: string; isLabSubnet: boolean }> {
-  const { subnet, kindNames } = containerSettings(state)
+  const { subnet, kindNames, restored } = containerSettings(state)
+  if (restored) {
+    // The subnet of another machine can have a route on this one, so the lab gets it only if the engine offers it.
+    const offered = await offeredRange(inventory, state)
+    return overlaps(offered, subnet) ? { range: subnet, isLabSubnet: true } : { range: offered, isLabSubnet: false }
+  }
   // Another network can take the subnet after a stopped lab's network was pruned.
   if (!isInternal(subnet) && !(await isTaken(inventory.engine, subnet))) return { range: subnet, isLabSubnet: true }
   const range = await offeredRange(inventory, state)

@@ -11,6 +11,13 @@ import { containerName } from './container.js'
 import { labels } from './inventory.js'
 import { checkMemory } from './memory.js'
 import { nameTaken, planNetwork } from './network-plan.js'
+import { QuorateError } from '../../../../../base/errors.js'
+import { inspectImage } from '../../../../engine/node-image/inspect.js'
+import type { SavedLab } from '../../../../saved/manifest.js'
+import { savedLab } from '../../saved/hosts.js'
+
+/** Docker puts the algorithm before these digits, and Podman does not. */
+const imageIdLength = 64
 
 export async function planContainers(
   context: LocalContext,
@@ -21,6 +28,8 @@ export async function planContainers(
   const { offline, kindNames, progress, signal } = options
   const engine = new Engine(kind, context.clock)
   const info = options.engineInfo ?? (await engineInfo(engine))
+  const saved = savedLab(options)
+  if (saved) checkArchitecture(saved, kind, info)
   checkMemory(kind, info, state)
   const containers = await engine.lines(['ps', '--all', '--format={{.Names}} {{.Labels}}'])
   const existing = containers.map((line) => line.split(' ')[0])
@@ -30,26 +39,33 @@ export async function planContainers(
   const taken = names.find((name) => existing.includes(name))
   if (taken) throw nameTaken(engine, 'container', taken)
   const network = await planNetwork(engine, state, options, ofOtherLabs)
-  const image = await nodeImage(context, engine, {
-    architecture: info.architecture,
-    variant: state.settings?.compact ? 'compact' : 'full',
-    prebuilt: options.nodeImage,
-    offline,
-    progress,
-    signal,
-  })
+  const prebuiltImage = options.nodeImage ?? saved?.prebuiltImage
+  const variant = state.settings?.compact ? 'compact' : 'full'
+  const imageOptions = { architecture: info.architecture, variant, prebuilt: prebuiltImage, offline, progress, signal } as const
+  const savedImage = options.nodeImage === undefined && saved ? await inspectImage(engine, saved.imageId, signal) : undefined
+  const image = await nodeImage(context, engine, savedImage ? { ...imageOptions, prebuilt: savedImage.Id } : imageOptions)
+  if (saved && !image.endsWith(saved.imageId.slice(-imageIdLength)))
+    progress.done('Using another node image than the saved lab did. The saved files replace those of the image')
   return {
     engine: kind,
     engineId: info.id,
     id: randomBytes(6).toString('hex'),
     architecture: info.architecture,
     image,
-    prebuiltImage: options.nodeImage,
+    prebuiltImage,
     kindNames,
     ...network,
+    ...(saved ? { subnet: saved.subnet, restored: { formerAddresses: {} } } : {}),
     ...(needsNoBalancer(state, options) ? { nodeApiPort: state.apiPort } : {}),
     missingCapabilities: await missingCapabilities(engine, info, image),
   }
+}
+
+function checkArchitecture({ architecture }: SavedLab, kind: EngineKind, info: EngineInfo): void {
+  if (architecture !== info.architecture)
+    throw new QuorateError('NotSupported', `cannot restore a lab for ${architecture}: ${kind} runs on ${info.architecture}`, {
+      remedy: `Use an engine on an ${architecture} machine, or prepare and save the cluster again on ${info.architecture}.`,
+    })
 }
 
 /** A second control plane node moves the API to another port, which must not happen to one that the user has chosen. */

@@ -1,18 +1,11 @@
 /** The volume on a host's /var. It also has the copy of the host's root, so it is all that a new container needs. */
 import { QuorateError } from '../../../../../base/errors.js'
 import { commandOn } from '../../../../context.js'
-import type { StoredLab } from '../../driver.js'
+import type { RootCopy, StoredLab } from '../../driver.js'
 import { containerSettings } from '../../lab-state.js'
 import { containerName } from './container.js'
 import type { Inventory } from './inventory.js'
 import { copyDirectory } from './root-copy.js'
-
-export interface RootCopy {
-  /** The time of the last save, in RFC 3339 format. */
-  readonly savedAt: string
-  /** Whether the host saved the copy when it shut down. */
-  readonly isComplete: boolean
-}
 
 const describeCopy = `cd ${copyDirectory} && [ -e saved ] || exit 0
 cat saved
@@ -51,8 +44,13 @@ export class HostVolume {
 
   /** Returns the engine's arguments, up to the program, for a temporary container that reads the volume or the given mounts. */
   readerArgs(mountFlag = `--volume=${this.name}:/var:ro`): string[] {
+    return this.helperArgs(mountFlag)
+  }
+
+  /** Returns those arguments for a temporary container that has additional flags. */
+  helperArgs(...additional: readonly string[]): string[] {
     const flags = ['--rm', '--interactive', '--sig-proxy=false', '--pull=never', '--network=none', '--security-opt=label=disable']
-    return ['run', ...flags, `--label=${this.#inventory.label}`, mountFlag, containerSettings(this.#lab.state).image]
+    return ['run', ...flags, `--label=${this.#inventory.label}`, ...additional, containerSettings(this.#lab.state).image]
   }
 
   /** Returns undefined if the volume does not exist or has no copy. */

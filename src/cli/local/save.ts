@@ -1,0 +1,57 @@
+import type { Command } from 'commander'
+import { sh } from '../../base/shell-word.js'
+import { escapeLine } from '../../base/terminal-text.js'
+import { withExamples } from '../../component-base/help-examples.js'
+import type { SaveReport } from '../../local/saved/save.js'
+import { localContext } from './context.js'
+import { withInterruption } from './interruption.js'
+import { outputOption } from './output.js'
+
+const details = `
+The file has the cluster's objects, volumes, images and changed node files, but
+not the files in your mounts. It also has the cluster's keys and Secrets, so
+anyone who can read it can administer the cluster.
+
+A lab is frozen while its disks are copied, and its memory is not saved. If an
+application writes its data only when it stops, run \`quorate down\` first.`
+
+export function addSave(program: Command): void {
+  const command = program
+    .command('save')
+    .summary('Save a local cluster to a file')
+    .description('Save a simulated cluster, or a lab in Docker or Podman, to a file for `quorate up --restore`')
+    .argument('<cluster>', 'Name of the local cluster')
+    .argument('<file>', 'File to write, such as prepared.tar.gz')
+    .addOption(outputOption())
+    .addHelpText('after', details)
+    .action(async (name: string, file: string, { output }: { readonly output?: 'json' }) => {
+      const { saveCluster } = await import('../../local/saved/save.js')
+      const { neededTrust } = await import('../../local/saved/trust.js')
+      const context = localContext()
+      const out = output === 'json' ? process.stderr : process.stdout
+      const report = await withInterruption(context.clock, out, (work) => saveCluster(context, name, file, work))
+      const needsTrust = neededTrust(report.manifest.cluster).length > 0
+      if (output !== 'json') console.log(summary(name, file, report, needsTrust))
+      console.error(
+        "The file has the cluster's keys and Secrets. Only you can read it, and anyone who gets a copy can administer the cluster.",
+      )
+      if (output === 'json') console.log(json(name, file, report, needsTrust))
+    })
+  withExamples(command, [
+    ['quorate save dev prepared.tar.gz', 'Save the cluster "dev", which keeps running'],
+    ['quorate save dev prepared.tar.gz -o json', "Also print the file's size and the ready workloads as JSON"],
+  ])
+}
+
+function summary(name: string, file: string, { sizeBytes }: SaveReport, needsTrust: boolean): string {
+  const restore = escapeLine(sh`quorate up NAME --restore ${file}`) + (needsTrust ? ' --trust' : '')
+  return `Saved cluster "${name}" (${(sizeBytes / 2 ** 20).toFixed(1)} MiB). To start a copy, run \`${restore}\`.`
+}
+
+function json(cluster: string, file: string, { manifest, sizeBytes }: SaveReport, needsTrust: boolean): string {
+  const { format, savedAt, health } = manifest
+  const mounts = manifest.cluster.nodes.flatMap(({ name: node, settings }) =>
+    (settings?.mounts ?? []).map(({ source, target }) => ({ node, source, target })),
+  )
+  return JSON.stringify({ cluster, file, sizeBytes, format, savedAt, workloads: health?.workloads ?? {}, mounts, needsTrust })
+}

@@ -1,0 +1,100 @@
+/** `quorate up --restore`: checks the flags against a saved cluster, and starts it. */
+import { QuorateError } from '../../base/errors.js'
+import { escapeLine } from '../../base/terminal-text.js'
+import { findCluster, removeAbandonedCopy } from '../../local/clusters.js'
+import type { ClusterSettings } from '../../local/config/layout/settings.js'
+import { type ProviderOptions, unsetFields, type Work } from '../../local/config/options.js'
+import { fieldsFrom } from '../../local/config/up-options/convert.js'
+import { checkNeeds } from '../../local/config/up-options/needs.js'
+import { isGiven } from '../../local/config/up-options/option.js'
+import { type OptionName, optionsInOrder } from '../../local/config/up-options/table.js'
+import type { LocalContext } from '../../local/context.js'
+import { type EngineKind, isEngine } from '../../local/engine/engine.js'
+import { isAbandonedCopy } from '../../local/incomplete-copy.js'
+import type { UpOutcome } from '../../local/providers/provider.js'
+import type { SavedCluster, SavedLab } from '../../local/saved/manifest.js'
+import { restoreNeedsNewCluster } from '../../local/saved/plan.js'
+import { openSavedCluster } from '../../local/saved/reader.js'
+import { restoreCluster } from '../../local/saved/restore.js'
+import { neededTrust } from '../../local/saved/trust.js'
+import { binariesFor } from '../../local/upstream/binaries.js'
+import { obtainRelease, resolveRelease } from '../../local/upstream/obtain.js'
+import type { UpFlags } from './up-flags.js'
+import { chooseLabRelease } from './up-release.js'
+
+/** The file decides all others. */
+const allowedOptions: readonly OptionName[] = ['restore', 'trust', 'driver', 'apiPort', 'kubeconfig', 'nodeImage', 'kubernetesDir']
+
+export async function restoreFromFile(context: LocalContext, name: string, file: string, flags: UpFlags, work: Work): Promise<UpOutcome> {
+  checkFlags(flags)
+  const startsOver = isAbandonedCopy(context, name)
+  if (!startsOver && findCluster(context, name)) throw restoreNeedsNewCluster(name)
+  const saved = await openSavedCluster(file)
+  try {
+    const { cluster } = saved.manifest
+    checkTrust(file, cluster, flags, work)
+    const options = await providerOptions(context, cluster, flags, work)
+    if (cluster.kind === 'lab') work.progress.done("The file's programs run with a node's privileges, as those of an image do")
+    if (startsOver && (await removeAbandonedCopy(context, name))) work.progress.done('Deleted the incomplete copy of an earlier command')
+    return await restoreCluster(context, { ...options, ...work, name, saved })
+  } finally {
+    await saved.close()
+  }
+}
+
+function checkFlags(flags: UpFlags): void {
+  const [, other] = optionsInOrder().find(([name, option]) => !allowedOptions.includes(name) && isGiven(option, flags[name])) ?? []
+  if (other)
+    throw new QuorateError('BadUsage', `${other.flag} conflicts with --restore, because the file describes the cluster`, {
+      remedy: `Omit ${other.flag}.`,
+    })
+}
+
+const shownMax = 20
+
+function checkTrust(file: string, cluster: SavedCluster, { trust }: UpFlags, { progress }: Work): void {
+  const needs = neededTrust(cluster)
+  if (trust || needs.length === 0) {
+    for (const need of needs) progress.done(`Letting the file ${need}`)
+    return
+  }
+  const lines = [...needs.slice(0, shownMax), ...(needs.length > shownMax ? [`and ${needs.length - shownMax} more`] : [])]
+  throw new QuorateError('TrustRequired', `${file} needs access to this machine. It would:\n  ${lines.map(escapeLine).join('\n  ')}`, {
+    remedy: 'If you trust the author of the file as you would trust a script of theirs, add --trust. No cluster was created.',
+  })
+}
+
+type Options = Omit<ProviderOptions, 'name' | keyof Work>
+
+async function providerOptions(context: LocalContext, cluster: SavedCluster, flags: UpFlags, work: Work): Promise<Options> {
+  const common = { ...unsetFields, ...fieldsFrom(flags), store: cluster.store, waitMs: flags.wait }
+  const version = cluster.settings?.upstream?.version
+  if (version === undefined && flags.kubernetesDir !== undefined)
+    throw new QuorateError('BadUsage', "--kubernetes-dir has no effect, because the saved cluster runs Quorate's own components", {
+      remedy: 'Omit --kubernetes-dir.',
+    })
+  const request = { version, directory: flags.kubernetesDir ?? (process.env.QUORATE_KUBERNETES_DIR || undefined) }
+  const withRelease = (upstream: ClusterSettings['upstream']): Pick<Options, 'layout'> => ({
+    layout: { settings: { ...cluster.settings, ...(upstream && { upstream }) } },
+  })
+  if (cluster.kind === 'lab') {
+    const driver = engineFor(cluster, flags)
+    const { upstream, engineInfo } = version === undefined ? {} : await chooseLabRelease(context, request, driver, work)
+    return { ...common, runtime: 'hosts', driver, engineInfo, init: cluster.init, offline: cluster.offline, ...withRelease(upstream) }
+  }
+  if (flags.driver)
+    throw new QuorateError('BadUsage', '--driver has no effect, because the saved cluster is simulated', { remedy: 'Omit --driver.' })
+  checkNeeds(flags, { engine: false })
+  const upstream = version === undefined ? undefined : await resolveRelease(context, request, binariesFor.processes, work)
+  if (upstream) await obtainRelease(context, upstream, binariesFor.processes, work)
+  return { ...common, runtime: 'sim', ...withRelease(upstream) }
+}
+
+function engineFor({ engine }: SavedLab, { driver }: UpFlags): EngineKind {
+  if (driver !== undefined && !isEngine(driver))
+    throw new QuorateError('BadUsage', `cannot restore a lab with --driver ${driver}: its hosts need a node image`, {
+      remedy: 'Specify --driver docker or --driver podman.',
+    })
+  const { QUORATE_DRIVER: preferred } = process.env
+  return driver ?? (isEngine(preferred) ? preferred : engine)
+}

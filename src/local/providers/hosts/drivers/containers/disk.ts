@@ -1,0 +1,94 @@
+/**
+ * Copies a host's volume to and from a tar stream. tar runs in a temporary container that has only that volume and no network, so it sees
+ * none of the user's mounts, and an archive cannot write anywhere else.
+ */
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { extract, pack } from 'tar-stream'
+import { sh } from '../../../../../base/shell-word.js'
+import type { Engine } from '../../../../engine/engine.js'
+import { outputOf } from '../../../../run-child.js'
+import type { Disk, DiskFile } from '../../driver.js'
+import { untilInputEnds } from './log-scripts.js'
+import { copyDirectory } from './root-copy.js'
+import type { HostVolume } from './volume.js'
+
+/** At /var, the engine would fill a new volume with the image's files. */
+const mountPoint = '/mnt'
+const rootCopy = copyDirectory.slice('/var/'.length)
+/** A copy has no time limit of its own, because a claim can have any size. */
+export const copyTimeoutMs = 24 * 3_600_000
+
+/** The layers of images mark their opaque directories with extended attributes, which only the SYS_ADMIN capability can read and set. */
+const tarFlags = `--numeric-owner --acls --xattrs --xattrs-include='trusted.overlay.*' --xattrs-include=security.capability --xattrs-include='user.*'`
+
+/** Takes the paths to leave out. tar exits with 1 if a command in the user's shell, which is not frozen, changes a file. */
+export const archiveScript = `cd ${mountPoint}
+excluded=()
+for path; do excluded+=("--exclude=./$path"); done
+tar -c -f - --blocking-factor=512 --sparse ${tarFlags} --anchored "\${excluded[@]}" . || [ $? = 1 ]`
+
+/** tar only warns of an attribute that it cannot set. Additional archives may follow the first one. */
+export const unpackScript = `cd ${mountPoint}
+errors=$(tar -x -f - --blocking-factor=512 --read-full-records --ignore-zeros -p --warning=no-timestamp ${tarFlags} 2>&1) && [ -z "$errors" ] ||
+  { echo "$errors" >&2; exit 1; }`
+
+/** Takes patterns, and prints the small files in and under the matching paths as a tar archive in base64. */
+export const readScript = `cd ${mountPoint}
+shopt -s nullglob
+# shellcheck disable=SC2048,SC2086 # The patterns are expanded here.
+find /dev/null $* -type f -size -129 -print0 2> /dev/null | head -z -n 2000 | tar -c -f - --hard-dereference --null -T - | base64 -w 0`
+
+export function volumeArchive(engine: Engine, volume: HostVolume): Omit<Disk, 'rootCopy' | 'freeze'> {
+  const run = (mode: 'ro' | 'rw', ...argv: string[]): string[] => [
+    ...volume.helperArgs(`--volume=${volume.name}:${mountPoint}:${mode}`, '--cap-add=SYS_ADMIN', '--log-driver=none'),
+    ...argv,
+  ]
+  const bash = (script: string, paths: readonly string[]): string[] => ['bash', '-c', script, 'bash', ...paths.map(inVolume)]
+  const unpack = async (content: AsyncIterable<Uint8Array>, patterns: readonly string[], signal: AbortSignal): Promise<DiskFile[]> => {
+    const stdin = Readable.from(content, { objectMode: false })
+    const result = await engine.run(run('rw', ...bash(`${unpackScript}\n${readScript}`, patterns)), {
+      stdin,
+      signal,
+      timeoutMs: copyTimeoutMs,
+    })
+    return filesIn(outputOf(sh`unpacking to the volume ${volume.name}`, result))
+  }
+  return {
+    read: async (patterns) => filesIn(await engine.must(run('ro', ...bash(readScript, patterns)))),
+    archive: (excluded) => engine.stream(run('ro', ...untilInputEnds, ...bash(archiveScript, [...excluded, `${copyDirectory}/lock`]))),
+    async create(content, files, patterns, signal) {
+      await volume.create()
+      return unpack(followedBy(content, files), patterns, signal)
+    },
+    write: async (files, signal) => void (await unpack(followedBy([], files), [], signal)),
+  }
+}
+
+/** Maps a path of the host to one in its volume. */
+function inVolume(path: string): string {
+  return path.startsWith('/var/') ? path.slice('/var/'.length) : `${rootCopy}/files${path}`
+}
+
+function onHost(path: string): string {
+  return path.startsWith(`${rootCopy}/files/`) ? path.slice(`${rootCopy}/files`.length) : `/var/${path}`
+}
+
+async function* followedBy(content: AsyncIterable<Uint8Array> | readonly [], files: readonly DiskFile[]): AsyncGenerator<Uint8Array> {
+  yield* content
+  const archive = pack()
+  for (const { path, text, mode, uid = 0, gid = 0 } of files) archive.entry({ name: inVolume(path), mode, uid, gid }, text)
+  archive.finalize()
+  yield await buffer(archive as AsyncIterable<Buffer>)
+}
+
+async function filesIn(base64: string): Promise<DiskFile[]> {
+  const entries = extract()
+  entries.end(Buffer.from(base64, 'base64'))
+  const files: DiskFile[] = []
+  for await (const entry of entries) {
+    const { name, mode, uid, gid } = entry.header
+    files.push({ path: onHost(name), text: (await buffer(entry as AsyncIterable<Buffer>)).toString(), mode, uid, gid })
+  }
+  return files
+}

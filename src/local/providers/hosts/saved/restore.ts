@@ -1,0 +1,105 @@
+/** Gives the hosts of a new lab the disks of a saved one. They then boot as any host does whose container has been removed. */
+import { isIPv4 } from 'node:net'
+import { join } from 'node:path'
+import { counted } from '../../../../base/counted.js'
+import { assert } from '../../../../base/errors.js'
+import { writeFileAtomically } from '../../../../base/node/files.js'
+import { loadBalancerCidr } from '../../../config/layout/components.js'
+import type { Work } from '../../../config/options.js'
+import { withNewRange } from '../../../saved/load-balancers.js'
+import { contentOf, type SavedHost, type SavedLab } from '../../../saved/manifest.js'
+import type { SavedSource } from '../../../saved/reader.js'
+import { allSettled } from '../all-settled.js'
+import { machineFiles } from '../boot.js'
+import type { Disk, DiskFile } from '../driver.js'
+import { addressFile } from '../drivers/containers/address-scripts.js'
+import { copyDirectory } from '../drivers/containers/root-copy.js'
+import type { Lab } from '../lab.js'
+import { containerSettings } from '../lab-state.js'
+import { ensureNetwork } from '../network.js'
+import { recordProxy } from '../pull-proxy.js'
+import { loadBalancerRouteUnit } from '../tools/load-balancer-route.js'
+import { certificatePaths, certificateRenewer } from './certificates.js'
+import { diskPart, labFileNames } from './lab-files.js'
+
+/** The files that may have to change for this machine or this date. */
+const adaptedPaths = [...certificatePaths, addressFile, '/etc/systemd/system/kube-controller-manager.service', '/opt/kubernetes/addons']
+
+/** The caller removes the lab if this fails. */
+export async function restoreDisks(lab: Lab, source: SavedSource, work: Work): Promise<void> {
+  const { cluster: saved, savedAt } = source.manifest
+  assert(saved.kind === 'lab', 'the file has a lab')
+  recordProxy(lab, process.env)
+  const found = new Map<string, DiskFile[]>()
+  const unpack = async (part: string, content: AsyncIterable<Buffer>): Promise<void> => {
+    const host = saved.nodes.find(({ name }) => diskPart(name) === part) as SavedHost
+    const files = addedFiles(lab, host)
+    found.set(host.name, await diskOf(lab, host.name).create(withProgress(content, host.name, work), files, adaptedPaths, work.signal))
+  }
+  const parts = saved.nodes.map(({ name }) => diskPart(name))
+  await allSettled([source.readParts(parts, unpack), ensureNetwork(lab)])
+  await adaptFiles(lab, saved, found, Date.parse(savedAt), work)
+  for (const file of saved.files) if (labFileNames.includes(file.path)) writeFileAtomically(join(lab.paths.dir, file.path), contentOf(file))
+  for (const partition of new Set(saved.nodes.flatMap((host) => host.partition ?? [])))
+    await lab.driver.moveHosts(
+      saved.nodes.flatMap((host) => (host.partition === partition ? host.name : [])),
+      partition,
+    )
+  lab.save({ containers: { ...containerSettings(lab.state), restored: { formerAddresses: formerAddresses(found) } } })
+  work.progress.done(`Restored the disks of ${savedAt}`)
+}
+
+function diskOf(lab: Lab, name: string): Disk {
+  const disk = lab.host(name).disk?.()
+  assert(disk, 'the hosts are containers')
+  return disk
+}
+
+async function* withProgress(content: AsyncIterable<Buffer>, host: string, { progress }: Work): AsyncGenerator<Buffer> {
+  let bytes = 0
+  for await (const chunk of content) {
+    progress.working(`Restoring the disk of ${host} (${Math.round((bytes += chunk.length) / 2 ** 20)} MiB)`)
+    yield chunk
+  }
+}
+
+function addedFiles(lab: Lab, { name, power, files }: SavedHost): DiskFile[] {
+  const route = loadBalancerRouteUnit(loadBalancerCidr('hosts', lab.state.portBlock), lab.host(name).ip)
+  return [
+    ...files.map((file) => ({ path: `/${file.path}`, text: contentOf(file).toString(), mode: 0o644 })),
+    ...[...machineFiles(lab), route].map(({ path, content = '', mode = 0o644 }) => ({ path: `/${path}`, text: String(content), mode })),
+    // The root was copied while the host was frozen.
+    ...(power === 'on' ? [{ path: `${copyDirectory}/complete`, text: '', mode: 0o644 }] : []),
+  ]
+}
+
+async function adaptFiles(
+  lab: Lab,
+  saved: SavedLab,
+  found: ReadonlyMap<string, readonly DiskFile[]>,
+  savedAtMs: number,
+  { progress, signal }: Work,
+): Promise<void> {
+  const renew = certificateRenewer([...found.values()].flat(), savedAtMs, lab.context.clock.now())
+  const move = { from: saved.loadBalancerCidr, to: loadBalancerCidr('hosts', lab.state.portBlock) }
+  let renewals = 0
+  const writes = [...found].map(async ([host, files]) => {
+    const changed = files.flatMap((file) => {
+      const renewed = renew(file.text)
+      if (renewed !== file.text) renewals++
+      const text = withNewRange(renewed, move)
+      return text === file.text ? [] : { ...file, text }
+    })
+    if (changed.length > 0) await diskOf(lab, host).write(changed, signal)
+  })
+  await allSettled(writes)
+  if (renewals > 0) progress.done(`Renewed ${counted(renewals, 'expired or expiring certificate')}`)
+}
+
+function formerAddresses(found: ReadonlyMap<string, readonly DiskFile[]>): Record<string, string> {
+  const entries = [...found].flatMap(([host, files]) => {
+    const address = files.find(({ path }) => path === addressFile)?.text.trim() ?? ''
+    return isIPv4(address) ? [[host, address]] : []
+  })
+  return Object.fromEntries(entries)
+}

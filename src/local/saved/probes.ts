@@ -1,0 +1,68 @@
+/** Tests the Services that a cluster itself calls. A pod is often Ready before its webhook listens, and kube-proxy follows it later still. */
+import { ignoreNotFound } from '../../api/status.js'
+import { joinHostPort } from '../../base/host-port.js'
+import { scaled } from '../../base/timeout-scale.js'
+import type { Client } from '../../client/client.js'
+import { resources } from '../../client/resources.js'
+import type { LocalNode } from '../cluster.js'
+
+interface ServicePort {
+  readonly namespace?: string
+  readonly name?: string
+  readonly port?: number
+}
+
+/** Returns the address of the cluster's DNS, such as tcp://10.96.0.10:53, if it has one. */
+export function dnsTargets(client: Client, signal: AbortSignal): Promise<string[]> {
+  return targetsOf(client, 'tcp', [{ namespace: 'kube-system', name: 'kube-dns', port: 53 }], signal)
+}
+
+/** Returns the addresses of admission webhooks, conversion webhooks and aggregated APIs. */
+export async function webhookTargets(client: Client, signal: AbortSignal): Promise<string[]> {
+  const [validating, mutating, definitions, apiServices] = await Promise.all([
+    client.resource(resources.validatingWebhookConfigurations).list({ signal }),
+    client.resource(resources.mutatingWebhookConfigurations).list({ signal }),
+    client.resource(resources.customResourceDefinitions).list({ signal }),
+    client.resource(resources.apiServices).list({ signal }),
+  ])
+  const services = [
+    ...[...validating.items, ...mutating.items].flatMap(({ webhooks = [] }) => webhooks.map(({ clientConfig }) => clientConfig.service)),
+    ...definitions.items.map(({ spec }) => spec.conversion?.webhook?.clientConfig?.service),
+    ...apiServices.items.map(({ spec }) => spec?.service),
+  ].flatMap((service) => service ?? [])
+  return targetsOf(client, 'tls', services, signal)
+}
+
+async function targetsOf(client: Client, scheme: string, services: readonly ServicePort[], signal: AbortSignal): Promise<string[]> {
+  const targets = new Set<string>()
+  for (const { namespace = '', name = '', port = 443 } of services) {
+    const address = (await ignoreNotFound(client.resource(resources.services).get(namespace, name, { signal })))?.spec?.clusterIP
+    if (address && address !== 'None') targets.add(`${scheme}://${joinHostPort(address, port)}`)
+  }
+  return [...targets]
+}
+
+/**
+ * Takes a time limit in seconds and the targets, and prints those that respond. Any HTTP status will do. The connections are repeated,
+ * because a node's rules may still lead to a replica's old address.
+ */
+export const probeScript = `limit=$1
+shift
+responds() {
+  local address=\${1#*://}
+  case $1 in
+    tls:*) curl --silent --insecure --globoff --noproxy '*' --max-time "$limit" --output /dev/null "https://$address/" ;;
+    *) timeout "$limit" bash -c ': < "/dev/tcp/$1/$2"' bash "$(tr -d '[]' <<< "\${address%:*}")" "\${address##*:}" ;;
+  esac
+}
+for target; do
+  (for _ in 1 2 3; do responds "$target" 2> /dev/null || exit 0; done; echo "$target") &
+done
+wait`
+
+/** Returns the targets that a node reaches within `timeoutMs` for each connection. */
+export async function reachedFrom(node: LocalNode, targets: readonly string[], timeoutMs: number): Promise<string[]> {
+  if (targets.length === 0) return []
+  const { stdout } = await node.exec(['bash', '-c', probeScript, 'bash', String(scaled(timeoutMs) / 1000), ...targets])
+  return targets.filter((target) => stdout.split('\n').includes(target))
+}

@@ -1,0 +1,82 @@
+/** `quorate up --restore` creates a cluster from a file. The provider starts it as it starts any stopped cluster. */
+import { counted } from '../../base/counted.js'
+import { QuorateError } from '../../base/errors.js'
+import type { LocalCluster } from '../cluster.js'
+import { openCluster, upCluster } from '../clusters.js'
+import { loadBalancerCidr } from '../config/layout/components.js'
+import type { ProviderOptions } from '../config/options.js'
+import type { LocalContext } from '../context.js'
+import type { UpOutcome } from '../providers/provider.js'
+import type { RangeMove } from './load-balancers.js'
+import type { SavedCluster } from './manifest.js'
+import type { SavedSource } from './reader.js'
+import { untilAsSaved } from './wait.js'
+
+export async function restoreCluster(
+  context: LocalContext,
+  options: ProviderOptions & { readonly saved: SavedSource },
+): Promise<UpOutcome> {
+  const { name, waitMs, progress, signal } = options
+  const { cluster: saved, health } = options.saved.manifest
+  const startedAtMs = context.clock.now()
+  const outcome = await upCluster(context, options)
+  const cluster = openCluster(context, name)
+  const move = rangeMove(saved, cluster)
+  await switchServices(cluster, saved, 'start')
+  try {
+    if (health) {
+      await untilAsSaved(context, cluster, {
+        health,
+        startTimes: await startTimes(cluster, saved, startedAtMs),
+        move,
+        waitMs,
+        progress,
+        signal,
+      })
+      if (waitMs > 0) progress.done(`Ready again: ${counted(Object.keys(health.workloads).length, 'workload')}`)
+    } else {
+      progress.done('Not waiting for any workload, because the API did not respond when the cluster was saved')
+      if (move)
+        progress.done(`Warning: existing LoadBalancer Services keep their addresses in ${move.from}, which can lead to another cluster`)
+    }
+  } catch (error) {
+    if (signal.aborted) throw new QuorateError('Interrupted', `interrupted: cluster "${name}" is running, but may not be Ready yet`)
+    throw error
+  } finally {
+    // The pods of a node whose kubelet was stopped had been started by it before.
+    await switchServices(cluster, saved, 'stop')
+    await restorePower(cluster, saved)
+  }
+  return outcome
+}
+
+function rangeMove(saved: SavedCluster, { state }: LocalCluster): RangeMove | undefined {
+  const to = loadBalancerCidr('hosts', state.portBlock)
+  return saved.kind === 'lab' && saved.loadBalancerCidr !== to ? { from: saved.loadBalancerCidr, to } : undefined
+}
+
+/** A container's start time has whole seconds. Each boot of a host mounts a new file at the path of its boot ID. */
+async function startTimes(cluster: LocalCluster, saved: SavedCluster, startedAtMs: number): Promise<Map<string, number>> {
+  const secondsOf = async (node: string): Promise<number> => {
+    if (saved.kind === 'simulated') return Math.floor(startedAtMs / 1000)
+    return Number((await cluster.node(node).exec(['stat', '--format=%Y', '/proc/sys/kernel/random/boot_id'])).stdout || Number.NaN)
+  }
+  const running = saved.nodes.filter(({ power }) => power !== 'off')
+  return new Map(await Promise.all(running.map(async ({ name }) => [name, (await secondsOf(name)) * 1000] as const)))
+}
+
+async function switchServices(cluster: LocalCluster, saved: SavedCluster, verb: 'start' | 'stop'): Promise<void> {
+  if (saved.kind !== 'lab') return
+  for (const { name, services } of saved.nodes) {
+    const units = Object.entries(services).flatMap(([unit, action]) => (action === verb ? unit : []))
+    if (units.length > 0) await cluster.node(name).shell(`systemctl ${verb} ${units.join(' ')}`)
+  }
+}
+
+/** A lab's provider leaves a host off, but the other provider starts all control plane nodes. */
+async function restorePower(cluster: LocalCluster, { nodes }: SavedCluster): Promise<void> {
+  for (const { name, power } of nodes) {
+    if (power === 'paused') await cluster.pause(name)
+    if (power === 'off' && (await cluster.isOn(name))) await cluster.kill(name)
+  }
+}

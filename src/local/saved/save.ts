@@ -1,0 +1,68 @@
+/** `quorate save` writes a cluster to one file. */
+import { packageVersion } from '../../api/version.js'
+import { timestamp } from '../../base/clock.js'
+import { messageOf, QuorateError } from '../../base/errors.js'
+import { pollUntil } from '../../base/poll.js'
+import type { LocalCluster } from '../cluster.js'
+import { openCluster } from '../clusters.js'
+import type { Work } from '../config/options.js'
+import { type LocalContext, withClusterLock } from '../context.js'
+import { formatVersion, type Manifest } from './manifest.js'
+import { apiResponds, surveyHealth } from './survey.js'
+import { checkTarget, writeSavedCluster } from './writer.js'
+
+export interface SaveReport {
+  readonly manifest: Manifest
+  readonly sizeBytes: number
+}
+
+const recoveryTimeoutMs = 120_000
+const pollMs = 250
+
+export async function saveCluster(context: LocalContext, name: string, path: string, work: Work): Promise<SaveReport> {
+  await checkTarget(path)
+  try {
+    return await withClusterLock(context, name, () => save(context, openCluster(context, name), path, work))
+  } catch (error) {
+    if (work.signal.aborted) throw new QuorateError('Interrupted', `interrupted: no file was written, and cluster "${name}" is unchanged`)
+    throw error
+  }
+}
+
+async function save(context: LocalContext, cluster: LocalCluster, path: string, work: Work): Promise<SaveReport> {
+  const { progress, signal } = work
+  progress.working('Checking the cluster')
+  const plan = await cluster.planSave(work)
+  for (const { name, settings } of plan.cluster.nodes)
+    for (const { source, target } of settings?.mounts ?? []) progress.done(`Not saving ${source}, which is mounted at ${target} on ${name}`)
+  const health = await healthOf(cluster, plan.cluster, work)
+  const savedAt = timestamp(context.clock.now())
+  const manifest: Manifest = { format: formatVersion, savedAt, savedBy: packageVersion, cluster: plan.cluster, ...(health && { health }) }
+  const onProgress = (bytes: number): void => progress.working(`Saving the data (${Math.round(bytes / 2 ** 20)} MiB)`)
+  const sizeBytes = await plan.withParts((parts) => writeSavedCluster(path, manifest, parts, { signal, onProgress }))
+  if (health) await untilApiIsBack(context, cluster, work)
+  return { manifest, sizeBytes }
+}
+
+async function healthOf(cluster: LocalCluster, saved: Manifest['cluster'], { progress, signal }: Work): Promise<Manifest['health']> {
+  // In a lab that was created with --no-init, the user may have just run `init`.
+  const hasKubeconfig = await cluster.files().then(Boolean, () => false)
+  if (!hasKubeconfig || !(await apiResponds(cluster))) {
+    progress.done('Warning: the API does not respond, so a restore will not wait for any workload')
+    return undefined
+  }
+  return surveyHealth(cluster, saved, signal).catch((cause: unknown) => {
+    throw new QuorateError('Unreachable', `cannot find out which workloads of cluster "${cluster.name}" are ready: ${messageOf(cause)}`, {
+      remedy: `Try again, or run \`quorate down ${cluster.name}\` and save the stopped cluster.`,
+      cause,
+    })
+  })
+}
+
+/** After a long freeze, a lab has to elect new leaders. The file is complete, so an interruption only ends the wait. */
+async function untilApiIsBack({ clock }: LocalContext, cluster: LocalCluster, { progress, signal }: Work): Promise<void> {
+  progress.working('Waiting for the API')
+  const polling = { clock, timeoutMs: recoveryTimeoutMs, intervalMs: pollMs, signal }
+  if (!(await pollUntil(polling, () => apiResponds(cluster)).catch(() => false)))
+    progress.done(`Warning: the API does not respond yet. Run \`quorate status ${cluster.name}\` to check it.`)
+}

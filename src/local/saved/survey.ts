@@ -1,0 +1,66 @@
+/** Records which parts of a cluster work, just before it is saved. */
+import { isReady } from '../../api/conditions.js'
+import { ignoreNotFound } from '../../api/status.js'
+import { scaled } from '../../base/timeout-scale.js'
+import type { Client } from '../../client/client.js'
+import { resources } from '../../client/resources.js'
+import type { LocalCluster } from '../cluster.js'
+import { activeNodes, type Health, type SavedCluster } from './manifest.js'
+import { dnsTargets, reachedFrom, webhookTargets } from './probes.js'
+import { countByWorkload, listPods } from './workloads.js'
+
+/** A busy API must not pass for one that is down, because a restore would then wait for nothing. */
+const apiTimeoutMs = 15_000
+const surveyTimeoutMs = 120_000
+const probeTimeoutMs = 3_000
+/** A leader renews its Lease every 2 seconds. */
+const leaderLagMaxMs = 30_000
+
+/** Returns whether the API can read from its store. */
+export async function apiResponds(cluster: LocalCluster): Promise<boolean> {
+  const { client } = cluster.connect()
+  try {
+    await client.resource(resources.namespaces).get('', 'default', { signal: AbortSignal.timeout(scaled(apiTimeoutMs)) })
+    return true
+  } catch {
+    return false
+  } finally {
+    await client.close()
+  }
+}
+
+export async function surveyHealth(cluster: LocalCluster, saved: SavedCluster, interrupted: AbortSignal): Promise<Health> {
+  const signal = AbortSignal.any([interrupted, AbortSignal.timeout(scaled(surveyTimeoutMs))])
+  const { client } = cluster.connect()
+  try {
+    const registered = (await client.resource(resources.nodes).list({ signal })).items
+    const ready = new Set(registered.filter(isReady).map(({ metadata }) => metadata.name))
+    // A node that has just failed is still Ready, and so are its pods.
+    const nodes = activeNodes(saved).filter(({ name }) => ready.has(name))
+    const names = new Set(nodes.map(({ name }) => name))
+    const pods = (await listPods(client, signal)).filter((pod) => pod.isReady && names.has(pod.node))
+    const [dns, webhooks] =
+      saved.kind === 'lab' ? await Promise.all([dnsTargets(client, signal), webhookTargets(client, signal)]) : [[], []]
+    const probed = nodes.map(async ({ name, role }) => ({
+      name,
+      reached: await reachedFrom(cluster.node(name), role === 'control-plane' ? [...dns, ...webhooks] : dns, probeTimeoutMs),
+    }))
+    return {
+      nodes: await Promise.all(probed),
+      workloads: Object.fromEntries(countByWorkload(pods)),
+      hasControllers: await hasControllers(client, signal),
+    }
+  } finally {
+    await client.close()
+  }
+}
+
+/** Compares with the nodes' heartbeats, because this machine can have another clock than the nodes. */
+async function hasControllers(client: Client, signal: AbortSignal): Promise<boolean> {
+  const leases = client.resource(resources.leases)
+  const leader = await ignoreNotFound(leases.get('kube-system', 'kube-controller-manager', { signal }))
+  const { items } = await leases.list({ namespace: 'kube-node-lease', signal })
+  const renewedAtMs = Date.parse(leader?.spec?.renewTime ?? '')
+  const isAhead = items.some(({ spec }) => Date.parse(spec?.renewTime ?? '') > renewedAtMs + scaled(leaderLagMaxMs))
+  return Boolean(leader?.spec?.holderIdentity) && !isAhead
+}
