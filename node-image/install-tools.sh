@@ -7,7 +7,7 @@ cd "$(dirname "$0")"
 
 packages='
   busybox-static ca-certificates conntrack containernetworking-plugins curl dnsmasq-base etcd-client etcd-server
-  init-system-helpers iproute2 iptables kmod less netbase nfs-common nftables open-iscsi openssl procps socat systemd systemd-sysv
+  init-system-helpers iproute2 iptables kmod less netbase nfs-common nftables open-iscsi openssl procps socat systemd systemd-sysv zstd
 '
 runtime_packages='containerd runc'
 course_packages='bash-completion dbus iputils-ping net-tools openssh-client openssh-server sudo vim wget'

@@ -21,6 +21,7 @@ import { binariesFor } from '../../local/upstream/binaries.js'
 import { obtainRelease, resolveRelease } from '../../local/upstream/obtain.js'
 import type { UpFlags } from './up-flags.js'
 import { chooseLabRelease } from './up-release.js'
+import { blockSize, isPortFree } from '../../local/home/port-allotment.js'
 
 /** The file decides all others. */
 const allowedOptions: readonly OptionName[] = ['restore', 'trust', 'driver', 'apiPort', 'kubeconfig', 'nodeImage', 'kubernetesDir']
@@ -67,7 +68,8 @@ function checkTrust(file: string, cluster: SavedCluster, { trust }: UpFlags, { p
 type Options = Omit<ProviderOptions, 'name' | keyof Work>
 
 async function providerOptions(context: LocalContext, cluster: SavedCluster, flags: UpFlags, work: Work): Promise<Options> {
-  const common = { ...unsetFields, ...fieldsFrom(flags), store: cluster.store, waitMs: flags.wait }
+  const apiPort = flags.apiPort ?? (await chosenApiPort(cluster, work))
+  const common = { ...unsetFields, ...fieldsFrom(flags), apiPort, store: cluster.store, waitMs: flags.wait }
   const version = cluster.settings?.upstream?.version
   if (version === undefined && flags.kubernetesDir !== undefined)
     throw new QuorateError('BadUsage', "--kubernetes-dir has no effect, because the saved cluster runs Quorate's own components", {
@@ -88,6 +90,14 @@ async function providerOptions(context: LocalContext, cluster: SavedCluster, fla
   const upstream = version === undefined ? undefined : await resolveRelease(context, request, binariesFor.processes, work)
   if (upstream) await obtainRelease(context, upstream, binariesFor.processes, work)
   return { ...common, runtime: 'sim', ...withRelease(upstream) }
+}
+
+/** Returns the port that the saved cluster got from --api-port, unless it is in use. */
+async function chosenApiPort({ apiPort, portBlock }: SavedCluster, { progress }: Work): Promise<number | undefined> {
+  if (apiPort >= portBlock && apiPort < portBlock + blockSize) return undefined
+  if (await isPortFree(apiPort)) return apiPort
+  progress.done(`Warning: port ${apiPort} is in use, so the API gets another one`)
+  return undefined
 }
 
 function engineFor({ engine }: SavedLab, { driver }: UpFlags): EngineKind {

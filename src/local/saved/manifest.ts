@@ -171,6 +171,7 @@ const lab = v.strictObject({
   kind: v.literal('lab'),
   store: v.picklist(['stacked', 'external']),
   portBlock: port,
+  apiPort: port,
   settings: v.exactOptional(clusterSettings),
   init: v.boolean(),
   offline: v.boolean(),

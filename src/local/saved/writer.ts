@@ -20,8 +20,6 @@ export interface Part {
 }
 
 const pieceBytes = 4 * 2 ** 20
-/** A lab is frozen while its disks are compressed, and higher levels take twice as long for a tenth less. */
-const gzipOptions = { level: 1, chunkSize: 2 ** 18 }
 
 /** Throws QuorateError unless the path is new, or has an empty file or a saved cluster. */
 export async function checkTarget(path: string): Promise<void> {
@@ -43,7 +41,9 @@ export async function writeSavedCluster(
   const partial = join(dirname(path), `.${basename(path)}.${process.pid}.new`)
   const archive = pack()
   const output = createWriteStream(partial, { flags: 'wx', mode: 0o600, flush: true })
-  const written = pipeline(archive as unknown as Readable, createGzip(gzipOptions), output, { signal })
+  // The disks of a lab are already compressed.
+  const gzip = createGzip({ level: manifest.cluster.kind === 'lab' ? 0 : 1, chunkSize: 2 ** 20 })
+  const written = pipeline(archive as unknown as Readable, gzip, output, { signal })
   let [checksum, bytes] = [0, 0]
   const add = async (name: string, content: Buffer): Promise<void> => {
     checksum = crc32(content, checksum)

@@ -100,7 +100,7 @@ export interface Disk {
   freeze(): Promise<FrozenHost>
   /** Returns the small files in and under the paths. */
   read(paths: readonly string[]): Promise<DiskFile[]>
-  /** Yields a tar archive of the disk. */
+  /** Yields a compressed tar archive of the disk. */
   archive(excluded: readonly string[]): AsyncIterable<Buffer>
   /** Creates the disk from such an archive and additional files, and returns the result of `read`. */
   create(archive: AsyncIterable<Buffer>, files: readonly DiskFile[], paths: readonly string[], signal: AbortSignal): Promise<DiskFile[]>

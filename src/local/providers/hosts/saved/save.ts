@@ -105,11 +105,12 @@ export function parseSwitchedServices(output: string): SavedHost['services'] {
 
 function describe({ state, paths }: Lab, nodes: readonly SavedHost[]): SavedLab {
   const { engine, architecture, image, prebuiltImage, subnet } = containerSettings(state)
-  const { store, portBlock, init, offline, loadedReleases = [] } = state
+  const { store, portBlock, apiPort, init, offline, loadedReleases = [] } = state
   return {
     kind: 'lab',
     store,
     portBlock,
+    apiPort,
     ...portableSettings(state.settings && withoutPatchCredentials(state.settings)),
     init,
     offline,

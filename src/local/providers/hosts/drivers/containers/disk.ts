@@ -5,13 +5,13 @@
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { extract, pack } from 'tar-stream'
-import { sh } from '../../../../../base/shell-word.js'
 import type { Engine } from '../../../../engine/engine.js'
 import { outputOf } from '../../../../run-child.js'
 import type { Disk, DiskFile } from '../../driver.js'
 import { untilInputEnds } from './log-scripts.js'
 import { copyDirectory } from './root-copy.js'
 import type { HostVolume } from './volume.js'
+import { startingWith } from '../../../../saved/entries.js'
 
 /** At /var, the engine would fill a new volume with the image's files. */
 const mountPoint = '/mnt'
@@ -22,19 +22,36 @@ export const copyTimeoutMs = 24 * 3_600_000
 /** The layers of images mark their opaque directories with extended attributes, which only the SYS_ADMIN capability can read and set. */
 const tarFlags = `--numeric-owner --acls --xattrs --xattrs-include='trusted.overlay.*' --xattrs-include=security.capability --xattrs-include='user.*'`
 
+/**
+ * zstd is several times as fast as gzip in both directions, and compressing here shortens the way through the engine. The images of earlier
+ * releases have only gzip, whose format zstd also reads.
+ */
+const start = `set -o pipefail
+cd ${mountPoint} || exit
+if command -v zstd > /dev/null; then codec=(zstd --quiet --threads=0); else codec=(gzip); fi`
+
 /** Takes the paths to leave out. tar exits with 1 if a command in the user's shell, which is not frozen, changes a file. */
-export const archiveScript = `cd ${mountPoint}
+export const archiveScript = `${start}
 excluded=()
 for path; do excluded+=("--exclude=./$path"); done
-tar -c -f - --blocking-factor=512 --sparse ${tarFlags} --anchored "\${excluded[@]}" . || [ $? = 1 ]`
+{ tar -c -f - --blocking-factor=128 --sparse ${tarFlags} --anchored "\${excluded[@]}" . || [ $? = 1 ]; } | "\${codec[@]}" -1`
 
-/** tar only warns of an attribute that it cannot set. Additional archives may follow the first one. */
-export const unpackScript = `cd ${mountPoint}
-errors=$(tar -x -f - --blocking-factor=512 --read-full-records --ignore-zeros -p --warning=no-timestamp ${tarFlags} 2>&1) && [ -z "$errors" ] ||
-  { echo "$errors" >&2; exit 1; }`
+/**
+ * Its input is a plain archive whose size is the first argument, and then a compressed one if the second is "with-disk". The first one
+ * is unpacked last. tar only warns of an attribute that it cannot set.
+ */
+export const unpackScript = `${start}
+unpack() { tar -x -f - --blocking-factor=128 --read-full-records -p --warning=no-timestamp ${tarFlags}; }
+head -c "$1" > /tmp/files.tar
+# The end of a container waits until its engine's disk has all written data, so the writing had better start now.
+while sleep 0.5; do sync --file-system .; done < /dev/null > /dev/null 2>&1 &
+errors=$({ if [ "$2" = with-disk ]; then "\${codec[@]}" -d | unpack || exit; fi; unpack < /tmp/files.tar; } 2>&1) && [ -z "$errors" ] ||
+  { echo "$errors" >&2; exit 1; }
+shift 2`
 
 /** Takes patterns, and prints the small files in and under the matching paths as a tar archive in base64. */
-export const readScript = `cd ${mountPoint}
+export const readScript = `set +o pipefail
+cd ${mountPoint} || exit
 shopt -s nullglob
 # shellcheck disable=SC2048,SC2086 # The patterns are expanded here.
 find /dev/null $* -type f -size -129 -print0 2> /dev/null | head -z -n 2000 | tar -c -f - --hard-dereference --null -T - | base64 -w 0`
@@ -44,24 +61,25 @@ export function volumeArchive(engine: Engine, volume: HostVolume): Omit<Disk, 'r
     ...volume.helperArgs(`--volume=${volume.name}:${mountPoint}:${mode}`, '--cap-add=SYS_ADMIN', '--log-driver=none'),
     ...argv,
   ]
-  const bash = (script: string, paths: readonly string[]): string[] => ['bash', '-c', script, 'bash', ...paths.map(inVolume)]
-  const unpack = async (content: AsyncIterable<Uint8Array>, patterns: readonly string[], signal: AbortSignal): Promise<DiskFile[]> => {
-    const stdin = Readable.from(content, { objectMode: false })
-    const result = await engine.run(run('rw', ...bash(`${unpackScript}\n${readScript}`, patterns)), {
-      stdin,
-      signal,
-      timeoutMs: copyTimeoutMs,
-    })
-    return filesIn(outputOf(sh`unpacking to the volume ${volume.name}`, result))
+  const bash = (script: string, ...args: string[]): string[] => ['bash', '-c', script, 'bash', ...args]
+  const unpack = async (
+    disk: AsyncIterable<Buffer> | undefined,
+    files: readonly DiskFile[],
+    patterns: readonly string[],
+    signal: AbortSignal,
+  ): Promise<DiskFile[]> => {
+    const first = await archiveOf(files)
+    const stdin = Readable.from(startingWith(first, disk ?? []), { objectMode: false })
+    const command = bash(`${unpackScript}\n${readScript}`, String(first.length), disk ? 'with-disk' : '', ...patterns.map(inVolume))
+    const result = await engine.run(run('rw', ...command), { stdin, signal, timeoutMs: copyTimeoutMs })
+    return filesIn(outputOf(`unpacking to the volume ${volume.name}`, result))
   }
   return {
-    read: async (patterns) => filesIn(await engine.must(run('ro', ...bash(readScript, patterns)))),
-    archive: (excluded) => engine.stream(run('ro', ...untilInputEnds, ...bash(archiveScript, [...excluded, `${copyDirectory}/lock`]))),
-    async create(content, files, patterns, signal) {
-      await volume.create()
-      return unpack(followedBy(content, files), patterns, signal)
-    },
-    write: async (files, signal) => void (await unpack(followedBy([], files), [], signal)),
+    read: async (patterns) => filesIn(await engine.must(run('ro', ...bash(readScript, ...patterns.map(inVolume))))),
+    archive: (excluded) =>
+      engine.stream(run('ro', ...untilInputEnds, ...bash(archiveScript, ...excluded.map(inVolume), `${rootCopy}/lock`))),
+    create: (disk, files, patterns, signal) => volume.create().then(() => unpack(disk, files, patterns, signal)),
+    write: async (files, signal) => void (await unpack(undefined, files, [], signal)),
   }
 }
 
@@ -74,12 +92,11 @@ function onHost(path: string): string {
   return path.startsWith(`${rootCopy}/files/`) ? path.slice(`${rootCopy}/files`.length) : `/var/${path}`
 }
 
-async function* followedBy(content: AsyncIterable<Uint8Array> | readonly [], files: readonly DiskFile[]): AsyncGenerator<Uint8Array> {
-  yield* content
+function archiveOf(files: readonly DiskFile[]): Promise<Buffer> {
   const archive = pack()
   for (const { path, text, mode, uid = 0, gid = 0 } of files) archive.entry({ name: inVolume(path), mode, uid, gid }, text)
   archive.finalize()
-  yield await buffer(archive as AsyncIterable<Buffer>)
+  return buffer(archive as AsyncIterable<Buffer>)
 }
 
 async function filesIn(base64: string): Promise<DiskFile[]> {
