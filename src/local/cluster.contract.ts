@@ -16,6 +16,7 @@ import { powerTests } from './contract/power.contract.js'
 import { pauseImage } from './linux/container-host/pause-image.js'
 import { listClusters } from './list.js'
 import { exportLogs } from './logs/export-logs.js'
+import { savedTests } from './contract/saved.contract.js'
 
 const timeout = 900_000
 
@@ -39,6 +40,7 @@ export function clusterContract(title: string, options: ContractOptions): void {
     describe('nodes', () => nodeTests(fixture, capabilities))
     describe('power', () => powerTests(fixture, capabilities))
     describe('store', () => storeTests(fixture, capabilities))
+    describe('save and restore', () => savedTests(fixture, options))
     describe('down, up and delete', () => lifecycleTests(fixture, capabilities))
   })
 }

@@ -36,10 +36,12 @@ export async function expectError(code: string, call: () => unknown): Promise<vo
 
 /** A cluster with one control plane node and one worker, in a temporary home. */
 export class Fixture {
+  readonly name: string
   readonly #options: ContractOptions
   #context: LocalContext | undefined
 
-  constructor(options: ContractOptions) {
+  constructor(options: ContractOptions, cluster = name) {
+    this.name = cluster
     this.#options = options
   }
 
@@ -50,7 +52,7 @@ export class Fixture {
 
   /** Each use opens the cluster again, as each command does. */
   get cluster(): LocalCluster {
-    return openCluster(this.context, name)
+    return openCluster(this.context, this.name)
   }
 
   get controlPlane(): string {
@@ -67,7 +69,7 @@ export class Fixture {
 
   up(changes: Partial<ProviderOptions> = {}): Promise<UpOutcome> {
     return upCluster(this.context, {
-      name,
+      name: this.name,
       controlPlanes: 1,
       workers: 1,
       store: undefined,
@@ -86,7 +88,7 @@ export class Fixture {
 
   /** Exports the logs to a directory that outlasts the cluster, and prints its path. */
   async keepLogs(): Promise<void> {
-    const cluster = findCluster(this.context, name)
+    const cluster = findCluster(this.context, this.name)
     if (!cluster) return
     const directory = mkdtempSync(join(tmpdir(), 'quorate-contract-logs-'))
     await exportLogs(cluster, directory)
@@ -94,7 +96,7 @@ export class Fixture {
   }
 
   async remove(): Promise<void> {
-    await removeCluster(this.context, name)
+    await removeCluster(this.context, this.name)
     rmSync(this.context.home, { recursive: true })
   }
 

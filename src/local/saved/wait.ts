@@ -101,10 +101,16 @@ async function unreadyNodes(client: Client, { health, startTimes }: RestoreWait,
   return health.nodes.flatMap(({ name }) => (ready.has(name) && isAlive(name) ? [] : { name }))
 }
 
-async function unreadyPods({ capabilities }: LocalCluster, client: Client, { health, startTimes }: RestoreWait, signal: AbortSignal): Promise<Unready[]> {
+async function unreadyPods(
+  { capabilities }: LocalCluster,
+  client: Client,
+  { health, startTimes }: RestoreWait,
+  signal: AbortSignal,
+): Promise<Unready[]> {
   const pods = await listPods(client, signal)
   // A simulated node continues its pods without a restart.
-  const isCurrent = ({ node, startedAtMs }: PodFacts): boolean => !capabilities.realPods || startedAtMs >= (startTimes.get(node) ?? Number.NaN)
+  const isCurrent = ({ node, startedAtMs }: PodFacts): boolean =>
+    !capabilities.realPods || startedAtMs >= (startTimes.get(node) ?? Number.NaN)
   const ready = pods.filter((pod) => pod.isReady && isCurrent(pod))
   const workloads = unreadyWorkloads(health.workloads, pods, ready)
   if (workloads.length > 0 || !health.hasControllers) return workloads

@@ -1,0 +1,176 @@
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { QuorateError } from '../../base/errors.js'
+import { tar } from '../images/tar.js'
+import { isSavedCluster } from './entries.js'
+import { savedFile } from './manifest.js'
+import { openSavedCluster } from './reader.js'
+import { lab, manifestOf, simulation } from './testdata/manifests.js'
+import { checkTarget, writeSavedCluster } from './writer.js'
+
+let directory: string
+let file: string
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'quorate-saved-'))
+  file = join(directory, 'saved.tar.gz')
+})
+afterEach(() => rmSync(directory, { recursive: true }))
+
+const small = { first: randomBytes(3_000), empty: Buffer.alloc(0), last: randomBytes(3_000) }
+const partOf = (name: string, content: Buffer) => ({ name, open: () => Readable.from([content]) })
+const quiet = { signal: new AbortController().signal, onProgress: () => undefined }
+
+function write(parts: Record<string, Buffer> = small, manifest = manifestOf(lab)) {
+  const sources = Object.entries(parts).map(([name, content]) => partOf(name, content))
+  return writeSavedCluster(file, manifest, sources, quiet)
+}
+
+async function read(names = Object.keys(small)) {
+  const source = await openSavedCluster(file)
+  const parts = {}
+  await source.readParts(names, async (name, content) => void (parts[name] = await buffer(content))).finally(() => source.close())
+  return parts
+}
+
+describe('reading', () => {
+  it('returns the parts, also one that spans several entries', async () => {
+    const chunks = Array.from({ length: 9 }, (_, at) => Buffer.alloc(2 ** 20, at))
+    await writeSavedCluster(
+      file,
+      manifestOf(lab),
+      [{ name: 'large', open: () => Readable.from(chunks) }, partOf('last', small.last)],
+      quiet,
+    )
+    const parts = await read(['large', 'last'])
+    expect([parts.large.equals(Buffer.concat(chunks)), parts.last]).toEqual([true, small.last])
+    expect(gunzipSync(readFileSync(file)).includes('large.000002')).toBe(true)
+  })
+
+  it('accepts a file that a browser has decompressed', async () => {
+    await write()
+    writeFileSync(file, gunzipSync(readFileSync(file)))
+    expect(await read()).toEqual(small)
+  })
+
+  it.each(['compressed', 'decompressed'])('rejects a %s file that is cut off anywhere', async (form) => {
+    await write()
+    const whole = form === 'compressed' ? readFileSync(file) : gunzipSync(readFileSync(file)).subarray(0, -1024)
+    for (const length of [...Array.from({ length: whole.length / 256 }, (_, at) => at * 256), whole.length - 1]) {
+      writeFileSync(file, whole.subarray(0, length))
+      await expect(read(), `${length} bytes`).rejects.toMatchObject({ code: 'SavedClusterDamaged' })
+    }
+  })
+
+  it.each([small.last, Buffer.from('0.4.0')])('rejects a changed byte that gzip does not reveal (%#)', async (changed) => {
+    await write()
+    const plain = gunzipSync(readFileSync(file))
+    plain[plain.indexOf(changed)] ^= 1
+    writeFileSync(file, gzipSync(plain))
+    await expect(read()).rejects.toThrow('its checksum is wrong')
+  })
+
+  it("reports the damage instead of the error that it causes, but keeps a sound file's error", async () => {
+    const fail = async () => {
+      const source = await openSavedCluster(file)
+      return source.readParts(['first'], () => Promise.reject(new QuorateError('ProgramFailed', 'tar'))).finally(() => source.close())
+    }
+    await write()
+    await expect(fail()).rejects.toMatchObject({ code: 'ProgramFailed' })
+    writeFileSync(file, readFileSync(file).subarray(0, -100))
+    await expect(fail()).rejects.toMatchObject({ code: 'SavedClusterDamaged' })
+  })
+
+  it('rejects a missing part and an additional one', async () => {
+    await write()
+    await expect(read(['first', 'other'])).rejects.toThrow('lacks the entry other.000000')
+    await expect(read(['first', 'empty'])).rejects.toThrow('lacks the entry checksum')
+  })
+
+  it('names the cause for a newer format, another archive and a missing file', async () => {
+    await expect(read()).rejects.toMatchObject({ code: 'FileUnreadable' })
+    await write(small, { ...manifestOf(lab), format: 2, cluster: 'unknown' })
+    await expect(read()).rejects.toMatchObject({ code: 'SavedClusterTooNew' })
+    writeFileSync(file, gzipSync(tar([{ path: 'pod.yaml', content: '{}' }])))
+    await expect(read()).rejects.toThrow('is not a saved cluster')
+    expect(await isSavedCluster(file)).toBe(false)
+  })
+
+  const withNode = (cluster, change) => ({ ...cluster, nodes: [{ ...cluster.nodes[0], ...change }] })
+
+  it.each([
+    ['nodes.0.name', withNode(lab, { name: '../other' })],
+    ['nodes.0.name', withNode(lab, { name: '--privileged' })],
+    ['nodes.0.files.0.path', withNode(simulation, { files: [savedFile('etc/../../../x', '')] })],
+    ['nodes.0.files.0.path', withNode(simulation, { files: [savedFile('..\\..\\x', '')] })],
+    ['pki.0.path', { ...simulation, pki: [savedFile('/etc/passwd', '')] }],
+    ['nodes.0.services.reboot;', withNode(lab, { services: { 'reboot;': 'stop' } })],
+    [
+      'nodes.0.settings.ports.0.address',
+      withNode(lab, { settings: { ports: [{ address: '127.example.com', hostPort: 1, nodePort: 1 }] } }),
+    ],
+    ['settings.upstream.directory', { ...simulation, settings: { upstream: { version: 'v1.34.3', directory: '/tmp' } } }],
+    ['settings.upstream.version', { ...simulation, settings: { upstream: { version: 'v1.34.3/../..' } } }],
+    ['imageId', { ...lab, imageId: '--help' }],
+    ['nodes', { ...lab, nodes: [...lab.nodes, ...lab.nodes] }],
+  ])('rejects a manifest with a bad %s', async (field, cluster) => {
+    await write(small, manifestOf(cluster))
+    await expect(read()).rejects.toThrow(`invalid or unknown field: cluster.${field}`)
+  })
+
+  it('accepts the manifest of a lab in format 1', async () => {
+    const manifest = JSON.parse(readFileSync(new URL('testdata/lab-format-1.json', import.meta.url), 'utf8'))
+    await write({}, manifest)
+    const source = await openSavedCluster(file)
+    await source.close()
+    expect(source.manifest).toEqual(manifest)
+  })
+})
+
+describe('writing', () => {
+  it('keeps the earlier file and leaves no other if a part fails', async () => {
+    await write()
+    async function* open() {
+      yield small.first
+      throw new QuorateError('ProgramFailed', 'tar failed')
+    }
+    await expect(writeSavedCluster(file, manifestOf(lab), [{ name: 'part', open }], quiet)).rejects.toThrow('tar failed')
+    expect(readdirSync(directory)).toEqual(['saved.tar.gz'])
+    expect(await read()).toEqual(small)
+  })
+
+  it('ends a part and leaves no file when it is interrupted', async () => {
+    const interrupted = new AbortController()
+    let hasEnded = false
+    async function* open() {
+      try {
+        for (let at = 0; at < 100; at++) {
+          if (at === 6) interrupted.abort()
+          yield Buffer.alloc(2 ** 20)
+        }
+        expect.unreachable('the writer read the whole part')
+      } finally {
+        hasEnded = true
+      }
+    }
+    await expect(
+      writeSavedCluster(file, manifestOf(lab), [{ name: 'part', open }], { ...quiet, signal: interrupted.signal }),
+    ).rejects.toThrow(/abort/)
+    expect([hasEnded, readdirSync(directory)]).toEqual([true, []])
+  })
+
+  it('replaces only a saved cluster or an empty file', async () => {
+    await write()
+    await checkTarget(file)
+    writeFileSync(file, '')
+    await checkTarget(file)
+    writeFileSync(file, 'notes')
+    for (const path of [file, directory]) await expect(checkTarget(path)).rejects.toMatchObject({ code: 'FileExists' })
+    await expect(checkTarget(join(directory, 'missing', 'file'))).rejects.toMatchObject({ code: 'FileUnwritable' })
+  })
+})
