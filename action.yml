@@ -17,6 +17,14 @@ inputs:
   args:
     description: Additional flags of `quorate up`, separated by spaces.
     default: ""
+  setup:
+    description: >-
+      Bash commands that prepare the new cluster. The action then saves the cluster in GitHub's cache, and later runs restore it instead.
+      The cache has the cluster's keys and Secrets, and anyone who can open a pull request can read the caches of its base branch.
+    default: ""
+  cache-key:
+    description: With setup, a value that changes whenever the result of the commands would, such as a hash of the files that they read.
+    default: ""
   rehearse:
     description: >-
       Flags of `quorate rehearse`, separated by spaces, such as "--from app.yaml --zones 3". The report goes to the job's summary, and
@@ -33,6 +41,9 @@ outputs:
   kubeconfig:
     description: Path of a kubeconfig file that has only this cluster.
     value: ${{ steps.up.outputs.kubeconfig }}
+  restored:
+    description: It is "true" if the cluster came from the cache, so that the commands of setup did not run.
+    value: ${{ steps.up.outputs.restored }}
 
 runs:
   using: composite
@@ -85,9 +96,29 @@ runs:
       run: |
         [ "$IS_CACHED" = true ] || exit 0
         docker load --input "$RUNNER_TEMP/quorate-node-image.tar" || echo '::warning::Cannot load the cached node image, so Quorate builds it.'
+    - name: Identify the prepared cluster
+      id: prepared
+      if: inputs.setup || inputs.cache-key
+      shell: bash
+      env:
+        INPUTS: ${{ toJSON(inputs) }}
+        CONFIG: ${{ inputs.config }}
+        SETUP: ${{ inputs.setup }}
+        KEY: ${{ inputs.cache-key }}
+      run: |
+        if [ -z "$SETUP" ] || [ -z "$KEY" ]; then echo '::error::The inputs setup and cache-key need each other. Set both.'; exit 1; fi
+        hash=$({ quorate version -o json; printf %s "$INPUTS"; [ -z "$CONFIG" ] || cat "$CONFIG"; } | git hash-object --stdin)
+        echo "key=quorate-cluster-$RUNNER_OS-$RUNNER_ARCH-$hash" >> "$GITHUB_OUTPUT"
+        echo "path=$RUNNER_TEMP/quorate-cluster-$hash" >> "$GITHUB_OUTPUT"
+    - name: Download the prepared cluster
+      if: inputs.setup
+      uses: actions/cache/restore@v5
+      with:
+        key: ${{ steps.prepared.outputs.key }}
+        path: ${{ steps.prepared.outputs.path }}
     - name: Start the cluster
       id: up
-      if: inputs.rehearse == '' || inputs.name || inputs.runtime || inputs.driver || inputs.config || inputs.args
+      if: inputs.rehearse == '' || inputs.name || inputs.runtime || inputs.driver || inputs.config || inputs.args || inputs.setup
       shell: bash
       env:
         NAME: ${{ inputs.name }}
@@ -95,14 +126,56 @@ runs:
         DRIVER: ${{ inputs.driver }}
         CONFIG: ${{ inputs.config }}
         ARGS: ${{ inputs.args }}
+        PREPARED: ${{ steps.prepared.outputs.path }}
+      # The cache is as trustworthy as the workflow, because a run can write only the cache of its own branch or pull request.
       run: |
         read -ra args <<< "${ARGS//$'\n'/ }"
-        result=$(quorate up ${NAME:+"$NAME"} ${RUNTIME:+--runtime "$RUNTIME"} ${DRIVER:+--driver "$DRIVER"} \
-          ${CONFIG:+--config "$CONFIG"} "${args[@]}" -o json)
+        restored=false
+        if [ -n "$PREPARED" ] && [ -e "$PREPARED/name" ]; then
+          # The file decides all other flags.
+          read -ra kept <<< "$(grep -oE -- '--(api-port|driver|kubeconfig|kubernetes-dir|node-image|wait)[= ][^ ]+' <<< "${args[*]}" | tr '\n' ' ')"
+          saved=$(< "$PREPARED/name")
+          if quorate list -o json | grep -qF "\"name\":\"$saved\""; then
+            echo "::error::Cannot restore the prepared cluster, because the cluster $saved exists. Choose another name."
+            exit 1
+          elif result=$(quorate up "$saved" --restore "$PREPARED/cluster.tar.gz" --trust "${kept[@]}" -o json); then
+            restored=true
+          else
+            echo '::warning::Cannot restore the prepared cluster, so it is set up again. Change cache-key to replace it in the cache.'
+            quorate delete "$saved"
+          fi
+        fi
+        if [ "$restored" = false ]; then
+          result=$(quorate up ${NAME:+"$NAME"} ${RUNTIME:+--runtime "$RUNTIME"} ${DRIVER:+--driver "$DRIVER"} \
+            ${CONFIG:+--config "$CONFIG"} "${args[@]}" -o json)
+        fi
+        echo "restored=$restored" >> "$GITHUB_OUTPUT"
         node -e '
           const result = JSON.parse(process.argv[1])
           for (const key of ["name", "context", "kubeconfig"]) console.log(key + "=" + result[key])
         ' "$result" >> "$GITHUB_OUTPUT"
+    - name: Prepare and save the cluster
+      id: save
+      if: inputs.setup
+      shell: bash
+      env:
+        NAME: ${{ steps.up.outputs.name }}
+        RESTORED: ${{ steps.up.outputs.restored }}
+        PREPARED: ${{ steps.prepared.outputs.path }}
+        SETUP: ${{ inputs.setup }}
+      run: |
+        [ "$RESTORED" = false ] || exit 0
+        bash -e -o pipefail -c "$SETUP"
+        mkdir -p "$PREPARED"
+        quorate save "$NAME" "$PREPARED/cluster.tar.gz"
+        echo "$NAME" > "$PREPARED/name"
+        echo saved=true >> "$GITHUB_OUTPUT"
+    - name: Upload the prepared cluster
+      if: steps.save.outputs.saved
+      uses: actions/cache/save@v5
+      with:
+        key: ${{ steps.prepared.outputs.key }}
+        path: ${{ steps.prepared.outputs.path }}
     - name: Save the node image
       if: inputs.driver == 'docker'
       shell: bash

@@ -6,7 +6,7 @@ import { afterAll, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { app, budget, node, spread } from '../../src/rehearse/testdata/clusters.js'
 import { readManual, root } from '../docs/pages.js'
-import { isMet } from '../platforms/install/action.js'
+import { isMet } from '../support/action.js'
 import { command } from '../support/cluster.js'
 import { run } from '../support/programs.js'
 

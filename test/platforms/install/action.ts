@@ -3,23 +3,8 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from 'vitest'
 import { parse } from 'yaml'
+import { runSteps, type Values } from '../../support/action.js'
 import { type Account, copySource } from './account.js'
-
-type Values = Readonly<Record<string, string>>
-
-interface Step {
-  readonly id?: string
-  readonly if?: string
-  readonly env?: Values
-  readonly 'working-directory'?: string
-  readonly run: string
-}
-
-interface Action {
-  readonly inputs: Readonly<Record<string, { readonly default: string }>>
-  readonly outputs: Readonly<Record<string, { readonly value: string }>>
-  readonly runs: { readonly steps: readonly Step[] }
-}
 
 /** A workflow's variables reach the steps of every action that it uses. */
 const jobEnvironment: Values = { NODE_ENV: 'production' }
@@ -42,34 +27,12 @@ export async function checkAction(account: Account): Promise<void> {
 async function runAction(account: Account, inputs: Values): Promise<Values> {
   const checkout = join(account.home, 'action')
   await copySource(checkout)
-  const action = parse(readFileSync(join(checkout, 'action.yml'), 'utf8')) as Action
-  const context = new Map([['github.action_path', checkout]])
-  for (const [name, input] of Object.entries(action.inputs)) context.set(`inputs.${name}`, inputs[name] ?? input.default)
-  const expand = (text: string): string => text.replace(/\$\{\{ (.*?) \}\}/g, (_, expression: string) => evaluate(expression, context))
-
-  for (const [at, step] of action.runs.steps.entries()) {
-    if (step.if && !isMet(step.if, context)) continue
-    expect(step.run, 'a step for simulated pods must not change the machine').not.toContain('sudo')
-    const output = join(account.home, `.output-${at}`)
-    const env = Object.fromEntries(Object.entries(step.env ?? {}).map(([name, value]) => [name, expand(value)]))
-    const cwd = expand(step['working-directory'] ?? account.home)
-    await account.bash(expand(step.run), { cwd, env: { ...jobEnvironment, ...env, GITHUB_OUTPUT: output } })
-    if (!step.id) continue
-    for (const [, name, value = ''] of readFileSync(output, 'utf8').matchAll(/^(\w+)=(.*)$/gm))
-      context.set(`steps.${step.id}.outputs.${name}`, value)
-  }
-  return Object.fromEntries(Object.entries(action.outputs).map(([name, { value }]) => [name, expand(value)]))
-}
-
-/** Evaluates the condition of a step, whose alternatives are joined by `||`. */
-export function isMet(condition: string, context: ReadonlyMap<string, string>): boolean {
-  return condition.split(' || ').some((expression) => !['', 'false'].includes(evaluate(expression, context)))
-}
-
-/** Evaluates the two forms of expression that the action uses: `NAME` and `NAME == 'TEXT'`. */
-function evaluate(expression: string, context: ReadonlyMap<string, string>): string {
-  const [, name = '', text] = /^(\S+)(?: == '([^']*)')?$/.exec(expression) ?? []
-  const value = context.get(name)
-  if (value === undefined) throw new Error(`cannot evaluate "${expression}" in action.yml: its name or form is unknown`)
-  return text === undefined ? value : String(value === text)
+  return runSteps(checkout, inputs, {
+    directory: account.home,
+    bash(script, { cwd, env }) {
+      expect(script, 'a step for simulated pods must not change the machine').not.toContain('sudo')
+      return account.bash(script, { cwd, env: { ...jobEnvironment, ...env } })
+    },
+    use: (action) => expect.unreachable(`a cluster without a cache does not need ${action}`),
+  })
 }
