@@ -166,7 +166,8 @@ runs:
       run: |
         [ "$RESTORED" = false ] || exit 0
         bash -e -o pipefail -c "$SETUP"
-        mkdir -p "$PREPARED"
+        rm -rf "$PREPARED"
+        mkdir "$PREPARED"
         quorate save "$NAME" "$PREPARED/cluster.tar.gz"
         echo "$NAME" > "$PREPARED/name"
         echo saved=true >> "$GITHUB_OUTPUT"

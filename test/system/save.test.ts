@@ -1,6 +1,6 @@
 /** `quorate save` and `up --restore` for simulated clusters, and the steps of the GitHub action that use them. */
-import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { expect, it } from 'vitest'
 import { runSteps } from '../support/action.js'
 import { clusterForTest } from '../support/cluster-for-test.js'
@@ -35,6 +35,10 @@ test('saves the last writes of a killed store, and needs --trust for a changed m
   appendFileSync(manifestOf(original), '# changed\n')
   await original.kubectl('create', 'configmap', 'last')
   await original.quorate('kill', 'store', '-c', 'original')
+  const oddName = join(dirname(manifestOf(original)), '../...')
+  writeFileSync(oddName, '')
+  await expect(original.quorate('save', 'original', file)).rejects.toThrow('a restore would reject')
+  rmSync(oddName)
   expect(JSON.parse(await original.quorate('save', 'original', file, '-o', 'json'))).toMatchObject({ needsTrust: true, workloads: {} })
 
   await expect(copy.quorate('up', 'copy', `--restore=${file}`)).rejects.toThrow('use its own /etc/kubernetes/manifests/kube-scheduler.yaml')
@@ -48,22 +52,23 @@ test('saves the last writes of a killed store, and needs --trust for a changed m
   await copy.kubectl('wait', 'pod/web', '--for=condition=Ready', '--timeout=90s')
 })
 
-it.skipIf(!isOnPath('kubectl') || !isOnPath('etcdctl')).for(['stacked', 'external'])(
-  'copies a cluster with %s etcd',
-  limit,
-  async (store) => {
-    const [original, copy] = [clusterForTest('original'), clusterForTest('copy')]
-    const file = join(original.home, 'saved.tar.gz')
-    await original.quorate('up', 'original', `--etcd=${store}`, ...oneNode)
-    await original.kubectl('create', 'configmap', 'before')
-    await original.quorate('save', 'original', file)
+it.skipIf(!isOnPath('kubectl') || !isOnPath('etcdctl')).for([
+  { store: 'stacked', state: 'running' },
+  { store: 'external', state: 'stopped' },
+])('copies a $state cluster with $store etcd', limit, async ({ store, state }) => {
+  const [original, copy] = [clusterForTest('original'), clusterForTest('copy')]
+  const file = join(original.home, 'saved.tar.gz')
+  await original.quorate('up', 'original', `--etcd=${store}`, ...oneNode)
+  await original.kubectl('create', 'configmap', 'before')
+  if (state === 'stopped') await original.quorate('down', 'original')
+  await original.quorate('save', 'original', file)
 
-    await copy.quorate('up', 'copy', `--restore=${file}`)
+  await copy.quorate('up', 'copy', `--restore=${file}`)
 
-    await copy.kubectl('delete', 'configmap', 'before')
-    await original.kubectl('get', 'configmap', 'before')
-  },
-)
+  await copy.kubectl('delete', 'configmap', 'before')
+  if (state === 'running') await original.kubectl('get', 'configmap', 'before')
+  else expect(await original.quorate('list')).toContain('Down')
+})
 
 test('rejects a cluster whose pods are processes of this machine', limit, async () => {
   const cluster = clusterForTest('real')

@@ -14,7 +14,7 @@ import { isAbandonedCopy } from '../../local/incomplete-copy.js'
 import type { UpOutcome } from '../../local/providers/provider.js'
 import type { SavedCluster, SavedLab } from '../../local/saved/manifest.js'
 import { restoreNeedsNewCluster } from '../../local/saved/plan.js'
-import { openSavedCluster } from '../../local/saved/reader.js'
+import { withSavedCluster } from '../../local/saved/reader.js'
 import { restoreCluster } from '../../local/saved/restore.js'
 import { neededTrust } from '../../local/saved/trust.js'
 import { binariesFor } from '../../local/upstream/binaries.js'
@@ -30,17 +30,14 @@ export async function restoreFromFile(context: LocalContext, name: string, file:
   checkFlags(flags)
   const startsOver = isAbandonedCopy(context, name)
   if (!startsOver && findCluster(context, name)) throw restoreNeedsNewCluster(name)
-  const saved = await openSavedCluster(file)
-  try {
+  return withSavedCluster(file, async (saved) => {
     const { cluster } = saved.manifest
     checkTrust(file, cluster, flags, work)
     const options = await providerOptions(context, cluster, flags, work)
     if (cluster.kind === 'lab') work.progress.done("The file's programs run with a node's privileges, as those of an image do")
     if (startsOver && (await removeAbandonedCopy(context, name))) work.progress.done('Deleted the incomplete copy of an earlier command')
-    return await restoreCluster(context, { ...options, ...work, name, saved })
-  } finally {
-    await saved.close()
-  }
+    return restoreCluster(context, { ...options, ...work, name, saved })
+  })
 }
 
 function checkFlags(flags: UpFlags): void {

@@ -5,7 +5,7 @@ import { resources } from '../../client/resources.js'
 import { unsetFields } from '../config/options.js'
 import { isEngine } from '../engine/engine.js'
 import { listClusters } from '../list.js'
-import { openSavedCluster } from '../saved/reader.js'
+import { withSavedCluster } from '../saved/reader.js'
 import { restoreCluster } from '../saved/restore.js'
 import { saveCluster } from '../saved/save.js'
 import { type ContractOptions, expectError, Fixture, name, progress, waitMs } from './fixture.contract.js'
@@ -23,12 +23,20 @@ export function savedTests(fixture: Fixture, options: ContractOptions): void {
     return
   }
 
-  const restore = async (copy: Fixture, path: string): Promise<unknown> => {
-    const saved = await openSavedCluster(path)
-    const { store, settings } = saved.manifest.cluster
-    const request = { ...unsetFields, ...options, ...work, name: copy.name, store, layout: { settings }, waitMs, saved }
-    return restoreCluster(copy.context, request).finally(() => saved.close())
-  }
+  const restore = (copy: Fixture, path: string): Promise<unknown> =>
+    withSavedCluster(path, (saved) => {
+      const { store, settings } = saved.manifest.cluster
+      return restoreCluster(copy.context, {
+        ...unsetFields,
+        ...options,
+        ...work,
+        name: copy.name,
+        store,
+        layout: { settings },
+        waitMs,
+        saved,
+      })
+    })
   const newHome = (): Fixture => {
     const copy = new Fixture(options, 'copy')
     onTestFinished(() => copy.remove(), waitMs)

@@ -39,9 +39,8 @@ export function claimBlock(block: number): Promise<BlockClaim | undefined> {
 }
 
 /** Claims a free block for the cluster in a directory. Clusters of the same name in different homes start their search at different blocks. */
-export function claimFreeBlock(clusterDir: string, taken: readonly number[], preferred?: number): Promise<BlockClaim> {
-  const seed = preferred === undefined ? seedOf(clusterDir) : Math.abs(Math.trunc((preferred - firstBlock) / blockSize))
-  return allocateBlock({ seed, taken, claim: claimBlock, isFree: isPortFree })
+export function claimFreeBlock(clusterDir: string, taken: readonly number[]): Promise<BlockClaim> {
+  return allocateBlock({ seed: seedOf(clusterDir), taken, claim: claimBlock, isFree: isPortFree })
 }
 
 export interface BlockSearch {

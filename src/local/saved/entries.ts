@@ -30,7 +30,7 @@ export async function* entriesOfFile(path: string): AsyncGenerator<Entry> {
   }
 }
 
-export async function* startingWith(head: Buffer, rest: AsyncIterable<Buffer> | Iterable<Buffer>): AsyncGenerator<Buffer> {
+async function* startingWith(head: Buffer, rest: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   yield head
   yield* rest
 }

@@ -10,7 +10,7 @@ import { QuorateError } from '../../base/errors.js'
 import { tar } from '../images/tar.js'
 import { isSavedCluster } from './entries.js'
 import { savedFile } from './manifest.js'
-import { openSavedCluster } from './reader.js'
+import { withSavedCluster } from './reader.js'
 import { lab, manifestOf, simulation } from './testdata/manifests.js'
 import { checkTarget, writeSavedCluster } from './writer.js'
 
@@ -32,9 +32,8 @@ function write(parts: Record<string, Buffer> = small, manifest = manifestOf(lab)
 }
 
 async function read(names = Object.keys(small)) {
-  const source = await openSavedCluster(file)
   const parts = {}
-  await source.readParts(names, async (name, content) => void (parts[name] = await buffer(content))).finally(() => source.close())
+  await withSavedCluster(file, (source) => source.readParts(names, async (name, content) => void (parts[name] = await buffer(content))))
   return parts
 }
 
@@ -76,10 +75,8 @@ describe('reading', () => {
   })
 
   it("reports the damage instead of the error that it causes, but keeps a sound file's error", async () => {
-    const fail = async () => {
-      const source = await openSavedCluster(file)
-      return source.readParts(['first'], () => Promise.reject(new QuorateError('ProgramFailed', 'tar'))).finally(() => source.close())
-    }
+    const fail = () =>
+      withSavedCluster(file, (source) => source.readParts(['first'], () => Promise.reject(new QuorateError('ProgramFailed', 'tar'))))
     await write()
     await expect(fail()).rejects.toMatchObject({ code: 'ProgramFailed' })
     writeFileSync(file, readFileSync(file).subarray(0, -100))
@@ -126,9 +123,7 @@ describe('reading', () => {
   it('accepts the manifest of a lab in format 1', async () => {
     const manifest = JSON.parse(readFileSync(new URL('testdata/lab-format-1.json', import.meta.url), 'utf8'))
     await write({}, manifest)
-    const source = await openSavedCluster(file)
-    await source.close()
-    expect(source.manifest).toEqual(manifest)
+    expect(await withSavedCluster(file, async (source) => source.manifest)).toEqual(manifest)
   })
 })
 

@@ -10,8 +10,10 @@ import { isFullVersion } from '../upstream/version.js'
 import type { ClusterSettings, NodeSettings } from '../config/layout/settings.js'
 import { hostName } from '../command-host.js'
 import { controlPlanesMax } from '../config/quorum.js'
+import { escapeLine } from '../../base/terminal-text.js'
 
 export const formatVersion = 1
+export const manifestBytesMax = 64 * 2 ** 20
 
 /** The services of a lab's hosts whose state is saved if a boot would change it. */
 export const savedServices = [
@@ -41,7 +43,7 @@ const address = passing(parseIp)
 const cidrs = passing((value) => value.split(',').every(parseCidr))
 const nodeName = matching(hostName)
 const version = passing(isFullVersion)
-/** No part of it starts with a dot and ends there, and it has none of the separators of Windows. */
+/** No part of it is empty or has only dots, and it has none of the separators of Windows. */
 const relativePath = passing((value) => value.split('/').every((part) => /^(?!\.*$)[^\\:\p{Cc}]+$/u.test(part)))
 const args = list(v.strictObject({ name: text, value: text }))
 const mirrors = list(v.strictObject({ registry: text, url: passing((value) => URL.canParse(value)) }))
@@ -137,7 +139,7 @@ const simulatedNode = v.variant('role', [
     index: between(0, controlPlanesMax - 1),
     /** The node's files, except those in `generated`. */
     files: list(file),
-    /** The paths of the files that nobody has changed, which a restore generates again. */
+    /** The paths of the files that the user has not changed, which a restore generates again. */
     generated: list(relativePath),
   }),
 ])
@@ -197,7 +199,7 @@ const health = v.strictObject({
   hasControllers: v.boolean(),
 })
 
-export const manifestSchema = v.strictObject({
+const manifestSchema = v.strictObject({
   format: v.literal(formatVersion),
   savedAt: passing((value) => !Number.isNaN(Date.parse(value))),
   /** The release of Quorate. */
@@ -215,6 +217,16 @@ export type SavedLab = v.InferOutput<typeof lab>
 export type SavedHost = v.InferOutput<typeof labNode>
 export type SavedFile = v.InferOutput<typeof file>
 export type Health = v.InferOutput<typeof health>
+
+/** Returns the path of the first field that keeps parsed JSON from being a manifest, or undefined if it is one. */
+export function invalidField(data: unknown): string | undefined {
+  const { issues } = v.safeParse(manifestSchema, data, { abortEarly: true })
+  return issues && escapeLine(v.getDotPath(issues[0]) ?? 'the top level')
+}
+
+export function manifestText(manifest: Manifest): string {
+  return `${JSON.stringify(manifest, null, 2)}\n`
+}
 
 export function savedFile(path: string, content: string | Uint8Array): SavedFile {
   return { path, base64: Buffer.from(content).toString('base64') }

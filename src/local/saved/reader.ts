@@ -1,36 +1,30 @@
 /** Reads the file of a saved cluster in one pass. No entry's name is ever used as a path. */
 import { crc32 } from 'node:zlib'
-import * as v from 'valibot'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { isRecord } from '../../base/record.js'
-import { escapeLine } from '../../base/terminal-text.js'
 import type { Entry } from '../../copy/read/trees/archive-formats.js'
 import { checksumEntry, entriesOfFile, manifestEntry, pieceEntry } from './entries.js'
-import { formatVersion, type Manifest, manifestSchema } from './manifest.js'
+import { formatVersion, invalidField, type Manifest, manifestBytesMax } from './manifest.js'
 
 export interface SavedSource {
-  readonly path: string
   readonly manifest: Manifest
   /**
    * Passes the named parts to `use` in turn, and then verifies the whole file. Nothing may start from the parts before it has returned. If
    * the file is damaged, it throws that error instead of the one that `use` has as a result.
    */
   readParts(names: readonly string[], use: (name: string, content: AsyncIterable<Buffer>) => Promise<void>): Promise<void>
-  close(): Promise<void>
 }
 
-const manifestBytesMax = 64 * 2 ** 20
 const checksumBytesMax = 16
 
-/** Throws QuorateError: FileUnreadable, SavedClusterDamaged or SavedClusterTooNew. */
-export async function openSavedCluster(path: string): Promise<SavedSource> {
+/** Opens the file for the duration of `use`. Throws QuorateError: FileUnreadable, SavedClusterDamaged or SavedClusterTooNew. */
+export async function withSavedCluster<T>(path: string, use: (source: SavedSource) => Promise<T>): Promise<T> {
   const reader = new EntryReader(path)
   try {
     const manifest = parseManifest(path, await reader.manifestText())
-    return { path, manifest, readParts: (names, use) => readParts(reader, names, use), close: () => reader.close() }
-  } catch (error) {
+    return await use({ manifest, readParts: (names, usePart) => readParts(reader, names, usePart) })
+  } finally {
     await reader.close()
-    throw error
   }
 }
 
@@ -148,12 +142,12 @@ function parseManifest(path: string, text: string): Manifest {
     throw new QuorateError('SavedClusterTooNew', `${path} has format version ${data.format}, which this release cannot read`, {
       remedy: 'Upgrade Quorate to the release that saved the file, or to a later one.',
     })
-  const { success, output, issues } = v.safeParse(manifestSchema, data, { abortEarly: true })
-  if (success) return output
-  throw damaged(path, `its manifest has an invalid or unknown field: ${escapeLine(v.getDotPath(issues[0]) ?? 'the top level')}`)
+  const field = invalidField(data)
+  if (field !== undefined) throw damaged(path, `its manifest has an invalid or unknown field: ${field}`)
+  return data as Manifest
 }
 
-export function damaged(path: string, cause: string): QuorateError {
+function damaged(path: string, cause: string): QuorateError {
   return new QuorateError('SavedClusterDamaged', `the saved cluster ${path} is incomplete or damaged: ${cause}`, {
     remedy: 'Copy or download the file again, or save the cluster again. No cluster was created.',
   })

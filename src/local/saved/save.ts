@@ -7,7 +7,8 @@ import type { LocalCluster } from '../cluster.js'
 import { openCluster } from '../clusters.js'
 import type { Work } from '../config/options.js'
 import { type LocalContext, withClusterLock } from '../context.js'
-import { formatVersion, type Manifest } from './manifest.js'
+import { formatVersion, invalidField, type Manifest, manifestBytesMax, manifestText } from './manifest.js'
+import { cannotSave } from './plan.js'
 import { apiResponds, surveyHealth } from './survey.js'
 import { checkTarget, writeSavedCluster } from './writer.js'
 
@@ -38,10 +39,29 @@ async function save(context: LocalContext, cluster: LocalCluster, path: string, 
   const health = await healthOf(cluster, plan.cluster, work)
   const savedAt = timestamp(context.clock.now())
   const manifest: Manifest = { format: formatVersion, savedAt, savedBy: packageVersion, cluster: plan.cluster, ...(health && { health }) }
+  checkRestorable(cluster.name, manifest)
   const onProgress = (bytes: number): void => progress.working(`Saving the data (${Math.round(bytes / 2 ** 20)} MiB)`)
   const sizeBytes = await plan.withParts((parts) => writeSavedCluster(path, manifest, parts, { signal, onProgress }))
   if (health) await untilApiIsBack(context, cluster, work)
   return { manifest, sizeBytes }
+}
+
+/** The user must not find out during a restore that the file is useless. */
+function checkRestorable(name: string, manifest: Manifest): void {
+  const text = manifestText(manifest)
+  if (Buffer.byteLength(text) > manifestBytesMax)
+    throw cannotSave(
+      name,
+      `its description exceeds ${manifestBytesMax / 2 ** 20} MiB`,
+      "Remove large files from the nodes' etc directories.",
+    )
+  const field = invalidField(JSON.parse(text))
+  if (field !== undefined)
+    throw cannotSave(
+      name,
+      `a restore would reject its ${field}`,
+      "Check that value in the cluster's cluster.json, or the name of that file.",
+    )
 }
 
 async function healthOf(cluster: LocalCluster, saved: Manifest['cluster'], { progress, signal }: Work): Promise<Manifest['health']> {

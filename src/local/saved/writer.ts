@@ -12,7 +12,7 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import { renameSync } from '../../base/node/busy-files.js'
 import { remove, removeAbandonedWrites, syncDirectory } from '../../base/node/files.js'
 import { checksumEntry, isSavedCluster, manifestEntry, pieceEntry } from './entries.js'
-import type { Manifest } from './manifest.js'
+import { type Manifest, manifestText } from './manifest.js'
 
 export interface Part {
   readonly name: string
@@ -53,7 +53,7 @@ export async function writeSavedCluster(
     })
   }
   const fill = async (): Promise<void> => {
-    await add(manifestEntry, Buffer.from(`${JSON.stringify(manifest, null, 2)}\n`))
+    await add(manifestEntry, Buffer.from(manifestText(manifest)))
     for (const part of parts) {
       let number = 0
       for await (const piece of inPieces(part.open())) await add(pieceEntry(part.name, number++), piece)

@@ -43,7 +43,7 @@ export async function createLab(context: LocalContext, options: ProviderOptions)
     throw portInUse(apiPort, 'the API (--api-port)', 'Specify another --api-port, or 0 to choose a free port.')
   checkNeeds(options, { noInit: !init })
   const root = driver === 'namespaces' ? await chooseRoot(context, options) : undefined
-  const claim = await claimFreeBlock(clusterPaths(context.home, name).dir, reservedBlocks(context.home), saved?.portBlock)
+  const claim = await claimFreeBlock(clusterPaths(context.home, name).dir, reservedBlocks(context.home))
   const state: LabState = {
     version: formatOf(options),
     runtime: 'hosts',

@@ -165,7 +165,8 @@ async function restore(lab: Lab, saved: SavedSource, options: ProviderOptions): 
   const { context, state } = lab
   const { restoreDisks } = await import('./saved/restore.js')
   await restoreDisks(lab, saved, options).catch(async (error: unknown) => {
-    await removeLab(context, state.name)
+    // After an interruption, the caller removes it.
+    if (!options.signal.aborted) await removeLab(context, state.name)
     throw error
   })
   markCopyComplete(context, state.name)

@@ -5,19 +5,21 @@
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { extract, pack } from 'tar-stream'
+import { QuorateError } from '../../../../../base/errors.js'
+import { escapeLine } from '../../../../../base/terminal-text.js'
 import type { Engine } from '../../../../engine/engine.js'
-import { outputOf } from '../../../../run-child.js'
 import type { Disk, DiskFile } from '../../driver.js'
 import { untilInputEnds } from './log-scripts.js'
 import { copyDirectory } from './root-copy.js'
 import type { HostVolume } from './volume.js'
-import { startingWith } from '../../../../saved/entries.js'
 
 /** At /var, the engine would fill a new volume with the image's files. */
 const mountPoint = '/mnt'
 const rootCopy = copyDirectory.slice('/var/'.length)
 /** A copy has no time limit of its own, because a claim can have any size. */
 export const copyTimeoutMs = 24 * 3_600_000
+
+const errorLengthMax = 500
 
 /** The layers of images mark their opaque directories with extended attributes, which only the SYS_ADMIN capability can read and set. */
 const tarFlags = `--numeric-owner --acls --xattrs --xattrs-include='trusted.overlay.*' --xattrs-include=security.capability --xattrs-include='user.*'`
@@ -43,7 +45,7 @@ for path; do excluded+=("--exclude=./$path"); done
 export const unpackScript = `${start}
 unpack() { tar -x -f - --blocking-factor=128 --read-full-records -p --warning=no-timestamp ${tarFlags}; }
 head -c "$1" > /tmp/files.tar
-# The end of a container waits until its engine's disk has all written data, so the writing had better start now.
+# The end of a container waits until its engine's disk has all written data, so the writing starts early.
 while sleep 0.5; do sync --file-system .; done < /dev/null > /dev/null 2>&1 &
 errors=$({ if [ "$2" = with-disk ]; then "\${codec[@]}" -d | unpack || exit; fi; unpack < /tmp/files.tar; } 2>&1) && [ -z "$errors" ] ||
   { echo "$errors" >&2; exit 1; }
@@ -69,10 +71,31 @@ export function volumeArchive(engine: Engine, volume: HostVolume): Omit<Disk, 'r
     signal: AbortSignal,
   ): Promise<DiskFile[]> => {
     const first = await archiveOf(files)
-    const stdin = Readable.from(startingWith(first, disk ?? []), { objectMode: false })
+    const errors: unknown[] = []
+    // A killed client would leave the container to remove itself, during which the engine rejects the caller's cleanup.
+    async function* untilError(): AsyncGenerator<Buffer> {
+      try {
+        yield first
+        for await (const chunk of disk ?? []) {
+          signal.throwIfAborted()
+          yield chunk
+        }
+      } catch (error) {
+        errors.push(error)
+      }
+    }
     const command = bash(`${unpackScript}\n${readScript}`, String(first.length), disk ? 'with-disk' : '', ...patterns.map(inVolume))
-    const result = await engine.run(run('rw', ...command), { stdin, signal, timeoutMs: copyTimeoutMs })
-    return filesIn(outputOf(`unpacking to the volume ${volume.name}`, result))
+    const stdin = Readable.from(untilError(), { objectMode: false })
+    const result = await engine.run(run('rw', ...command), { stdin, timeoutMs: copyTimeoutMs })
+    if (errors.length > 0) throw errors[0]
+    if (result.code === 0) return filesIn(result.stdout)
+    throw new QuorateError(
+      'HostNotMade',
+      `cannot unpack the volume ${volume.name}: ${escapeLine(result.stderr.trim().slice(-errorLengthMax))}`,
+      {
+        remedy: `Check that the engine has free disk space. \`${engine.kind} system df\` shows how it is used.`,
+      },
+    )
   }
   return {
     read: async (patterns) => filesIn(await engine.must(run('ro', ...bash(readScript, ...patterns.map(inVolume))))),
