@@ -2,6 +2,7 @@
 import { type KindRow, kindRows, oneNodeTargets } from '../kind/rows.js'
 import { standing } from '../outages/rule.js'
 import type { Rounds } from './format.js'
+import { stackRows, stackTarget } from '../restore/rows.js'
 
 export interface Peer {
   readonly heading: string
@@ -16,6 +17,7 @@ const kindTargets = new Map(Object.entries(oneNodeTargets).map(([key, target]) =
 const peers: Readonly<Record<string, Peer>> = {
   kind: { heading: 'kind', targets: kindTargets },
   'kind-ha': { heading: 'kind' },
+  restore: { heading: 'kind', targets: new Map([[stackRows.query[0], stackTarget]]) },
   outages: { heading: 'Upstream', standing },
 }
 
