@@ -165,6 +165,8 @@ const labNode = v.strictObject({
   partition: v.exactOptional(between(1, 1_000_000)),
   /** The services that run although they are disabled, or the reverse. */
   services: v.record(v.picklist(savedServices), v.picklist(['start', 'stop'])),
+  /** The image layers whose archives are not on the disk, because containerd has unpacked them. */
+  omittedLayers: list(matching(/^sha256:[\da-f]{64}$/)),
   /** The files that have lost their credentials. They replace those of the host's disk. */
   files: list(file),
 })

@@ -110,6 +110,10 @@ describe.skipIf(why !== undefined)(`a saved lab (skipped: ${why ?? 'no'})`, { ti
         )
         await copy.kubectl('exec', 'db-0', '--', 'sh', '-c', `echo ${copy.name} >> /data/note`)
       }
+      // The base layer's archive is not in the file, and this needs it again.
+      await onNode(copies[0], `ctr -n k8s.io images check | grep -F ${layeredImage} | grep -qw incomplete`)
+      await copies[0].quorate('load', layeredImage, '-c', 'first')
+      await onNode(copies[0], `ctr -n k8s.io images export /dev/null ${layeredImage}`)
       const pages = () => Promise.all([lab, ...copies].map(pageOf))
       await expect.poll(pages, soon).toEqual(['saved\n', 'saved\nfirst\n', 'saved\nsecond\n'])
       expect(await lab.kubectl('get', 'pod/db-0', '--output=jsonpath={..restartCount}')).toBe('0 0')

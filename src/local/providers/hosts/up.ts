@@ -32,7 +32,6 @@ import { rejoinPending } from './recover.js'
 import { untilServicesWork } from './services-ready.js'
 import { removeLab } from './teardown.js'
 import { mountWarnings } from './user-mounts.js'
-import { markCopyComplete } from '../../incomplete-copy.js'
 import { restoreNeedsNewCluster } from '../../saved/plan.js'
 import type { SavedSource } from '../../saved/reader.js'
 
@@ -160,26 +159,13 @@ async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport
   }
 }
 
-/** Boots the hosts that were running when the lab was saved. */
 async function restore(lab: Lab, saved: SavedSource, options: ProviderOptions): Promise<Omit<LabReport, 'lab' | 'created'>> {
-  const { context, state } = lab
-  const { restoreDisks } = await import('./saved/restore.js')
-  await restoreDisks(lab, saved, options).catch(async (error: unknown) => {
-    // After an interruption, the caller removes it.
-    if (!options.signal.aborted) await removeLab(context, state.name)
-    throw error
-  })
-  markCopyComplete(context, state.name)
-  const names = saved.manifest.cluster.nodes.flatMap(({ name, power }) => (power === 'off' ? [] : name))
-  const hosts = names.map((name) => lab.host(name))
-  options.progress.working('Starting the hosts')
-  if (isApiOnNode(state)) await bootHosts(lab, hosts).then(() => ensureGateway(lab))
-  else await allSettled([ensureGateway(lab), bootHosts(lab, hosts)])
-  options.progress.done(`Started hosts: ${names.join(', ')}`)
+  const { restoreHosts } = await import('./saved/restore.js')
+  const booted = await restoreHosts(lab, saved, options)
   options.signal.throwIfAborted()
   const hasKubeconfig = await refreshKubeconfig(lab)
-  if (hasKubeconfig) await writeContext(context, lab, options.kubeconfig)
-  return { started: [gatewayProcess, ...names], bootstrapped: false, hasKubeconfig, needsPodNetwork: await needsPodNetwork(lab) }
+  if (hasKubeconfig) await writeContext(lab.context, lab, options.kubeconfig)
+  return { started: [gatewayProcess, ...booted], bootstrapped: false, hasKubeconfig, needsPodNetwork: await needsPodNetwork(lab) }
 }
 
 const addOnTimeoutMs = 120_000

@@ -25,7 +25,7 @@ export const lab: SavedLab = {
   loadBalancerCidr: '127.100.0.0/16',
   loadedVersions: [],
   files: [],
-  nodes: [{ role: 'control-plane', name: 'cp-1', power: 'on', index: 1, services: {}, files: [] }],
+  nodes: [{ role: 'control-plane', name: 'cp-1', power: 'on', index: 1, services: {}, omittedLayers: [], files: [] }],
 }
 
 export function manifestOf(cluster: Manifest['cluster']): Manifest {

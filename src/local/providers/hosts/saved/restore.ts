@@ -10,25 +10,51 @@ import { withNewRange } from '../../../saved/load-balancers.js'
 import { contentOf, type SavedHost, type SavedLab } from '../../../saved/manifest.js'
 import type { SavedSource } from '../../../saved/reader.js'
 import { allSettled } from '../all-settled.js'
-import { machineFiles } from '../boot.js'
+import { bootHosts, machineFiles } from '../boot.js'
 import type { Disk, DiskFile } from '../driver.js'
 import { addressFile } from '../drivers/containers/address-scripts.js'
 import { copyDirectory } from '../drivers/containers/root-copy.js'
 import type { Lab } from '../lab.js'
 import { containerSettings } from '../lab-state.js'
-import { ensureNetwork } from '../network.js'
+import { ensureGateway, ensureNetwork } from '../network.js'
 import { recordProxy } from '../pull-proxy.js'
 import { loadBalancerRouteUnit } from '../tools/load-balancer-route.js'
 import { certificatePaths, certificateRenewer } from './certificates.js'
 import { diskPart, labFileNames } from './lab-files.js'
+import { markCopyComplete } from '../../../incomplete-copy.js'
+import { isApiOnNode } from '../drivers/containers/internal-api.js'
+import { removeLab } from '../teardown.js'
+import { forgetLayers } from './layers.js'
 
 /** The files that may have to change for this machine or this date. */
 const adaptedPaths = [...certificatePaths, addressFile, '/etc/systemd/system/kube-controller-manager.service', '/opt/kubernetes/addons']
 
-/** The caller removes the lab if this fails. */
-export async function restoreDisks(lab: Lab, source: SavedSource, work: Work): Promise<void> {
-  const { cluster: saved, savedAt } = source.manifest
+/** Boots the hosts that were running when the lab was saved, and returns their names. After an interruption, the caller removes the lab. */
+export async function restoreHosts(lab: Lab, source: SavedSource, work: Work): Promise<string[]> {
+  const { context, state } = lab
+  const saved = source.manifest.cluster
   assert(saved.kind === 'lab', 'the file has a lab')
+  await restoreDisks(lab, saved, source, work).catch(async (error: unknown) => {
+    if (!work.signal.aborted) await removeLab(context, state.name)
+    throw error
+  })
+  markCopyComplete(context, state.name)
+  const running = saved.nodes.filter(({ power }) => power !== 'off')
+  const names = running.map(({ name }) => name)
+  work.progress.working('Starting the hosts')
+  const booted = bootHosts(
+    lab,
+    names.map((name) => lab.host(name)),
+  )
+  // The gateway finds out whether a node's port reaches this machine, so that node must be running.
+  const gateway = isApiOnNode(state) ? booted.then(() => ensureGateway(lab)) : ensureGateway(lab)
+  await allSettled([gateway, ...running.map(({ name, omittedLayers }) => booted.then(() => forgetLayers(lab.host(name), omittedLayers)))])
+  work.progress.done(`Started hosts: ${names.join(', ')}`)
+  return names
+}
+
+async function restoreDisks(lab: Lab, saved: SavedLab, source: SavedSource, work: Work): Promise<void> {
+  const { savedAt } = source.manifest
   recordProxy(lab, process.env)
   const found = new Map<string, DiskFile[]>()
   const unpack = async (part: string, content: AsyncIterable<Buffer>): Promise<void> => {

@@ -15,6 +15,7 @@ import { proxyFile } from '../pull-proxy.js'
 import { hasPendingRejoins } from '../recover.js'
 import { configurationPaths, withheldPaths, withoutCredentials, withoutRegistryAuth } from './credentials.js'
 import { diskPart, labFileNames } from './lab-files.js'
+import { layerPath, unpackedLayers } from './layers.js'
 
 /** A copy would share these with the original, or lack them. */
 const ownDirectories = ['/etc/kubernetes/pki', '/var/lib/etcd', '/var/lib/containerd', '/var/lib/kubelet/pods']
@@ -40,7 +41,7 @@ export async function planSave(lab: Lab, work: Work): Promise<SavePlan> {
           plans.map(({ saved, disk }) => ({
             name: diskPart(saved.name),
             async *open() {
-              yield* disk.archive([...withheldPaths, ...saved.files.map(({ path }) => `/${path}`)])
+              yield* disk.archive([...withheldPaths, ...saved.omittedLayers.map(layerPath), ...saved.files.map(({ path }) => `/${path}`)])
               if (saved === plans.at(-1)?.saved) await confirm()
             },
           })),
@@ -75,15 +76,20 @@ async function planHost(lab: Lab, { name, role, index, settings }: LabHost, { pr
     if (!copy) throw cannotSave(lab.state.name, `${name} has no copy of its files yet`, `Run \`${lab.command(`start ${name}`)}\` first.`)
     if (!copy.isComplete) progress.done(`Warning: ${name} is ${power}, so its files outside /var are those of ${copy.savedAt}.`)
   }
-  const [services, found] = await Promise.all([
+  const [services, omittedLayers, found] = await Promise.all([
     power === 'on' ? switchedServices(host) : {},
+    power === 'on' ? unpackedLayers(host) : [],
     disk.read([...configurationPaths, ...withheldPaths.filter((path) => !path.includes('*'))]),
   ])
   const cleaned = found.filter((file) => !withheldPaths.includes(file.path) && withoutCredentials(file) !== file.text)
   for (const { path } of [...cleaned, ...found.filter((file) => withheldPaths.includes(file.path) && file.path !== proxyFile)])
     progress.done(`Not saving the credentials in ${path} on ${name}`)
   const files = cleaned.map((file) => savedFile(file.path.slice(1), withoutCredentials(file)))
-  return { host, disk, saved: { name, role, index, power, ...(partition && { partition }), ...settingsField(settings), services, files } }
+  return {
+    host,
+    disk,
+    saved: { name, role, index, power, ...(partition && { partition }), ...settingsField(settings), services, omittedLayers, files },
+  }
 }
 
 async function switchedServices(host: Host): Promise<SavedHost['services']> {

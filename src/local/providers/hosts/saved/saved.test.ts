@@ -4,6 +4,7 @@ import { createCa, createLeaf } from '../../../../pki/certificates.js'
 import { certificateRenewer } from './certificates.js'
 import { withoutCredentials } from './credentials.js'
 import { parseSwitchedServices } from './save.js'
+import { parseUnpackedLayers } from './layers.js'
 
 describe('certificates', () => {
   const dayMs = 24 * 3_600_000
@@ -77,4 +78,25 @@ it('finds the services that a boot would switch', () => {
     states.replace(/(.*) (.*)/, `Id=${name}.service\nActiveState=$2\nUnitFileState=$1`),
   )
   expect(parseSwitchedServices(`${blocks.join('\n\n')}\n`)).toEqual({ kubelet: 'stop', etcd: 'start' })
+})
+
+it('leaves out only the large layers that no image or namespace still needs as an archive', () => {
+  const digest = (digit: number) => `sha256:${String(digit).repeat(64)}`
+  const blob = (digit: number, size: string, labels = '-', namespace = 'k8s.io') =>
+    `${namespace} ${digest(digit)}\t${size}\t2 minutes\t${labels}`
+  const references = (config: number, ...layers: number[]) =>
+    [`config=${digest(config)}`, ...layers.map((layer, at) => `l.${at}=${digest(layer)}`)]
+      .map((each) => `containerd.io/gc.ref.content.${each}`)
+      .join()
+  const listing = [
+    'k8s.io DIGEST SIZE AGE LABELS',
+    blob(0, '1kB', references(1, 2, 3, 4, 5)),
+    blob(1, '1kB', `containerd.io/gc.ref.snapshot.overlayfs=${digest(9)}`),
+    ...[2, 3, 4].map((layer) => blob(layer, '80.5MB')),
+    blob(5, '2kB'),
+    blob(6, '1kB', references(7, 3)),
+    blob(7, '1kB'),
+    blob(4, '80.5MB', '-', 'default'),
+  ]
+  expect(parseUnpackedLayers(listing.join('\n'))).toEqual([digest(2)])
 })
