@@ -118,6 +118,8 @@ const nodeSettings = v.strictObject({
   ),
 } satisfies Record<keyof NodeSettings, unknown>)
 
+/** The nodes of a cluster that was stopped as a whole count as on. */
+const wasStopped = flag
 const commonNode = { name: nodeName, power: v.picklist(['on', 'off', 'paused']), settings: v.exactOptional(nodeSettings) }
 const file = v.strictObject({ path: relativePath, base64: v.pipe(text, v.base64()) })
 
@@ -146,6 +148,7 @@ const simulatedNode = v.variant('role', [
 
 const simulated = v.strictObject({
   kind: v.literal('simulated'),
+  wasStopped,
   store: v.picklist(storeKinds),
   /** The minor version of the etcd that wrote the snapshot. */
   etcdMinor: v.exactOptional(between(0, 99)),
@@ -173,6 +176,7 @@ const labNode = v.strictObject({
 
 const lab = v.strictObject({
   kind: v.literal('lab'),
+  wasStopped,
   store: v.picklist(['stacked', 'external']),
   portBlock: port,
   apiPort: port,
@@ -207,7 +211,7 @@ const manifestSchema = v.strictObject({
   /** The release of Quorate. */
   savedBy: text,
   cluster: v.variant('kind', [simulated, lab]),
-  /** It is absent if the API did not respond. */
+  /** It is absent if the cluster was stopped, or if its API did not respond. */
   health: v.exactOptional(health),
 })
 

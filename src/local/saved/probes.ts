@@ -4,7 +4,10 @@ import { joinHostPort } from '../../base/host-port.js'
 import { scaled } from '../../base/timeout-scale.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
-import type { LocalNode } from '../cluster.js'
+import type { LocalCluster, LocalNode } from '../cluster.js'
+import type { Health } from './manifest.js'
+
+type NodeTargets = Health['nodes']
 
 interface ServicePort {
   readonly namespace?: string
@@ -12,13 +15,16 @@ interface ServicePort {
   readonly port?: number
 }
 
-/** Returns the address of the cluster's DNS, such as tcp://10.96.0.10:53, if it has one. */
-export function dnsTargets(client: Client, signal: AbortSignal): Promise<string[]> {
-  return targetsOf(client, 'tcp', [{ namespace: 'kube-system', name: 'kube-dns', port: 53 }], signal)
+/** Returns the nodes with the addresses that they call, such as tcp://10.96.0.10:53. Only an API server calls webhooks. */
+export async function targetsByNode(cluster: LocalCluster, client: Client, nodes: readonly string[], signal: AbortSignal): Promise<NodeTargets> {
+  if (!cluster.capabilities.hosts) return nodes.map((name) => ({ name, reached: [] }))
+  const dns = await targetsOf(client, 'tcp', [{ namespace: 'kube-system', name: 'kube-dns', port: 53 }], signal)
+  const webhooks = await webhookTargets(client, signal)
+  return nodes.map((name) => ({ name, reached: cluster.controlPlanes.includes(name) ? [...dns, ...webhooks] : dns }))
 }
 
 /** Returns the addresses of admission webhooks, conversion webhooks and aggregated APIs. */
-export async function webhookTargets(client: Client, signal: AbortSignal): Promise<string[]> {
+async function webhookTargets(client: Client, signal: AbortSignal): Promise<string[]> {
   const [validating, mutating, definitions, apiServices] = await Promise.all([
     client.resource(resources.validatingWebhookConfigurations).list({ signal }),
     client.resource(resources.mutatingWebhookConfigurations).list({ signal }),
@@ -33,11 +39,16 @@ export async function webhookTargets(client: Client, signal: AbortSignal): Promi
   return targetsOf(client, 'tls', services, signal)
 }
 
+/** Leaves out the Services that have no ready endpoint. */
 async function targetsOf(client: Client, scheme: string, services: readonly ServicePort[], signal: AbortSignal): Promise<string[]> {
   const targets = new Set<string>()
   for (const { namespace = '', name = '', port = 443 } of services) {
     const address = (await ignoreNotFound(client.resource(resources.services).get(namespace, name, { signal })))?.spec?.clusterIP
-    if (address && address !== 'None') targets.add(`${scheme}://${joinHostPort(address, port)}`)
+    if (!address || address === 'None') continue
+    const labelSelector = `kubernetes.io/service-name=${name}`
+    const { items } = await client.resource(resources.endpointSlices).list({ namespace, labelSelector, signal })
+    const isServed = items.some(({ endpoints }) => endpoints?.some(({ conditions }) => conditions?.ready !== false))
+    if (isServed) targets.add(`${scheme}://${joinHostPort(address, port)}`)
   }
   return [...targets]
 }

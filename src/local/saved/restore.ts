@@ -1,5 +1,4 @@
 /** `quorate up --restore` creates a cluster from a file. The provider starts it as it starts any stopped cluster. */
-import { counted } from '../../base/counted.js'
 import { QuorateError } from '../../base/errors.js'
 import type { LocalCluster } from '../cluster.js'
 import { openCluster, upCluster } from '../clusters.js'
@@ -8,7 +7,7 @@ import type { ProviderOptions } from '../config/options.js'
 import type { LocalContext } from '../context.js'
 import type { UpOutcome } from '../providers/provider.js'
 import type { RangeMove } from './load-balancers.js'
-import type { SavedCluster } from './manifest.js'
+import { activeNodes, type SavedCluster } from './manifest.js'
 import type { SavedSource } from './reader.js'
 import { untilAsSaved } from './wait.js'
 
@@ -24,16 +23,11 @@ export async function restoreCluster(
   const move = rangeMove(saved, cluster)
   await switchServices(cluster, saved, 'start')
   try {
-    if (health) {
-      await untilAsSaved(context, cluster, {
-        health,
-        startTimes: await startTimes(cluster, saved, startedAtMs),
-        move,
-        waitMs,
-        progress,
-        signal,
-      })
-      if (waitMs > 0) progress.done(`Ready again: ${counted(Object.keys(health.workloads).length, 'workload')}`)
+    const nodes = health?.nodes.map((node) => node.name) ?? nodesOfStopped(saved)
+    if (nodes) {
+      const wait = { nodes, health, startTimes: await startTimes(cluster, saved, startedAtMs), move, waitMs, progress, signal }
+      await untilAsSaved(context, cluster, wait)
+      if (waitMs > 0) progress.done('The saved workloads are ready again')
     } else {
       progress.done('Not waiting for any workload, because the API did not respond when the cluster was saved')
       if (move)
@@ -43,11 +37,19 @@ export async function restoreCluster(
     if (signal.aborted) throw new QuorateError('Interrupted', `interrupted: cluster "${name}" is running, but may not be Ready yet`)
     throw error
   } finally {
-    // The pods of a node whose kubelet was stopped had been started by it before.
+    // This comes last, because the pods of a node whose kubelet was stopped were still running.
     await switchServices(cluster, saved, 'stop')
     await restorePower(cluster, saved)
   }
   return outcome
+}
+
+/** Returns undefined if the cluster was not stopped, or if it is unknown whether its hosts form a cluster. */
+function nodesOfStopped(saved: SavedCluster): string[] | undefined {
+  if (!saved.wasStopped || (saved.kind === 'lab' && !saved.init)) return undefined
+  // The control plane of a copy that has nodes registers none.
+  const roles = saved.settings?.copy?.hasNodes ? ['worker'] : ['control-plane', 'worker']
+  return activeNodes(saved).flatMap(({ name, role }) => (roles.includes(role) ? name : []))
 }
 
 function rangeMove(saved: SavedCluster, { state }: LocalCluster): RangeMove | undefined {

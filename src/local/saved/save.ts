@@ -65,6 +65,7 @@ function checkRestorable(name: string, manifest: Manifest): void {
 }
 
 async function healthOf(cluster: LocalCluster, saved: Manifest['cluster'], { progress, signal }: Work): Promise<Manifest['health']> {
+  if (saved.wasStopped) return undefined
   // In a lab that was created with --no-init, the user may have just run `init`.
   const hasKubeconfig = await cluster.files().then(Boolean, () => false)
   if (!hasKubeconfig || !(await apiResponds(cluster))) {

@@ -6,7 +6,7 @@ import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import type { LocalCluster } from '../cluster.js'
 import { activeNodes, type Health, type SavedCluster } from './manifest.js'
-import { dnsTargets, reachedFrom, webhookTargets } from './probes.js'
+import { reachedFrom, targetsByNode } from './probes.js'
 import { countByWorkload, listPods } from './workloads.js'
 
 /** A busy API must not pass for one that is down, because a restore would then wait for nothing. */
@@ -36,14 +36,11 @@ export async function surveyHealth(cluster: LocalCluster, saved: SavedCluster, i
     const registered = (await client.resource(resources.nodes).list({ signal })).items
     const ready = new Set(registered.filter(isReady).map(({ metadata }) => metadata.name))
     // A node that has just failed is still Ready, and so are its pods.
-    const nodes = activeNodes(saved).filter(({ name }) => ready.has(name))
-    const names = new Set(nodes.map(({ name }) => name))
+    const names = new Set(activeNodes(saved).flatMap(({ name }) => (ready.has(name) ? name : [])))
     const pods = (await listPods(client, signal)).filter((pod) => pod.isReady && names.has(pod.node))
-    const [dns, webhooks] =
-      saved.kind === 'lab' ? await Promise.all([dnsTargets(client, signal), webhookTargets(client, signal)]) : [[], []]
-    const probed = nodes.map(async ({ name, role }) => ({
+    const probed = (await targetsByNode(cluster, client, [...names], signal)).map(async ({ name, reached }) => ({
       name,
-      reached: await reachedFrom(cluster.node(name), role === 'control-plane' ? [...dns, ...webhooks] : dns, probeTimeoutMs),
+      reached: await reachedFrom(cluster.node(name), reached, probeTimeoutMs),
     }))
     return {
       nodes: await Promise.all(probed),

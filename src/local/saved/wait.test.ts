@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { isAbandoned } from './leases.js'
 import { movedAddress, withNewRange } from './load-balancers.js'
-import { factsOf, outdatedServices, unreadyWorkloads } from './workloads.js'
+import { factsOf, formerlyReady, outdatedServices, unreadyWorkloads } from './workloads.js'
 
 function pod(name: string, owner?: object, labels = {}) {
   const metadata = { name, uid: name, namespace: 'app', labels, ownerReferences: owner ? [{ controller: true, ...owner }] : [] }
@@ -47,6 +47,15 @@ it.each([
 ])('releases only the election of a holder that has ended: %s %j', (namespace, change, isReleased) => {
   const spec = { holderIdentity: 'old', renewTime: '2027-01-01T00:00:00.000000Z', leaseDurationSeconds: 15, ...change }
   expect(isAbandoned({ metadata: { namespace }, spec }, Date.parse('2027-01-01T00:00:10Z'))).toBe(isReleased)
+})
+
+it.each([
+  [{ isReady: true, changedAtMs: 5 }, 1],
+  [{ isReady: false, changedAtMs: 10 }, 1],
+  [{ isReady: false, changedAtMs: 5 }, undefined],
+  [{ isReady: true, node: 'off' }, undefined],
+])('finds the pods that were ready when a cluster stopped: %j', (change, count) => {
+  expect(formerlyReady([{ ...web('a'), node: 'cp-1', ...change }], new Map([['cp-1', 10]]))['Deployment app/web']).toBe(count)
 })
 
 describe('LoadBalancers', () => {

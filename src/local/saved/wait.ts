@@ -14,11 +14,14 @@ import { namesOf, notReadyInTime, type Unready } from '../providers/not-ready.js
 import { releaseLeases } from './leases.js'
 import { moveLoadBalancers, type RangeMove } from './load-balancers.js'
 import type { Health } from './manifest.js'
-import { reachedFrom } from './probes.js'
-import { listPods, outdatedServices, type PodFacts, unreadyWorkloads } from './workloads.js'
+import { reachedFrom, targetsByNode } from './probes.js'
+import { formerlyReady, listPods, outdatedServices, type PodFacts, unreadyWorkloads } from './workloads.js'
 
 export interface RestoreWait extends Work {
-  readonly health: Health
+  /** The nodes to wait for. */
+  readonly nodes: readonly string[]
+  /** It is undefined for a cluster that was stopped, whose stored status says which pods were ready. */
+  readonly health: Health | undefined
   /** The time at which each running node started, in milliseconds by its own clock. */
   readonly startTimes: ReadonlyMap<string, number>
   readonly move: RangeMove | undefined
@@ -74,7 +77,7 @@ function once(step: Step): Step {
 }
 
 function stepsOf(cluster: LocalCluster, client: Client, wait: RestoreWait): Step[] {
-  const { health, startTimes, move, waitMs } = wait
+  const { startTimes, move, waitMs } = wait
   const release = once(async (signal) => {
     const { items } = await client.resource(resources.leases).list({ signal })
     await releaseLeases(client, items, Math.min(...startTimes.values()), signal)
@@ -87,18 +90,19 @@ function stepsOf(cluster: LocalCluster, client: Client, wait: RestoreWait): Step
     release,
     once((signal) => unreadyNodes(client, wait, signal)),
     (signal) => unreadyPods(cluster, client, wait, signal),
-    () => unreachedTargets(cluster, health),
+    async (signal) => unreachedTargets(cluster, wait.health?.nodes ?? (await targetsByNode(cluster, client, wait.nodes, signal))),
     ...moves,
   ]
 }
 
-async function unreadyNodes(client: Client, { health, startTimes }: RestoreWait, signal: AbortSignal): Promise<Unready[]> {
+async function unreadyNodes(client: Client, { nodes: names, health, startTimes }: RestoreWait, signal: AbortSignal): Promise<Unready[]> {
   const leases = await client.resource(resources.leases).list({ namespace: nodeLeaseNamespace, signal })
   const nodes = await client.resource(resources.nodes).list({ signal })
   const ready = new Set(nodes.items.filter(isReady).map(({ metadata }) => metadata.name))
   const heartbeats = new Map(leases.items.map(({ metadata, spec }) => [metadata.name, Date.parse(spec?.renewTime ?? '')]))
   const isAlive = (name: string): boolean => (heartbeats.get(name) ?? 0) >= (startTimes.get(name) ?? 0)
-  return health.nodes.flatMap(({ name }) => (ready.has(name) && isAlive(name) ? [] : { name }))
+  // The nodes of a stopped lab may never have been Ready, because it has no pod network yet.
+  return names.flatMap((name) => (isAlive(name) && (ready.has(name) || !health) ? [] : { name }))
 }
 
 async function unreadyPods(
@@ -112,13 +116,13 @@ async function unreadyPods(
   const isCurrent = ({ node, startedAtMs }: PodFacts): boolean =>
     !capabilities.realPods || startedAtMs >= (startTimes.get(node) ?? Number.NaN)
   const ready = pods.filter((pod) => pod.isReady && isCurrent(pod))
-  const workloads = unreadyWorkloads(health.workloads, pods, ready)
-  if (workloads.length > 0 || !health.hasControllers) return workloads
+  const workloads = unreadyWorkloads(health?.workloads ?? formerlyReady(pods, startTimes), pods, ready)
+  if (workloads.length > 0 || health?.hasControllers === false) return workloads
   const labelSelector = 'endpointslice.kubernetes.io/managed-by=endpointslice-controller.k8s.io'
   return outdatedServices((await client.resource(resources.endpointSlices).list({ labelSelector, signal })).items, ready)
 }
 
-async function unreachedTargets(cluster: LocalCluster, { nodes }: Health): Promise<Unready[]> {
+async function unreachedTargets(cluster: LocalCluster, nodes: Health['nodes']): Promise<Unready[]> {
   const ofNodes = nodes.map(async ({ name, reached: saved }) => {
     const reached = await reachedFrom(cluster.node(name), saved, probeTimeoutMs)
     const describe = (target: string): string => `${target.startsWith('tls:') ? 'the webhook' : 'DNS'} at ${target.slice(6)} from ${name}`

@@ -1,5 +1,5 @@
 /** Reduces pods to the facts that decide whether their workloads are ready. */
-import { isReady } from '../../api/conditions.js'
+import { findCondition, isReady } from '../../api/conditions.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
 import type { Client } from '../../client/client.js'
@@ -13,6 +13,8 @@ export interface PodFacts {
   readonly node: string
   readonly addresses: readonly string[]
   readonly isReady: boolean
+  /** The last change of `isReady`, in milliseconds. */
+  readonly changedAtMs: number
   /** The start of its oldest container, in milliseconds. It is NaN if one is not running. */
   readonly startedAtMs: number
   readonly cause: string | undefined
@@ -46,6 +48,7 @@ export function factsOf(pod: Pod): PodFacts {
     node: spec?.nodeName ?? '',
     addresses: status?.podIPs?.map(({ ip }) => ip) ?? [],
     isReady: isReady(pod),
+    changedAtMs: Date.parse(findCondition(pod, 'Ready')?.lastTransitionTime ?? ''),
     startedAtMs: Math.min(...starts),
     cause: whyPodNotReady(pod),
   }
@@ -64,6 +67,15 @@ export function countByWorkload(pods: readonly PodFacts[]): Map<string, number> 
   const counts = new Map<string, number>()
   for (const { workload } of pods) counts.set(workload, (counts.get(workload) ?? 0) + 1)
   return counts
+}
+
+/** Counts the pods that were ready before their nodes started. Such a pod is still ready, or has changed since. */
+export function formerlyReady(pods: readonly PodFacts[], startTimes: ReadonlyMap<string, number>): Record<string, number> {
+  const wasReady = ({ node, isReady, changedAtMs }: PodFacts): boolean => {
+    const startMs = startTimes.get(node)
+    return startMs !== undefined && (isReady || changedAtMs >= startMs)
+  }
+  return Object.fromEntries(countByWorkload(pods.filter(wasReady)))
 }
 
 /** Returns the workloads that have fewer `ready` pods than were saved. One that an autoscaler has shrunk needs all that it has left. */

@@ -154,6 +154,14 @@ describe.skipIf(why !== undefined)(`a saved lab (skipped: ${why ?? 'no'})`, { ti
       expect([await stoppedProcesses(), readdirSync(directory)]).toEqual(['0', []])
     })
 
+    it('waits for the workloads of a lab that was stopped, which stays stopped', async () => {
+      await lab.quorate('down')
+      await save(lab)
+      expect(await lab.quorate('list')).toContain('Down')
+      await onNode(await restored('copy', lab), callHook)
+      await lab.quorate('up', 'dev')
+    })
+
     it('starts after all its certificates have expired', async () => {
       const expiryMs = Date.now() + 60_000
       const root = join(lab.home, 'etc')

@@ -22,19 +22,16 @@ const ownDirectories = ['/etc/kubernetes/pki', '/var/lib/etcd', '/var/lib/contai
 
 interface HostPlan {
   readonly saved: SavedHost
-  readonly host: Host
   readonly disk: Disk
 }
 
 export async function planSave(lab: Lab, work: Work): Promise<SavePlan> {
   checkSavable(lab)
   const plans = await Promise.all(lab.state.hosts.map((entry) => planHost(lab, entry, work)))
-  const isDown = plans.every(({ saved }) => saved.power === 'off')
+  const nodes = plans.map(({ saved }) => saved)
+  const isDown = nodes.every(({ power }) => power === 'off')
   return {
-    cluster: describe(
-      lab,
-      plans.map(({ saved }) => (isDown ? { ...saved, power: 'on' } : saved)),
-    ),
+    cluster: isDown ? { ...describe(lab, nodes.map((node) => ({ ...node, power: 'on' }))), wasStopped: true } : describe(lab, nodes),
     withParts: (use) =>
       whileFrozen(lab, plans, work, (confirm) =>
         use(
@@ -86,7 +83,6 @@ async function planHost(lab: Lab, { name, role, index, settings }: LabHost, { pr
     progress.done(`Not saving the credentials in ${path} on ${name}`)
   const files = cleaned.map((file) => savedFile(file.path.slice(1), withoutCredentials(file)))
   return {
-    host,
     disk,
     saved: { name, role, index, power, ...(partition && { partition }), ...settingsField(settings), services, omittedLayers, files },
   }

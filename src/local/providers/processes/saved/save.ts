@@ -55,6 +55,7 @@ function describe(cluster: ProcessCluster): SavedSimulation {
   }
   return {
     kind: 'simulated',
+    ...(isDown && { wasStopped: true }),
     store: state.store,
     ...(state.etcdVersion && { etcdMinor: state.etcdVersion.minor }),
     portBlock: state.portBlock,
