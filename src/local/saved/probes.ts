@@ -16,7 +16,12 @@ interface ServicePort {
 }
 
 /** Returns the nodes with the addresses that they call, such as tcp://10.96.0.10:53. Only an API server calls webhooks. */
-export async function targetsByNode(cluster: LocalCluster, client: Client, nodes: readonly string[], signal: AbortSignal): Promise<NodeTargets> {
+export async function targetsByNode(
+  cluster: LocalCluster,
+  client: Client,
+  nodes: readonly string[],
+  signal: AbortSignal,
+): Promise<NodeTargets> {
   if (!cluster.capabilities.hosts) return nodes.map((name) => ({ name, reached: [] }))
   const dns = await targetsOf(client, 'tcp', [{ namespace: 'kube-system', name: 'kube-dns', port: 53 }], signal)
   const webhooks = await webhookTargets(client, signal)

@@ -31,7 +31,15 @@ export async function planSave(lab: Lab, work: Work): Promise<SavePlan> {
   const nodes = plans.map(({ saved }) => saved)
   const isDown = nodes.every(({ power }) => power === 'off')
   return {
-    cluster: isDown ? { ...describe(lab, nodes.map((node) => ({ ...node, power: 'on' }))), wasStopped: true } : describe(lab, nodes),
+    cluster: isDown
+      ? {
+          ...describe(
+            lab,
+            nodes.map((node) => ({ ...node, power: 'on' })),
+          ),
+          wasStopped: true,
+        }
+      : describe(lab, nodes),
     withParts: (use) =>
       whileFrozen(lab, plans, work, (confirm) =>
         use(
