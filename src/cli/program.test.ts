@@ -85,7 +85,18 @@ test('the overview and the help of up begin with the three kinds of cluster, and
   expect(up).toMatch(kinds)
 
   const basicFlags = up.slice(0, up.indexOf('Advanced flags')).match(/(?<=^ {2}--)\S+/gm)
-  expect(basicFlags).toEqual(['driver', 'from', 'control-planes', 'workers', 'zones', 'etcd', 'config', 'kubernetes-version'])
+  expect(basicFlags).toEqual([
+    'driver',
+    'from',
+    'restore',
+    'trust',
+    'control-planes',
+    'workers',
+    'zones',
+    'etcd',
+    'config',
+    'kubernetes-version',
+  ])
 })
 
 test.each([

@@ -19,7 +19,8 @@ async function run(line) {
   const home = temporaryDirectory()
   vi.stubEnv('QUORATE_HOME', home)
   vi.stubEnv('KUBECONFIG', `${home}/kubeconfig`)
-  return (await createProgram()).parseAsync(line.split(' '), { from: 'user' })
+  const file = line.startsWith('save ') ? [`${home}/saved.tar.gz`] : []
+  return (await createProgram()).parseAsync([...line.split(' '), ...file], { from: 'user' })
 }
 
 it('finds the commands whose argument names a cluster', () => {
@@ -37,6 +38,10 @@ it.each(paths)('%s rejects an argument and a flag that name different clusters',
     code: 'BadUsage',
     message: 'the argument names cluster "One", but --cluster names "Two"',
   })
+})
+
+it('does not guess the cluster to save', async () => {
+  await expect(run('save --output=json')).rejects.toThrow('save needs a cluster and a file')
 })
 
 it('does not let kubeconfig user ignore the cluster', async () => {

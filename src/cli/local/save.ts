@@ -1,8 +1,10 @@
-import type { Command } from 'commander'
+import { Argument, type Command } from 'commander'
+import { QuorateError } from '../../base/errors.js'
 import { sh } from '../../base/shell-word.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import type { SaveReport } from '../../local/saved/save.js'
+import { namedCluster, withClusterArgument } from './cluster-option.js'
 import { localContext } from './context.js'
 import { withInterruption } from './interruption.js'
 import { outputOption } from './output.js'
@@ -16,15 +18,16 @@ A lab is frozen while its disks are copied, and its memory is not saved. If an
 application writes its data only when it stops, run \`quorate down\` first.`
 
 export function addSave(program: Command): void {
-  const command = program
-    .command('save')
+  const command: Command = withClusterArgument(program.command('save'), new Argument('[cluster]', 'Name of the local cluster'))
+    .usage('[options] <cluster> <file>')
     .summary('Save a local cluster to a file')
     .description('Save a simulated cluster, or a lab in Docker or Podman, to a file for `quorate up --restore`')
-    .argument('<cluster>', 'Name of the local cluster')
-    .argument('<file>', 'File to write, such as prepared.tar.gz')
+    .argument('[file]', 'File to write, such as prepared.tar.gz')
     .addOption(outputOption())
     .addHelpText('after', details)
-    .action(async (name: string, file: string, { output }: { readonly output?: 'json' }) => {
+    .action(async () => {
+      const { name, file } = operands(command)
+      const { output } = command.opts<{ output?: 'json' }>()
       const { saveCluster } = await import('../../local/saved/save.js')
       const { neededTrust } = await import('../../local/saved/trust.js')
       const context = localContext()
@@ -41,6 +44,16 @@ export function addSave(program: Command): void {
     ['quorate save dev prepared.tar.gz', 'Save the cluster "dev", which keeps running'],
     ['quorate save dev prepared.tar.gz -o json', "Also print the file's size and the ready workloads as JSON"],
   ])
+}
+
+/** The cluster has no default, because a single argument could be either the cluster or the file. */
+function operands(command: Command): { readonly name: string; readonly file: string } {
+  const file = command.args.at(-1)
+  const name = command.args.length > 1 ? namedCluster(command) : command.opts<{ cluster?: string }>().cluster
+  if (name !== undefined && file !== undefined) return { name, file }
+  throw new QuorateError('BadUsage', 'save needs a cluster and a file', {
+    remedy: 'Specify both, as in `quorate save dev prepared.tar.gz`.',
+  })
 }
 
 function summary(name: string, file: string, { sizeBytes }: SaveReport, needsTrust: boolean): string {
