@@ -397,7 +397,7 @@ export const suites = [
   },
   {
     name: 'unit',
-    summary: 'The tests next to the source',
+    summary: 'The tests next to the source, except the slow ones that `system` runs',
     minutes: 5,
     inCi: true,
     options: { COVERAGE: '1' },

@@ -37,6 +37,7 @@ for (const { path, blocks } of readManual()) {
       skip(missing.length > 0, `needs ${missing.join(', ')}`)
       const output = await runScript(script)
       // The other pages show generated names and times, or leave out the output of some commands.
-      if (['README.md', 'docs/guides/high-availability.md'].includes(path)) expect(output).toMatch(shownOutput(blocks))
+      if (['README.md', 'docs/guides/high-availability.md', 'docs/guides/doctor.md'].includes(path))
+        expect(output).toMatch(shownOutput(blocks))
     })
 }
