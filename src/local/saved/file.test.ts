@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
-import { gunzipSync, gzipSync } from 'node:zlib'
+import { crc32, gunzipSync, gzipSync } from 'node:zlib'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { QuorateError } from '../../base/errors.js'
 import { tar } from '../images/tar.js'
-import { isSavedCluster } from './entries.js'
+import { isSavedCluster, manifestEntry } from './entries.js'
 import { savedFile } from './manifest.js'
 import { withSavedCluster } from './reader.js'
 import { lab, manifestOf, simulation } from './testdata/manifests.js'
@@ -38,6 +38,8 @@ async function read(names = Object.keys(small)) {
 }
 
 describe('reading', () => {
+  const manifest = JSON.stringify(manifestOf(lab))
+
   it('returns the parts, also one that spans several entries', async () => {
     const chunks = Array.from({ length: 9 }, (_, at) => Buffer.alloc(2 ** 20, at))
     await writeSavedCluster(
@@ -87,6 +89,14 @@ describe('reading', () => {
     await write()
     await expect(read(['first', 'other'])).rejects.toThrow('lacks the entry other.000000')
     await expect(read(['first', 'empty'])).rejects.toThrow('lacks the entry checksum')
+  })
+
+  it.each([
+    { entries: { checksum: String(crc32(manifest)).padEnd(17) }, cause: 'has more than 16 bytes' },
+    { entries: { checksum: `${crc32(manifest)}\n`, later: '' }, cause: 'its checksum is wrong' },
+  ])('rejects a long checksum, and an entry after the checksum: $cause', async ({ entries, cause }) => {
+    writeFileSync(file, tar(Object.entries({ [manifestEntry]: manifest, ...entries }).map(([path, content]) => ({ path, content }))))
+    await expect(read([])).rejects.toThrow(cause)
   })
 
   it('names the cause for a newer format, another archive and a missing file', async () => {
