@@ -50,6 +50,8 @@ it.each([
   ['limitBytes=4', 'éé'],
 ])('serves the query "%s"', (query, text) => expect(served(stamped, query)).toBe(text))
 
+it("serves a line with Go's zero time", () => expect(served(['0001-01-01T00:00:00.000000000Z up'], '')).toBe('up\n'))
+
 it('gives a line without a time that of its neighbor', () => {
   const text = served(['banner', '2025-01-02 15:00:01 up', '2025-01-02 15:30:00 failed', '\tat Main.run'], 'timestamps=true')
   expect(text.match(/(?<=T)[\d:]+/g)).toEqual(['15:00:01', '15:00:01', '15:30:00', '15:30:00'])

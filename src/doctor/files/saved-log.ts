@@ -68,7 +68,7 @@ export function logText({ text, run }: SavedLog, query: URLSearchParams, nowMs: 
   const start = Math.max(0, lines.length - Number(query.get('tailLines') ?? lines.length))
   const served = lines.slice(start).map((line, at) => {
     const { stamp, message } = isStamped ? splitStamp(line) : { stamp: stampOf(estimates?.[start + at]), message: line }
-    if (stamp && Date.parse(stamp) < sinceMs) return ''
+    if (sinceMs > 0 && stamp && Date.parse(stamp) < sinceMs) return ''
     return stamp && wantsStamps ? `${stamp} ${message}\n` : `${message}\n`
   })
   return Buffer.from(served.join('')).toString('utf8', 0, Number(query.get('limitBytes')) || undefined)

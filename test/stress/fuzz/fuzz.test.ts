@@ -20,17 +20,17 @@ function mutate(input: Input, edits: readonly { position: number; removed: numbe
 for (const name of targetNames()) {
   const { target } = (await import(`./targets/${name}.ts`)) as { target: Target }
   describe(name, () => {
-    it('handles generated inputs', () => {
-      fc.assert(
-        fc.property(target.valid, (input) => check(target, input)),
+    it('handles generated inputs', async () => {
+      await fc.assert(
+        fc.asyncProperty(target.valid, (input) => check(target, input)),
         { seed, numRuns: 200 },
       )
     })
 
-    it('handles mutated inputs', () => {
+    it('handles mutated inputs', async () => {
       const mutated = fc.tuple(target.valid, fc.array(edit, { minLength: 1, maxLength: 3 })).map(([input, edits]) => mutate(input, edits))
-      fc.assert(
-        fc.property(mutated, (input) => check(target, input)),
+      await fc.assert(
+        fc.asyncProperty(mutated, (input) => check(target, input)),
         { seed, numRuns: 400 },
       )
     })

@@ -13,7 +13,7 @@ const root = join(here, '../../..')
 const require = createRequire(import.meta.url)
 const fc = require('fast-check')
 /** jsfuzz instruments every module that loads after it starts. Preloading the libraries keeps them fast and out of the coverage. */
-const libraries = ['dns-packet', 'fast-check', 'protobufjs', 're2js', 'yaml']
+const libraries = ['dns-packet', 'fast-check', 'protobufjs', 're2js', 'tar-stream', 'valibot', 'yaml', 'yauzl']
 /** jsfuzz counts the time it takes to instrument a target toward the first input. */
 const inputTimeoutSeconds = 60
 const memoryLimitMiB = 1024
@@ -25,7 +25,8 @@ async function bundleTarget(name, outfile) {
     import { check } from './target.ts'
     import { target } from './targets/${name}.ts'
     export const { valid } = target
-    export const fuzz = (bytes) => check(target, bytes)`
+    // jsfuzz waits only for a function that is declared async.
+    export const fuzz = async (bytes) => check(target, bytes)`
   await build({
     ...bundling,
     stdin: { contents, resolveDir: here },

@@ -9,7 +9,7 @@ export type Input = string | Uint8Array
 /** Each file in targets/ exports one of these as `target`. */
 export interface Target {
   /** Parses the bytes. Throws only if the parser has a bug. */
-  run(bytes: Buffer): void
+  run(bytes: Buffer): void | Promise<void>
   /** Generates well-formed inputs. The property tests and the fuzzer mutate them. */
   readonly valid: Arbitrary<Input>
   /** Inputs that exposed a bug, by a description of the input. */
@@ -26,8 +26,8 @@ const prototypeKeys = () => Reflect.ownKeys(Object.prototype).length + Reflect.o
 const cleanPrototypeKeys = prototypeKeys()
 
 /** Runs a target on one input, and checks for prototype pollution. */
-export function check(target: Target, input: Input): void {
-  target.run(Buffer.from(input))
+export async function check(target: Target, input: Input): Promise<void> {
+  await target.run(Buffer.from(input))
   assert.equal(prototypeKeys(), cleanPrototypeKeys, 'the parser added a property to a built-in prototype')
 }
 
@@ -50,6 +50,14 @@ export function attempt<T>(documented: Documented, parse: () => T): T | typeof r
     if (isDocumented(error, documented)) return rejected
     throw error
   }
+}
+
+/** Does the same as `attempt` for an asynchronous parser. */
+export function attemptAsync<T>(documented: Documented, parse: () => Promise<T>): Promise<T | typeof rejected> {
+  return parse().catch((error: unknown) => {
+    if (isDocumented(error, documented)) return rejected
+    throw error
+  })
 }
 
 /** Splits bytes into chunks of 1 to 16 bytes. The sizes depend only on the input, so a failure can be replayed. */

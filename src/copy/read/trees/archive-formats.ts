@@ -94,13 +94,17 @@ export async function* tarEntries(archive: Pick<Archive, 'input'>, stream?: Read
 
   let endOfEntries = 0
   for await (const entry of entries) {
-    const { name, size, type, linkname } = entry.header
+    const { name, type, linkname } = entry.header
+    // The library would wait forever for the content of a directory that declares a size, or of an entry whose size is no number.
+    const isDirectory = type === 'directory'
+    const size = isDirectory ? 0 : entry.header.size
+    if (!Number.isSafeInteger(size)) throw new Error(`the size of ${name} is invalid`)
     const offset = entry.offset + tarBlockBytes
     endOfEntries = offset + size
     // A hard link names another entry.
     const target = type === 'link' ? posix.relative(posix.dirname(`/${name}`), `/${linkname}`) : linkname || undefined
-    const open = (): AsyncIterable<Buffer> => entry as AsyncIterable<Buffer>
-    yield { name, offset, size, isFile: type === 'file', isDirectory: type === 'directory', target, open }
+    const open = (): AsyncIterable<Buffer> => (isDirectory ? Readable.from([]) : (entry as AsyncIterable<Buffer>))
+    yield { name, offset, size, isFile: type === 'file', isDirectory, target, open }
     entry.resume()
   }
   // Require the empty block at the end, because the library accepts a file that is cut off between two entries.
