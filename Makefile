@@ -75,7 +75,7 @@ screenshot: build packages
 package: dist/types ## Create the npm tarball quorate-VERSION.tgz
 	@npm pack --ignore-scripts --loglevel=error
 
-bench: build ## Run the benchmarks that guard a release (BENCH=names or all; ROUNDS=3; RELEASE=commit to compare with)
+bench: build ## Run the benchmarks that guard a release (BENCH=names or all; ROUNDS=count; RELEASE=commit to compare with)
 	@node scripts/bench.mjs $(BENCH)
 
 test/%/node_modules/.installed: test/%/package-lock.json

@@ -63,6 +63,6 @@ export async function compare<Key extends string>(rows: Rows<Key>, { Quorate, re
   console.log(`Medians of ${rounds} ${rounds === 1 ? 'round' : 'rounds'}. A ratio above 1 means that this build is ahead.`)
   for (const line of lines) console.log(line)
   if (release && rounds === 1) console.log('Losses were not checked, because one round has no spread.')
-  for (const name of losses) console.log(`FAILED: the best round of "${name}" is more than 10% worse than the release's worst round.`)
+  for (const name of losses) console.log(`FAILED: "${name}" is worse than in the release, beyond the spread of the rounds.`)
   if (losses.length > 0) process.exitCode ??= missedStatus
 }

@@ -3,19 +3,25 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** The benchmarks that guard a release. `lab` is first, because its hosts would use the code caches that the others leave. */
-const defaults = ['lab', 'up', 'up-stacked', 'envtest', 'one-process', 'api-server', 'operator', 'scale', 'large-writes']
+const defaults = ['lab', 'up', 'up-stacked', 'idle', 'envtest', 'one-process', 'api-server', 'operator', 'scale', 'large-writes']
 
 /** The benchmarks that also measure the previous release. */
 export const releaseComparisons: readonly string[] = [
   'lab',
   'up',
   'up-stacked',
+  'idle',
   'envtest',
   'api-server',
   'operator',
   'scale',
   'rehearse-comparison',
 ]
+
+/** Returns the rounds of a benchmark without ROUNDS. Starts are short and noisy, so they get enough rounds to show a change of 10%. */
+export function defaultRounds(name: string): number {
+  return ['up', 'up-stacked'].includes(name) ? 20 : 3
+}
 
 /** Returns the names of the benchmarks in the order in which they run. Throws if a word is unknown. */
 export function selectBenchmarks(root: string, words: readonly string[]): string[] {

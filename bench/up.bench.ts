@@ -1,16 +1,11 @@
-/** Measures a new cluster with three control plane nodes: two nodes, a first Deployment, and its idle cost. IDLE_SECONDS sets the waits. */
+/** Measures the start of three control plane nodes, two nodes and a first Deployment. */
 import { compareClusters } from './cluster-comparison.js'
-import { rssMiB, secondsSince, total } from './processes.js'
-import { setting } from './settings.js'
-import { addNodes, deploy, idleCpuPercent } from './workload.js'
-
-const idleSeconds = setting('IDLE_SECONDS', 15)
+import { secondsSince } from './processes.js'
+import { addNodes, deploy } from './workload.js'
 
 const rows = {
   ready: ['two nodes Ready', 's'],
   available: ['first app Available', 's'],
-  cpu: ['idle CPU', '% of a core'],
-  memory: ['idle memory', 'MiB'],
 } as const
 
 async function main(): Promise<void> {
@@ -19,9 +14,7 @@ async function main(): Promise<void> {
     await addNodes(cluster, 2)
     const ready = secondsSince(startedAtMs)
     await deploy(cluster, 2)
-    const available = secondsSince(startedAtMs)
-    const pids = await cluster.pids()
-    return { ready, available, cpu: await idleCpuPercent(pids, idleSeconds), memory: total(pids, rssMiB) }
+    return { ready, available: secondsSince(startedAtMs) }
   })
 }
 

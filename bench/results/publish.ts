@@ -1,6 +1,7 @@
 /** Publishes a run only if it is complete and repeatable. It cannot detect that the machine was busy. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { defaultRounds } from '../selection.js'
 import { missedStatus, readRuns, resultsFile, type Run, serializeRuns } from './format.js'
 import { pages, withFigures } from './pages.js'
 import { columnHeadings } from './tables.js'
@@ -29,7 +30,6 @@ const overrides = [
   'ETCD_QUOTA_BACKEND_BYTES',
   'QUORATE_V8_TUNING',
 ]
-const roundsMin = 3
 const measuredNode = 24
 
 /** Returns the reason why figures from this version of Node.js are not published, or undefined if they are. */
@@ -43,7 +43,7 @@ function missingColumns(run: Run, published: Run | undefined): string[] {
   return headings.filter((heading) => !columnHeadings(run).includes(heading))
 }
 
-function findObstacles({ run, status, isCommitted, env }: Attempt, published: Run | undefined): string[] {
+function findObstacles({ run, status, isCommitted, env }: Attempt, published: Run | undefined, roundsMin: number): string[] {
   if (status !== 0 && status !== missedStatus) return ['the benchmark did not finish']
   const obstacles = overrides.filter((variable) => env[variable]).map((variable) => `${variable} is set`)
   if (!isCommitted) obstacles.push('the code differs from the commit (see "git status")')
@@ -61,7 +61,7 @@ export function publish(root: string, name: string, attempt: Attempt): string[] 
   const before = readRuns(root)
   const isShown = pages.some((page) => readFileSync(join(root, page), 'utf8').includes(`<!-- figures: ${name} -->`))
   if (!isShown) return ['no page has a table for this benchmark']
-  const obstacles = findObstacles(attempt, before[name])
+  const obstacles = findObstacles(attempt, before[name], defaultRounds(name))
   if (obstacles.length > 0) return obstacles
   const runs = { ...before, [name]: attempt.run }
   // Rendering throws if a page needs a figure that the run lacks, so it precedes all writes.

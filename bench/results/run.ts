@@ -5,7 +5,7 @@ import { arch, availableParallelism, cpus, totalmem, type } from 'node:os'
 import { buildIdOf } from '../../scripts/build-id.mjs'
 import { clock, secondsSince } from '../processes.js'
 import { prepareRelease, type Release } from '../release.js'
-import { releaseComparisons, selectBenchmarks } from '../selection.js'
+import { defaultRounds, releaseComparisons, selectBenchmarks } from '../selection.js'
 import { type Measurements, resultsFile, type Run } from './format.js'
 import { pages } from './pages.js'
 import { platformObstacle, publish } from './publish.js'
@@ -36,8 +36,9 @@ function describeMachine(): Run['machine'] {
 function runBenchmark(name: string, program: string, commit: string | undefined, release: Release | undefined): Outcome {
   const output = program.replace(/\.cjs$/, '.json')
   rmSync(output, { force: true })
+  const ROUNDS = process.env['ROUNDS'] || String(defaultRounds(name))
   // Without QUORATE_DISTRIBUTION, the QUORATE_KUBERNETES_DIR that is meant for `lab` would make every side run upstream's binaries.
-  const env = { ...process.env, BENCH_OUTPUT: output, BENCH_RELEASE: release?.entry, QUORATE_DISTRIBUTION: 'quorate' }
+  const env = { ...process.env, ROUNDS, BENCH_OUTPUT: output, BENCH_RELEASE: release?.entry, QUORATE_DISTRIBUTION: 'quorate' }
   const startedAtMs = clock.monotonic()
   const { status } = spawnSync(process.execPath, ['--expose-gc', program], { env, stdio: 'inherit' })
   const outcome = { name, status, seconds: secondsSince(startedAtMs) }

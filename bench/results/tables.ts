@@ -1,6 +1,6 @@
 /** Formats recorded figures as Markdown. */
 import { median } from '../processes.js'
-import { advantage } from '../report.js'
+import { advantage, changeSince, formatChange } from '../report.js'
 import type { Figure, Measurements, Rounds, Run, Runs } from './format.js'
 import type { Peer } from './peers.js'
 
@@ -40,6 +40,11 @@ function formatTarget(figure: Figure, target: number | undefined): string {
   return `${target} (${ratio >= target ? 'met' : 'missed'})`
 }
 
+function formatChangeOf({ unit, columns: { Quorate, Release } }: Figure): string {
+  const change = Quorate && Release && changeSince(Release, Quorate, unit)
+  return change ? formatChange(change) : ''
+}
+
 export function columnHeadings({ figures }: Measurements): string[] {
   return [...new Set(Object.values(figures).flatMap(({ columns }) => Object.keys(columns)))]
 }
@@ -61,6 +66,7 @@ export function figureTable(run: Run, peer: Peer): string {
       ? ['Result', ({ columns: { Quorate, Upstream } }) => (Quorate && Upstream ? standing(Quorate, Upstream) : '')]
       : ['Ratio', (figure) => ratioOf(figure, 'Quorate')?.toFixed(1) ?? ''],
     ["Release's ratio", (figure) => ratioOf(figure, 'Release')?.toFixed(1) ?? ''],
+    ['Change in cost since the release', formatChangeOf],
     ['Required ratio', (figure, name) => formatTarget(figure, peer.targets?.get(name))],
     ['Requirement', ({ limit, unit }) => (limit ? withUnit(label(limit), unit) : '')],
   ]
@@ -69,25 +75,14 @@ export function figureTable(run: Run, peer: Peer): string {
   return markdownTable(['Measurement', ...shown.map(([heading]) => heading)], rows)
 }
 
-function describeSource({ commit, build, release, settings }: Run): string {
-  let text = `Measured at \`${commit}\``
-  if (build) text += ` (build \`${build}\`)`
-  if (release) text += ` against the release \`${release}\``
-  if (settings['ROUNDS']) text += `, ${settings['ROUNDS']} rounds`
-  return text
-}
-
-/** Returns a list of the machines, with the commits and the benchmarks that ran on each. */
+/** Returns a list of the machines, with the benchmarks that ran on each. */
 export function sourceList(runs: Runs): string {
-  const machines: Record<string, Record<string, string[]>> = {}
-  for (const [name, run] of Object.entries(runs)) {
-    const { machine, node } = run
+  const machines: Record<string, string[]> = {}
+  for (const [name, { machine, node }] of Object.entries(runs)) {
     const host = `${machine.cores} cores of \`${machine.cpu}\`, ${machine.memoryGiB} GiB, ${machine.system}, Node.js ${node}`
-    const source = describeSource(run)
-    machines[host] ??= {}
-    machines[host][source] = [...(machines[host][source] ?? []), `\`${name}\``]
+    machines[host] = [...(machines[host] ?? []), `\`${name}\``]
   }
   return Object.entries(machines)
-    .flatMap(([host, sources]) => [`- ${host}`, ...Object.entries(sources).map(([source, names]) => `  - ${source}: ${names.join(', ')}`)])
+    .map(([host, names]) => `- ${host}: ${names.join(', ')}`)
     .join('\n')
 }

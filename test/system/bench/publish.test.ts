@@ -34,13 +34,17 @@ it.each([0, missedStatus])('replaces only the benchmark that finished with statu
   const [, readme, page] = contents(copy)
   expect(readme).toContain('| 1,200 per second | kube-apiserver: 400 per second |')
   expect(page).toContain('| 1,200 per second (1,000 to 3,000) | 800 per second | 400 per second (300 to 500) | 3.0 | 2.0 |')
-  expect(page).toContain('Node.js 24.1.0\n  - Measured at `0123abcd` against the release `4567cdef`, 3 rounds: `api-server`')
+  expect(page).toContain('Node.js 24.1.0: `api-server`')
 })
 
-it('names the build that was measured', () => {
-  publish(copy, 'api-server', { ...valid, run: { ...run, build: '89abcdef' } })
+it('publishes a start only with 20 rounds, and then shows the change since the release', () => {
+  const rounds = (seconds) => Array.from({ length: 20 }, () => seconds)
+  const figures = { 'first app Available': { unit: 's', columns: { Quorate: rounds(4.4), Release: rounds(4), Upstream: rounds(8) } } }
+  const attempt = (ROUNDS) => ({ ...valid, run: { ...run, figures, settings: { ROUNDS } } })
 
-  expect(contents(copy)[2]).toContain('Measured at `0123abcd` (build `89abcdef`) against')
+  expect(publish(copy, 'up-stacked', attempt(19))).toEqual(['ROUNDS is less than 20'])
+  expect(publish(copy, 'up-stacked', attempt(20))).toEqual([])
+  expect(contents(copy)[2]).toContain('| 1.8 | 2.0 | +10% (+10% to +10%) |')
 })
 
 it('publishes a comparison with kind that misses a target, and says which', () => {
@@ -88,7 +92,7 @@ it.each<[string, Partial<Attempt>]>([
 })
 
 it('changes nothing if the run lacks a figure of the README', () => {
-  expect(() => publish(copy, 'up', valid)).toThrow('The README needs "first app Available"')
+  expect(() => publish(copy, 'idle', valid)).toThrow('The README needs "idle memory"')
   expect(contents(copy)).toEqual(contents(root))
 })
 

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { changeOf } from '../../../bench/change.js'
 import { report } from '../../../bench/report.js'
 
 const rows = { rate: ['creates', '/s'], time: ['start', 's'] } as const
@@ -24,6 +25,27 @@ it.each([
 ] as const)('counts only a loss beyond the spread of both sides: %s with the %s %j', (name, key, values, isLoss) => {
   const rounds = (each: readonly number[]) => each.map((value) => ({ rate: 100, time: 100, [key]: value }))
   expect(report(rows, { Quorate: rounds(values), release: rounds([100, 120, 80]), upstream: [] }).losses).toEqual(isLoss ? [name] : [])
+})
+
+// The tables of the sign test have these ranks for a confidence of 95%.
+it.each([
+  [5, undefined],
+  [6, { low: 1, high: 6 }],
+  [10, { low: 2, high: 9 }],
+  [20, { low: 6, high: 15 }],
+])('bounds the change in %i pairs by the ranks %o', (length, bounds) => {
+  expect(changeOf(Array.from({ length }, (_, at) => length - at))).toEqual(bounds && { ...bounds, median: expect.any(Number) })
+})
+
+it.each([
+  { factor: 1.1, fasterRounds: 5, losses: ['start'] },
+  { factor: 1.1, fasterRounds: 6, losses: [] },
+  { factor: 1.04, fasterRounds: 0, losses: [] },
+])('finds $losses in 20 rounds that take $factor times as long, except $fasterRounds', ({ factor, fasterRounds, losses }) => {
+  // The host becomes three times slower during the run.
+  const earlier = Array.from({ length: 20 }, (_, at) => ({ rate: 100, time: 10 + at }))
+  const Quorate = earlier.map(({ rate, time }, at) => ({ rate, time: time * (at < fasterRounds ? 0.9 : factor) }))
+  expect(report(rows, { Quorate, release: earlier, upstream: [] }).losses).toEqual(losses)
 })
 
 it("prints the release's ratio to upstream", () => {
