@@ -29,10 +29,10 @@ function suiteRow(suite: Suite): string {
 function resultRow(stage: Stage): string {
   const title = stage.name === stage.suite ? spans([stage.name]) : `${spans([stage.name])}, a part of ${spans([stage.suite])}`
   const cells = [title, stages.includes(stage) ? 'Every release' : 'In rotation', duration(stage)]
-  if (!results[stage.name]) return row([...cells, '', '', 'Not run'])
-  const { build, finishedAt, passed, skipped } = results[stage.name]
+  if (!results[stage.name]) return row([...cells, '', 'Not run'])
+  const { finishedAt, passed, skipped } = results[stage.name]
   const outcome = (passed ? 'Passed' : 'Failed') + (skipped > 0 ? `, ${skipped} skipped` : '')
-  return row([...cells, spans([build]), finishedAt.slice(0, 10), outcome])
+  return row([...cells, finishedAt.slice(0, 10), outcome])
 }
 
 /** The suites that have no result share a row, because the table of suites already has their estimates. */
@@ -40,7 +40,7 @@ function rotationRows(): string[] {
   const rotating = rotation(results)
   const rows = rotating.filter(({ name }) => results[name]).map(resultRow)
   const notRun = rotating.filter(({ name }) => !results[name]).map(({ name }) => name)
-  if (notRun.length > 0) rows.push(row([spans(notRun), 'In rotation', '', '', '', 'Not run']))
+  if (notRun.length > 0) rows.push(row([spans(notRun), 'In rotation', '', '', 'Not run']))
   return rows
 }
 
@@ -48,7 +48,7 @@ test('the tables in docs/internals/test-suites.md are up to date', async () => {
   const text = readFileSync(page, 'utf8')
   const tables = [
     ['| Suite | Tests | Needs | Minutes | Options |', '|---|---|---|--:|---|', ...suites.map(suiteRow)],
-    ['| Stage | Runs | Minutes | Build | Date | Result |', '|---|---|--:|---|---|---|', ...stages.map(resultRow), ...rotationRows()],
+    ['| Stage | Runs | Minutes | Date | Result |', '|---|---|--:|---|---|', ...stages.map(resultRow), ...rotationRows()],
   ]
 
   expect(text.match(generated)).toHaveLength(tables.length)
