@@ -23,6 +23,17 @@ describeLaptop('podman', 'a lab in Podman', (laptop) => {
     expect(output).not.toContain('Warning')
   })
 
+  it('is saved, and starts as a copy with the files of its nodes', async () => {
+    const file = 'saved.tar.gz'
+    await laptop.user.quorate('ssh', 'worker-1', '--', 'sh', '-c', 'echo prepared > /etc/prepared')
+    await laptop.user.quorate('save', 'default', file)
+
+    await laptop.user.quorate('up', 'copy', `--restore=${file}`)
+
+    expect(await laptop.user.quorate('ssh', 'worker-1', '-c', 'copy', '--', 'cat', '/etc/prepared')).toBe('prepared\n')
+    await laptop.user.quorate('delete', 'copy')
+  })
+
   it('is deleted completely, even with a paused node', async () => {
     await laptop.user.quorate('pause', 'worker-1')
     await laptop.user.quorate('delete')
