@@ -12,7 +12,8 @@ const log = '==== START logs for container a of pod b/c ====\n{"\n==== END logs 
 export const target: Target = {
   run(bytes) {
     const text = attempt(QuorateError, () => withoutLogs(decodeDump(bytes, 'export'), undefined))
-    if (text === rejected) return
+    // Indented JSON is recognized only as a whole file. Elsewhere it is read as YAML, which rejects tabs and control characters.
+    if (text === rejected || /^\s*[^\S\n]\S/.test(text)) return
     const documents = attempt(QuorateError, () => parseDocuments(text, 'export'))
     if (documents !== rejected) assert.deepEqual(parseDocuments(`{}\n#\n${text}`, 'export'), [{}, ...documents])
   },
