@@ -20,7 +20,8 @@ test.skipIf(!canMount).each([
     const [DISK, COPY] = [newDir(), newDir()]
     const url = `http://127.0.0.1:${(await freePorts(1))[0]}`
     const store = [process.execPath, command, 'etcd', `--data-dir=${DISK}`, `--listen-client-urls=${url}`]
-    const script = `${limit}; timeout 50 "$@"; echo "exit $?"; cp "$DISK"/* "$COPY"`
+    // The subshell keeps the size limit from cp, which it would kill at the end of a file that has reached the limit.
+    const script = `(${limit}; timeout 50 "$@"); echo "exit $?"; cp "$DISK"/* "$COPY"`
     const exited = run('unshare', ['-rm', 'bash', '-c', script, 'bash', ...store], { env: { DISK, COPY }, timeoutMs: 60_000 })
     await vi.waitFor(() => fetch(`${url}/health`), { timeout: 30_000 })
 
