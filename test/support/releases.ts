@@ -13,7 +13,7 @@ export const firstRelease = releases[0]
 export const previousRelease = releases.at(-1) ?? firstRelease
 
 /** The releases whose labs provision volumes, and those that can create a lab in a container engine. */
-export const labReleases = releases.slice(releases.indexOf('40b15ef0'))
+export const labReleases = releases.slice(releases.indexOf('51c7b565'))
 export const engineLabReleases = releases.slice(releases.indexOf('3d5f0e0c'))
 
 /** The version that the API servers and kubelets of the first release report. */

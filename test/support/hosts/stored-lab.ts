@@ -16,12 +16,7 @@ export async function expectStoredLabWhole(
   driverFlags: readonly string[],
   disturb?: () => Promise<void>,
 ): Promise<void> {
-  const shell = (pod: string, script: string): Promise<string> =>
-    vi.waitFor(() => lab.kubectl('exec', pod, '--', 'sh', '-ec', script), soon)
-  const earlier = join(await buildRelease(release, lab.home), 'bin/quorate.js')
-  const flags = [...driverFlags, '--control-planes=1', '--workers=0', '--api-port=0']
-  const env = { QUORATE_HOME: lab.home, KUBECONFIG: lab.kubeconfig, HOME: lab.home }
-  await must(process.execPath, [earlier, 'up', lab.name, ...flags], { env, timeoutMs: 600_000 })
+  await upWithRelease(lab, release, driverFlags)
 
   await create(lab, [
     // Releases before 0.3.0 put the volumes of this class in /tmp, and give them no node affinity.
@@ -35,7 +30,7 @@ export async function expectStoredLabWhole(
     },
     ...podWithVolumes('old', 0),
   ])
-  await shell('old', 'for each in standard own; do echo $each > /$each/note; chown 999 /$each/note; chmod 600 /$each/note; done')
+  await shell(lab, 'old', 'for each in standard own; do echo $each > /$each/note; chown 999 /$each/note; chmod 600 /$each/note; done')
   const before = await storedObjects(lab)
 
   await lab.quorate('down', lab.name)
@@ -44,13 +39,46 @@ export async function expectStoredLabWhole(
 
   expect(await storedObjects(lab)).toEqual(before)
   await create(lab, podWithVolumes('new', 999))
-  expect(await shell('old', 'cat /standard/note /own/note; stat -c %u:%a /standard/note /own/note')).toBe(
+  expect(await shell(lab, 'old', 'cat /standard/note /own/note; stat -c %u:%a /standard/note /own/note')).toBe(
     'standard\nown\n999:600\n999:600\n',
   )
-  expect(await shell('new', 'touch /standard/note /own/note; timeout 5 wget -qO- http://old')).toBe('old\n')
-  for (const pod of ['old', 'new']) expect(await shell(pod, 'stat -f -c %T /standard /own')).not.toContain('tmpfs')
+  expect(await shell(lab, 'new', 'touch /standard/note /own/note; timeout 5 wget -qO- http://old')).toBe('old\n')
+  for (const pod of ['old', 'new']) expect(await shell(lab, pod, 'stat -f -c %T /standard /own')).not.toContain('tmpfs')
   const nodesOfVolumes = (): Promise<string> => lab.kubectl('get', 'pv', '-o', 'jsonpath={..nodeAffinity..values[0]}')
   await vi.waitFor(async () => expect(await nodesOfVolumes()).toBe('cp-1 cp-1 cp-1 cp-1'), soon)
+}
+
+/** The labs of release 0.2.0 have no StorageClass, so their users keep data in hostPath volumes. */
+export async function expectHostPathLabWhole(lab: TestCluster, release: string, driverFlags: readonly string[]): Promise<void> {
+  await upWithRelease(lab, release, driverFlags)
+  const spec = {
+    tolerations: [{ operator: 'Exists' }],
+    containers: [{ name: 'old', image: demoImage, volumeMounts: [{ name: 'data', mountPath: '/data' }] }],
+    volumes: [{ name: 'data', hostPath: { path: '/var/lib/data', type: 'DirectoryOrCreate' } }],
+  }
+  await create(lab, [
+    { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'word' }, stringData: { word: 'kept' } },
+    { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'old' }, spec },
+  ])
+  await shell(lab, 'old', 'echo kept > /data/note; chown 999 /data/note; chmod 600 /data/note')
+  const before = await storedObjects(lab)
+
+  await lab.quorate('down', lab.name)
+  await lab.quorate('up', lab.name)
+
+  expect(await storedObjects(lab)).toEqual(before)
+  expect(await shell(lab, 'old', 'cat /data/note; stat -c %u:%a /data/note')).toBe('kept\n999:600\n')
+}
+
+async function upWithRelease(lab: TestCluster, release: string, driverFlags: readonly string[]): Promise<void> {
+  const earlier = join(await buildRelease(release, lab.home), 'bin/quorate.js')
+  const flags = [...driverFlags, '--control-planes=1', '--workers=0', '--api-port=0']
+  const env = { QUORATE_HOME: lab.home, KUBECONFIG: lab.kubeconfig, HOME: lab.home }
+  await must(process.execPath, [earlier, 'up', lab.name, ...flags], { env, timeoutMs: 600_000 })
+}
+
+function shell(lab: TestCluster, pod: string, script: string): Promise<string> {
+  return vi.waitFor(() => lab.kubectl('exec', pod, '--', 'sh', '-ec', script), soon)
 }
 
 function create(lab: TestCluster, items: readonly object[]): Promise<string> {
