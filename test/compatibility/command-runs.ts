@@ -91,7 +91,7 @@ export function runsWithEmbeddedStore(root: string): Promise<string[]> {
     for (const line of ['drill start cart', 'drill end', 'kill worker-1']) await record(`${line} -o json`)
 
     await record('down')
-    for (const line of ['status', 'doctor']) await record(`${line} -o json`, 'down')
+    for (const line of ['status', 'doctor', 'save default saved.tar.gz']) await record(`${line} -o json`, 'down')
   })
 }
 
@@ -100,6 +100,9 @@ export function runsWithEtcd(root: string): Promise<string[]> {
     await record('up --control-planes 1 --workers 0 --etcd stacked')
     for (const line of ['status', 'health', 'members', 'snapshot save etcd.db']) await record(`etcd ${line} -c default -o json`)
     await record('etcd snapshot status etcd.db -o json')
+
+    for (const line of ['delete default', 'up --control-planes 3 --workers 0 --etcd stacked', 'kill cp-2', 'kill cp-3']) await record(line)
+    for (const flags of ['--dry-run -o json', '-o json']) await record(`etcd recover -c default ${flags}`, 'no quorum')
   })
 }
 
