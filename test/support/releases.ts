@@ -7,7 +7,7 @@ import { must } from './programs.js'
 const root = join(import.meta.dirname, '../..')
 
 /** The commits of all releases, oldest first. */
-export const releases = ['7360ecb', '9dcc0103', '40b15ef0', '51c7b565', '3d5f0e0c', 'ff0735b7'] as const
+export const releases = ['7360ecb', '9dcc0103', '40b15ef0', '51c7b565', '3d5f0e0c', 'ff0735b7', '655013a1'] as const
 
 export const firstRelease = releases[0]
 export const previousRelease = releases.at(-1) ?? firstRelease
