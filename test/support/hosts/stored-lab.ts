@@ -48,7 +48,7 @@ export async function expectStoredLabWhole(
   await vi.waitFor(async () => expect(await nodesOfVolumes()).toBe('cp-1 cp-1 cp-1 cp-1'), soon)
 }
 
-/** The labs of release 0.2.0 have no StorageClass, so their users keep data in hostPath volumes. */
+/** The labs of 40b15ef0 have no StorageClass, so their users keep data in hostPath volumes. */
 export async function expectHostPathLabWhole(lab: TestCluster, release: string, driverFlags: readonly string[]): Promise<void> {
   await upWithRelease(lab, release, driverFlags)
   const spec = {
