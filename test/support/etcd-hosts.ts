@@ -14,7 +14,7 @@ import { freePort, freePorts } from '../../src/base/testdata/free-ports.js'
 import { createCa, createLeaf } from '../../src/pki/certificates.js'
 import { recordRecovery } from '../../src/storage/etcd/fence/record-recovery.js'
 import { MemberClient } from '../../src/storage/etcd/member-client.js'
-import { restoreTool } from '../../src/storage/etcd/snapshot/restore-tool.js'
+import { findEtcdPrograms } from '../../src/adm/etcd/programs/programs.js'
 import { command } from './cluster.js'
 import { must } from './programs.js'
 
@@ -118,7 +118,7 @@ export async function etcdHosts() {
     async restore(host: number): Promise<void> {
       await kill(members[host])
       rmSync(`${dir}/m${host}`, { recursive: true })
-      const program = restoreTool()
+      const program = findEtcdPrograms().restoreTool
       await must(program, ['snapshot', 'restore', snapshot, ...identity(host, [host]), `--initial-cluster-token=t${children.length}`])
       start(host)
       await query(host, (client) => client.prove())

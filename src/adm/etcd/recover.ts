@@ -5,7 +5,6 @@
 import { join } from 'node:path'
 import { QuorateError } from '../../base/errors.js'
 import { rejoinCommand, type Replacement } from '../../storage/etcd/fence/records.js'
-import { restoreTool } from '../../storage/etcd/snapshot/restore-tool.js'
 import { storedClientUrls } from '../../storage/etcd/snapshot/snapshot-file.js'
 import { type MemberMachine, memberSettings, withTag } from './member-machine.js'
 import { commitData, stageData, startWithNewData, unfinishedNote, withStaging } from './replace-data.js'
@@ -49,8 +48,6 @@ async function replaceWithNewest(machine: MemberMachine, { dryRun }: RecoverOpti
   print('Checking that no etcd member has quorum')
   const contacts = await checkQuorumLost(machine, urls)
   for (const { error } of contacts.unreached) print(`No response from ${error}`)
-  // A dry run must report a missing tool too.
-  restoreTool()
   const { clientUrl } = memberSettings(machine.member)
   const toRejoin = [...contacts.reached, ...contacts.unreached]
     .map(({ url }) => url)
@@ -62,8 +59,8 @@ async function replaceWithNewest(machine: MemberMachine, { dryRun }: RecoverOpti
     const { member, revision, replacement } = await saveNewest(file, survivors, contacts, print)
     if (replacement) throw alreadyRecovered(replacement)
     const recovery: Recovery = { member, revision, toRejoin, resumed: false }
-    if (dryRun) return recovery
     await stageData(machine, file, revision)
+    if (dryRun) return recovery
     // Those steps take time, in which a failed host can return.
     await checkQuorumLost(machine, urls)
     await commitData(machine, JSON.stringify(recovery))

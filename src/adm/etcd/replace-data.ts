@@ -2,19 +2,15 @@
  * The steps that `snapshot restore` and `recover` share on a host. The data of a new one-member cluster is built next to the member's
  * data, and then swapped in. A note inside the new data lets the next run continue after an interruption.
  */
-import { randomBytes } from 'node:crypto'
-import { once } from 'node:events'
 import { join } from 'node:path'
-import { text } from 'node:stream/consumers'
 import { messageOf, QuorateError } from '../../base/errors.js'
-import { spawnBound } from '../../base/node/bound-child.js'
 import { renameSync } from '../../base/node/busy-files.js'
 import { makeDirectory, remove, syncDirectory } from '../../base/node/files.js'
 import { recordRecovery } from '../../storage/etcd/fence/record-recovery.js'
-import { copyWithRevision } from '../../storage/etcd/snapshot/raise-revision.js'
-import { lastLine, restoreTool } from '../../storage/etcd/snapshot/restore-tool.js'
 import { restoredRevision } from '../../storage/etcd/snapshot/restored-revision.js'
 import { type MemberMachine, memberSettings, setDataAside, setMemberFlags, startMember, stopMember } from './member-machine.js'
+import { findMemberPrograms } from './programs/programs.js'
+import { unpackSnapshot } from './programs/unpack.js'
 import { hasMemberData } from './survivor-snapshot.js'
 
 const stagingDir = 'quorate-restoring'
@@ -50,27 +46,17 @@ export async function withStaging<T>(machine: MemberMachine, use: (dir: string) 
 
 /** Builds the new data from a verified snapshot. It starts above `lastRevision` and has no history, so every watcher lists again. */
 export async function stageData(machine: MemberMachine, snapshot: string, lastRevision: number): Promise<void> {
-  const { member, files, clock } = machine
-  const program = restoreTool()
+  const { member, files, clock, print } = machine
   const { name, peerUrl } = memberSettings(member)
-  const file = files.locate(inDataDir(machine, stagingDir, 'raised.db'))
-  copyWithRevision(snapshot, file, restoredRevision(lastRevision, clock.now()))
-  const flags = [
-    `--name=${name}`,
-    `--initial-cluster=${name}=${peerUrl}`,
-    `--initial-advertise-peer-urls=${peerUrl}`,
-    // A unique token gives a new cluster ID, so the members of the old cluster are rejected.
-    `--initial-cluster-token=restored-${randomBytes(8).toString('hex')}`,
-    `--data-dir=${files.locate(inDataDir(machine, stagedDataDir))}`,
-    '--skip-hash-check=true',
-  ]
-  // If it outlived a killed command, it would write into the next run's directory.
-  const child = spawnBound(program, ['snapshot', 'restore', file, ...flags], { env: { ...process.env, ETCDCTL_API: '3' } })
-  child.stdout.resume()
-  const [stderr, [code, signal]] = await Promise.all([text(child.stderr), once(child, 'exit')])
-  if (code === 0) return
-  const reason = lastLine({ stderr, message: `it exited with ${code ?? signal}` })
-  throw new QuorateError('RestoreFailed', `"${program} snapshot restore" failed, and the etcd data was not changed: ${reason}`)
+  await unpackSnapshot({
+    programs: findMemberPrograms(files),
+    snapshot,
+    revision: restoredRevision(lastRevision, clock.now()),
+    members: [{ name, peerUrl, dataDir: files.locate(inDataDir(machine, stagedDataDir)) }],
+    workDir: files.locate(inDataDir(machine, stagingDir)),
+    clock,
+    warn: (message) => print(`WARNING: ${message}`),
+  })
 }
 
 /** Stops the member, and replaces its data with the staged data. */

@@ -9,7 +9,7 @@ import { storedReplacement } from '../../storage/etcd/fence/succession.js'
 import type { MemberClient, MemberStatus } from '../../storage/etcd/member-client.js'
 import type { SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
 import { type SavedSnapshot, saveSnapshot, writeSnapshotFile } from './operations.js'
-import { withReplay } from './replay.js'
+import { withReplay } from './programs/replay.js'
 import { memberClient, type SurveyOptions } from './survey.js'
 import { assertTrusted, type Contacts, contactMembers, knownUrls, replacementFor, type Survivors } from './survivors.js'
 

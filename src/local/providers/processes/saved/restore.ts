@@ -9,7 +9,7 @@ import { restoreDirectory, verifySnapshot } from '../../../../storage/embedded/r
 import { assertSnapshotOf, readSnapshot } from '../../../../storage/etcd/snapshot/snapshot-file.js'
 import { fieldValues, replaceField } from '../../../api/kubeconfig-fields.js'
 import { settingsField } from '../../../config/layout/settings.js'
-import type { UpOptions } from '../../../config/options.js'
+import type { Progress, UpOptions } from '../../../config/options.js'
 import { type LocalContext, processesOf } from '../../../context.js'
 import { apiUrl, writeState } from '../../../home/cluster-state.js'
 import { clusterPaths } from '../../../home/paths.js'
@@ -42,7 +42,7 @@ export async function restoreFiles(context: LocalContext, source: SavedSource, o
   )
   await writeCredentials(context, cluster, saved)
   for (const node of saved.nodes) if (node.role === 'control-plane') writeNode(cluster, saved, node)
-  await restoreStore(context, cluster, snapshot)
+  await restoreStore(context, cluster, snapshot, options.progress)
   remove(snapshot)
   writeState(paths, cluster.state)
   options.progress.done(`Restored the cluster of ${source.manifest.savedAt}`)
@@ -112,12 +112,12 @@ function withPorts(text: string, saved: SavedSimulation, state: ClusterState): s
 }
 
 /** The file's own checksum covers the snapshot, which has none if the store was stopped. */
-async function restoreStore(context: LocalContext, cluster: ProcessCluster, file: string): Promise<void> {
+async function restoreStore(context: LocalContext, cluster: ProcessCluster, file: string, progress: Progress): Promise<void> {
   const { state, paths } = cluster
   const info = readSnapshot(file, { checkDigest: false })
   assertSnapshotOf(state.store === 'embedded' ? 'embedded' : 'etcd', info, file)
   if (state.store === 'embedded') {
     makeDirectory(paths.store)
     await restoreDirectory(paths.store, verifySnapshot(file, { checkDigest: false }), context.clock.now())
-  } else await restoreMembers(context, cluster, { file, lastRevision: info.revision })
+  } else await restoreMembers(context, cluster, { file, lastRevision: info.revision }, { progress })
 }

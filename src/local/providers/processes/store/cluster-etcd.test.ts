@@ -1,13 +1,13 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { restoreTool } from '../../../../storage/etcd/snapshot/restore-tool.js'
+import { findEtcdPrograms } from '../../../../adm/etcd/programs/programs.js'
 import { writeState } from '../../../home/cluster-state.js'
 import { etcdMirror, fakeEtcd, release } from '../../../upstream/testdata/etcd-mirror.js'
 import { createCluster } from '../create.js'
 import { processSpec } from '../process-specs.js'
 import { readState } from '../state.js'
-import { etcdDirectory, provideEtcd } from './cluster-etcd.js'
+import { ownEtcd, provideEtcd } from './cluster-etcd.js'
 import { checkEtcd } from './etcd-check.js'
 
 afterEach(() => vi.unstubAllEnvs())
@@ -77,7 +77,7 @@ describe.each([
     install('3.4.23')
     expect(() => checkEtcd(context, cluster, [member])).not.toThrow()
     expect(processSpec(context, cluster, member).env).toMatchObject({ QUORATE_ETCD: join(cache, 'etcd') })
-    expect(restoreTool(etcdDirectory(context, readState(cluster.paths)))).toBe(join(cache, 'etcdutl'))
+    expect(findEtcdPrograms(ownEtcd(context, readState(cluster.paths))).restoreTool).toBe(join(cache, 'etcdutl'))
     rmSync(cache, { recursive: true })
     expect(() => checkEtcd(context, cluster, [member])).toThrow(advising('quorate up dev'))
     writeState(cluster.paths, { ...cluster.state, etcdRelease: '../..' })

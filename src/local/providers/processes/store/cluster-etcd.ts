@@ -12,7 +12,6 @@ import { etcdCacheDirectory, obtainEtcd } from '../../../upstream/etcd.js'
 import type { ObtainOptions } from '../../../upstream/obtain.js'
 import { etcdVersionFor } from '../../../upstream/sources.js'
 import { executableName } from '../../../upstream/target.js'
-import { binariesOf } from '../upstream.js'
 import { installedEtcd } from './installed-etcd.js'
 
 /** The parts of a cluster's state that select its etcd. */
@@ -44,11 +43,6 @@ export async function provideEtcd(context: LocalContext, options: ObtainOptions)
     })
   }
   return release
-}
-
-/** Returns the directory of a cluster's etcd, etcdutl and etcdctl, or undefined if it uses the installed ones. */
-export function etcdDirectory(context: LocalContext, { etcdRelease, settings }: EtcdChoice): string | undefined {
-  return etcdRelease ? etcdCacheDirectory(context.home, etcdRelease) : binariesOf(context, settings)
 }
 
 /** Returns the path of a cluster's etcd, or undefined if it uses the installed one. */

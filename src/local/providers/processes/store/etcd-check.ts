@@ -4,18 +4,23 @@ import { QuorateError } from '../../../../base/errors.js'
 import type { EtcdVersion } from '../../../../manifests/etcd.js'
 import { BoltFile } from '../../../../storage/etcd/snapshot/bolt-file.js'
 import type { LocalContext } from '../../../context.js'
+import { etcdCacheDirectory } from '../../../upstream/etcd.js'
 import type { ProcessCluster } from '../process-cluster.js'
-import { etcdDirectory, etcdToRun } from './cluster-etcd.js'
+import { etcdToRun } from './cluster-etcd.js'
 
 /** Throws QuorateError EtcdMissing or EtcdUnusable if one of these stopped processes runs a member, and no suitable etcd is available. */
 export function checkEtcd(context: LocalContext, cluster: ProcessCluster, processes: readonly string[]): void {
-  const { state } = cluster
   const directories = processes.flatMap((name) => dataDirectoryOf(cluster, name) ?? [])
+  checkEtcdOpens(context, cluster, directories)
+}
+
+/** Like `checkEtcd`, for data directories that the members are about to get. */
+export function checkEtcdOpens(context: LocalContext, { state }: ProcessCluster, directories: readonly string[]): void {
   if (directories.length === 0 || !state.etcdVersion || state.settings?.upstream) return
   // A newer etcd may have upgraded the data since the cluster was created.
   const minor = Math.max(state.etcdVersion.minor, ...directories.map(storedMinor))
   const remedy = state.etcdRelease
-    ? `Remove ${etcdDirectory(context, state)} if it exists, and run \`quorate up ${state.name}\` to download etcd again. The data is unchanged.`
+    ? `Remove ${etcdCacheDirectory(context.home, state.etcdRelease)} if it exists, and run \`quorate up ${state.name}\` to download etcd again. The data is unchanged.`
     : `Put etcd 3.${minor} first on your PATH, and try again. It is at https://github.com/etcd-io/etcd/releases. The data is unchanged.`
   let found: EtcdVersion
   try {

@@ -49,11 +49,10 @@ export function recoverStore(
       const file = join(dir, 'survivor.db')
       progress.working('Reading the data of the survivors')
       const { member, revision } = await saveNewest(file, survivors, contacts, (line) => progress.done(line))
-      if (!dryRun) {
-        progress.working(`Stopping the cluster and giving every member the data of ${member}`)
-        const { replaced } = await restoreMembers(context, cluster, { file, lastRevision: revision }, checkQuorumLost)
-        for (const path of [...replacedEarlier, ...replaced]) progress.done(`The replaced data is in ${path}`)
-      }
+      progress.working(dryRun ? `Trying the data of ${member}` : `Stopping the cluster and giving every member the data of ${member}`)
+      const steps = { progress, dryRun, confirm: checkQuorumLost }
+      const { replaced } = await restoreMembers(context, cluster, { file, lastRevision: revision }, steps)
+      for (const path of [...replacedEarlier, ...replaced]) progress.done(`The replaced data is in ${path}`)
       return { member, revision, toRejoin: [], resumed: replacedEarlier.length > 0 }
     } finally {
       remove(dir)

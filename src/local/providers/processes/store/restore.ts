@@ -1,20 +1,19 @@
 /** Replaces the data of a `quorate up` cluster by a snapshot. */
-import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { findEtcdPrograms } from '../../../../adm/etcd/programs/programs.js'
+import { unpackSnapshot } from '../../../../adm/etcd/programs/unpack.js'
 import { renameSync } from '../../../../base/node/busy-files.js'
-import { runProgram } from '../../../../base/node/run-program.js'
-import { QuorateError } from '../../../../base/errors.js'
 import { makeDirectory, remove, syncDirectory } from '../../../../base/node/files.js'
 import { restoreDirectory, verifySnapshot } from '../../../../storage/embedded/restore.js'
-import { copyWithRevision } from '../../../../storage/etcd/snapshot/raise-revision.js'
-import { lastLine, restoreTool } from '../../../../storage/etcd/snapshot/restore-tool.js'
 import { restoredRevision } from '../../../../storage/etcd/snapshot/restored-revision.js'
+import type { Progress } from '../../../config/options.js'
 import { type LocalContext, withClusterLock } from '../../../context.js'
 import { entriesOf } from '../../../home/entries.js'
 import { stopCluster } from '../down.js'
 import { type ProcessCluster, openProcessCluster } from '../process-cluster.js'
-import { etcdDirectory } from './cluster-etcd.js'
+import { ownEtcd } from './cluster-etcd.js'
+import { checkEtcdOpens } from './etcd-check.js'
 
 export interface SnapshotToRestore {
   /** A verified snapshot of the cluster's kind of store. */
@@ -36,12 +35,12 @@ export const stagingPrefix = '.restore-staged-'
 const committedPrefix = '.restore-committed-'
 
 /** Stops the cluster and restores its store. The cluster stays stopped. */
-export function restoreStore(context: LocalContext, name: string, snapshot: SnapshotToRestore): Promise<RestoreReport> {
+export function restoreStore(context: LocalContext, name: string, snapshot: SnapshotToRestore, progress: Progress): Promise<RestoreReport> {
   return withClusterLock(context, name, async () => {
     const cluster = openProcessCluster(context, name)
     if (cluster.state.store !== 'embedded') {
       const replacedEarlier = finishRestore(cluster)
-      const { revision, replaced } = await restoreMembers(context, cluster, snapshot)
+      const { revision, replaced } = await restoreMembers(context, cluster, snapshot, { progress })
       return { revision, replaced: [...replacedEarlier, ...replaced] }
     }
     await stopCluster(cluster)
@@ -88,38 +87,38 @@ export function membersOf({ state, paths }: ProcessCluster): Member[] {
       }))
 }
 
-/** Builds the new data of every member, and calls `confirm`, before it stops anything. Call `finishRestore` first. */
+export interface RestoreMembersOptions {
+  readonly progress: Progress
+  /** Builds and tries the new data, but changes nothing. */
+  readonly dryRun?: boolean
+  /** Runs last before the cluster stops. It throws to cancel the restore. */
+  readonly confirm?: () => Promise<unknown>
+}
+
+/** Builds and tries the new data of every member before it stops anything. Call `finishRestore` first. */
 export async function restoreMembers(
   context: LocalContext,
   cluster: ProcessCluster,
   snapshot: Omit<SnapshotToRestore, 'checkDigest'>,
-  confirm?: () => Promise<unknown>,
+  { progress, dryRun, confirm }: RestoreMembersOptions,
 ): Promise<RestoreReport> {
-  const program = restoreTool(etcdDirectory(context, cluster.state))
-  const members = membersOf(cluster)
-  const nowMs = context.clock.now()
+  const { clock } = context
+  const programs = findEtcdPrograms(ownEtcd(context, cluster.state))
+  const nowMs = clock.now()
   const revision = restoredRevision(snapshot.lastRevision, nowMs)
   const staging = join(cluster.paths.dir, `${stagingPrefix}${process.pid}`)
-  const common = [
-    `--initial-cluster=${members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',')}`,
-    // A new cluster ID keeps members with the old data from joining.
-    `--initial-cluster-token=restored-${randomBytes(8).toString('hex')}`,
-    '--skip-hash-check=true',
-  ]
+  const members = membersOf(cluster).map(({ name, peerUrl }) => ({ name, peerUrl, dataDir: join(staging, name) }))
   try {
-    makeDirectory(staging)
-    const file = join(staging, 'snapshot.db')
-    copyWithRevision(snapshot.file, file, revision)
-    for (const { name, peerUrl } of members) {
-      const own = [`--name=${name}`, `--initial-advertise-peer-urls=${peerUrl}`, `--data-dir=${join(staging, name)}`]
-      const env = { ...process.env, ETCDCTL_API: '3' }
-      await runProgram(program, ['snapshot', 'restore', file, ...own, ...common], { env }).catch((error: unknown) => {
-        throw new QuorateError('RestoreFailed', `${program} snapshot restore failed: ${lastLine(error)}`, {
-          remedy: 'The cluster was not changed.',
-          cause: error,
-        })
-      })
-    }
+    const warn = (message: string): void => progress.done(`Warning: ${message}`)
+    await unpackSnapshot({ programs, snapshot: snapshot.file, revision, members, workDir: staging, clock, warn })
+    // The next start makes this check too, after it has downloaded the cluster's etcd again if that is missing.
+    if (programs.etcd !== undefined || !cluster.state.etcdRelease)
+      checkEtcdOpens(
+        context,
+        cluster,
+        members.map(({ dataDir }) => dataDir),
+      )
+    if (dryRun) return { revision, replaced: [] }
     const suffix = new Date(nowMs).toISOString().replaceAll(/[:.]/g, '-')
     await confirm?.()
     // A graceful stop would resume the paused members, which could then acknowledge writes that the new data lacks.

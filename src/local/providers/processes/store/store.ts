@@ -97,7 +97,7 @@ async function restore(
   if (isServing && !force) throw clusterAlive(cluster.state.name, info.revision)
   progress.working('Stopping the cluster and restoring its store')
   const lastRevision = Math.max(info.revision, ...answers.map(({ status }) => status?.revision ?? 0))
-  const { revision, replaced } = await restoreStore(context, cluster.state.name, { file, checkDigest, lastRevision })
+  const { revision, replaced } = await restoreStore(context, cluster.state.name, { file, checkDigest, lastRevision }, progress)
   progress.done(`Restored revision ${info.revision}; the store continues from revision ${revision}`)
   for (const path of replaced) progress.done(`The replaced data is in ${path}`)
   await up(context, restartOptions(cluster.state, readyWaitMs, progress))
