@@ -1,5 +1,5 @@
 /** The model of a cluster that `quorate up` created. Each folder in providers/ implements it, and clusters.ts opens one by name. */
-import type { SavedSnapshot } from '../adm/etcd/operations.js'
+import type { SavedSnapshot } from '../adm/etcd/save.js'
 import type { RecoverOptions, Recovery } from '../adm/etcd/recover.js'
 import type { RestoreOptions } from '../adm/etcd/restore.js'
 import type { SurveyOptions } from '../adm/etcd/survey.js'

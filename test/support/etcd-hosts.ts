@@ -12,7 +12,8 @@ import { retry } from '../../src/base/poll.js'
 import { realClock } from '../../src/base/real-clock.js'
 import { freePort, freePorts } from '../../src/base/testdata/free-ports.js'
 import { createCa, createLeaf } from '../../src/pki/certificates.js'
-import { recordRecovery } from '../../src/storage/etcd/fence/record-recovery.js'
+import { historyOf, mergeHistories, readStoredView } from '../../src/storage/etcd/fence/history.js'
+import { recoveryKey } from '../../src/storage/etcd/fence/records.js'
 import { MemberClient } from '../../src/storage/etcd/member-client.js'
 import { findEtcdPrograms } from '../../src/adm/etcd/programs/programs.js'
 import { command } from './cluster.js'
@@ -123,8 +124,13 @@ export async function etcdHosts() {
       start(host)
       await query(host, (client) => client.prove())
     },
-    record: (host: number, nowMs = clock.now()) =>
-      recordRecovery({ url: url(host), tls, clock: { ...clock, now: () => nowMs }, databases: [join(dir, 'lost.db'), snapshot] }),
+    /** Stores the record of a restore that knew the snapshot and the clusters on the hosts in `seen`. */
+    async record(host: number, { timeMs = clock.now(), seen = [] } = {}): Promise<void> {
+      const viewAt = (index: number) => query(index, (client) => client.view())
+      const history = mergeHistories([readStoredView(snapshot), ...(await Promise.all(seen.map(viewAt)))].map(historyOf))
+      const { clusterId } = await viewAt(host)
+      await query(host, (client) => client.store({ key: recoveryKey, record: { ...history, clusterId, timeMs } }))
+    },
   }
 }
 

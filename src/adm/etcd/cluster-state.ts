@@ -1,21 +1,13 @@
-/** Presents the health of the etcd cluster behind an endpoint, for the `quorate etcd` commands. */
-import { type EtcdAlarm, etcdHealthOf, type EtcdQuorum, type MemberHealth, type SplitSide } from './health/health.js'
-import { type EtcdReport, hexId } from './health/report.js'
-import { splitText } from './health/text.js'
-import type { MemberStatus } from '../../storage/etcd/member-client.js'
+/** Presents the health of an etcd cluster, for the `quorate etcd` commands. */
+import { memberQuota } from '../../storage/etcd/member-quota.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
-
-export { activeAlarms } from './health/health.js'
-export { hexId }
-
-export interface MemberResponse {
-  readonly member: EtcdMember
-  readonly status?: MemberStatus
-  /** The member list as this member knows it. */
-  readonly peers?: readonly EtcdMember[]
-  /** The reason why `status` is missing. */
-  readonly fault?: string
-}
+import type { Contact } from './contacts.js'
+import { clusterToUse, type Finding, findCurrentCluster, type FoundCluster, hostsOf, unreachableError } from './current-cluster.js'
+import { type EtcdAlarm, etcdHealthOf, type EtcdQuorum, type MemberHealth, type SplitSide } from './health/health.js'
+import { hexId } from './health/report.js'
+import { splitText } from './health/text.js'
+import type { SurveyOptions } from './survey.js'
+import { fencedAtEndpoints, isServing } from './verdict.js'
 
 export interface EtcdClusterState {
   readonly clusterId: string
@@ -26,6 +18,20 @@ export interface EtcdClusterState {
   readonly alarms: readonly EtcdAlarm[]
   /** The clusters that run at the same time. It is absent unless there are several. */
   readonly split?: readonly SplitSide[]
+  /** Absent unless a fenced member responds. */
+  readonly fenced?: readonly FencedCluster[]
+}
+
+export interface FencedCluster {
+  /** Hexadecimal. */
+  readonly clusterId: string
+  /** The names of its members that respond. */
+  readonly members: readonly string[]
+  readonly hasQuorum: boolean
+  /** The client URL of a member of the cluster that replaced it. */
+  readonly replacedBy: string
+  /** True if it responds on this host, or at one of the command's endpoints. */
+  readonly isAtEndpoint: boolean
 }
 
 export interface MemberState {
@@ -47,38 +53,93 @@ export interface MemberState {
   readonly lag?: number
 }
 
-/** `others` are the reports of endpoints that the member list lacks. */
-export function clusterStateOf(answers: readonly MemberResponse[], others: readonly EtcdReport[] = []): EtcdClusterState {
-  const reports = answers.map(reportOf)
-  const list = answers.map(({ member }) => member)
-  const { clusterId = '0', leader, quorum, members, outsiders, alarms, split } = etcdHealthOf([...reports, ...others], list)
-  const own = answers.map((answer, at): MemberResponse => {
-    const foreign = outsiders.find(({ report }) => report === reports[at])?.report.status
-    return foreign
-      ? { member: answer.member, fault: `a separate cluster with the ID ${hexId(foreign.clusterId)} responds at its URL` }
-      : answer
-  })
-  const indexMax = Math.max(0, ...own.map(({ status }) => status?.raftIndex ?? 0))
+/** A member of a cluster, with its response. */
+export interface ListedMember extends MemberState {
+  readonly member: EtcdMember
+  /** Undefined unless the member responds as a part of that cluster. */
+  readonly contact: Contact | undefined
+}
+
+const quotaTimeoutMs = 2_000
+
+/** Describes the current cluster. If it is unclear which one that is, it describes the one at the endpoints, and reports why. */
+export async function surveyCluster(survey: SurveyOptions): Promise<EtcdClusterState> {
+  const found = await findCurrentCluster(survey)
+  const cluster = clusterToShow(found, survey)
+  const withQuota = async ({ member: _, contact, ...state }: ListedMember): Promise<MemberState> => {
+    if (state.quotaBytes !== undefined || !contact?.url.startsWith('http')) return state
+    const quotaBytes = await memberQuota(contact.url, { timeoutMs: quotaTimeoutMs, tls: survey.access.tls })
+    return quotaBytes === undefined ? state : { ...state, quotaBytes }
+  }
+  const state = clusterStateOf(cluster, found)
+  return { ...state, members: await Promise.all(state.members.map(withQuota)) }
+}
+
+/** Returns the cluster that a report describes. Throws QuorateError EtcdUnreachable if no member returns its list. */
+export function clusterToShow(found: Finding, survey: SurveyOptions): FoundCluster {
+  const cluster = found.cluster ?? found.clusters[0]
+  if (cluster && cluster.members.length > 0) return cluster
+  throw unreachableError(found, survey)
+}
+
+/** Describes the cluster for a command to act on. Throws like `clusterToUse`. */
+export async function currentState(survey: SurveyOptions): Promise<ReturnType<typeof clusterStateOf>> {
+  const found = await findCurrentCluster(survey)
+  return clusterStateOf(clusterToUse(found, survey), found)
+}
+
+export function clusterStateOf(cluster: FoundCluster, found: Finding): Omit<EtcdClusterState, 'members'> & { members: ListedMember[] } {
+  const list = cluster.members.toSorted((a, b) => (a.name < b.name ? -1 : 1))
+  const atEndpoints = fencedAtEndpoints(found)
+  // Old members that wait to rejoin elsewhere are fenced, so they are no split of the cluster that replaced them.
+  const others = found.clusters.filter((each) => each !== cluster && (!each.replacement || atEndpoints.includes(each)))
+  const { leader, quorum, members, alarms, split } = etcdHealthOf([cluster, ...others].flatMap(distinctMembers), list)
+  const indexMax = Math.max(...cluster.reports.map(({ status }) => status?.raftIndex ?? 0))
+  const fenced = found.clusters.flatMap((each) => fencedClusterOf(each, atEndpoints.includes(each)) ?? [])
   return {
-    clusterId,
+    clusterId: hexId(cluster.latest.clusterId),
     ...(leader === undefined ? {} : { leader }),
     quorum,
-    members: own.map((answer, at) => memberState(answer, members[at] as MemberHealth, indexMax)),
+    members: list.map((member, at) => {
+      const { role, healthy } = members[at] as MemberHealth
+      const contact = contactOf(member, cluster)
+      const shared = { id: hexId(member.id), name: member.name, endpoints: member.clientUrls, role, healthy, member, contact }
+      return { ...shared, ...(contact?.status ? measurementsOf(contact.status, healthy, indexMax) : { fault: whySilent(member, found) }) }
+    }),
     alarms,
     ...(split.length > 0 ? { split } : {}),
+    ...(fenced.length > 0 ? { fenced } : {}),
   }
 }
 
-function reportOf({ member, status, peers = [] }: MemberResponse): EtcdReport {
-  return { node: member.name || undefined, url: member.clientUrls[0] ?? '', status: status && { ...status, members: peers } }
+/** A member can respond at several URLs. The advertised one is preferred, because an endpoint can be a proxy of several members. */
+function contactOf({ id, clientUrls }: EtcdMember, { reports }: FoundCluster): Contact | undefined {
+  const own = reports.filter(({ status }) => status?.memberId === id)
+  return own.find(({ url }) => clientUrls.includes(url)) ?? own[0]
 }
 
-function memberState({ member, status, fault }: MemberResponse, { role, healthy }: MemberHealth, indexMax: number): MemberState {
-  const shared = { id: hexId(member.id), name: member.name, endpoints: member.clientUrls, role, healthy }
-  if (!status) return { ...shared, ...(fault ? { fault } : {}) }
+function distinctMembers({ reports }: FoundCluster): Contact[] {
+  return [...new Map(reports.map((report) => [report.status?.memberId, report])).values()]
+}
+
+function fencedClusterOf(cluster: FoundCluster, isAtEndpoint: boolean): FencedCluster | undefined {
+  const { replacement, latest } = cluster
+  if (!replacement) return undefined
+  const members = hostsOf(cluster)
+  return { clusterId: hexId(latest.clusterId), members, hasQuorum: isServing(cluster), replacedBy: replacement.endpoint, isAtEndpoint }
+}
+
+function whySilent({ clientUrls }: EtcdMember, { clusters, bystanders, silent }: Finding): string {
+  if (clientUrls.length === 0) return 'the member has never started'
+  const there = [...clusters.flatMap(({ reports }) => reports), ...bystanders, ...silent].filter(({ url }) => clientUrls.includes(url))
+  return there
+    .map(({ status, error }) => (status ? `a separate cluster with the ID ${hexId(status.clusterId)} responds at its URL` : error))
+    .join('; ')
+}
+
+function measurementsOf(status: NonNullable<Contact['status']>, healthy: boolean, indexMax: number): Partial<MemberState> {
   const { version, dbSizeBytes, dbSizeInUseBytes, quotaBytes, raftTerm, raftIndex, raftAppliedIndex } = status
   return {
-    ...shared,
     version,
     dbSizeBytes,
     dbSizeInUseBytes,
@@ -91,10 +152,20 @@ function memberState({ member, status, fault }: MemberResponse, { role, healthy 
 }
 
 /** Describes whether the cluster has quorum and how many member failures it can tolerate. */
-export function quorumText({ quorum: { voters, needed, healthy, margin }, split }: EtcdClusterState): string {
+export function quorumText({ clusterId, quorum: { voters, needed, healthy, margin }, split, fenced = [] }: EtcdClusterState): string {
   if (split) return `${splitText(split)}. Writes to one are missing from the other. Run "quorate doctor" for the next steps.`
   const count = `${healthy} of ${voters} voting ${voters === 1 ? 'member' : 'members'} healthy, ${needed} needed`
   if (margin < 0) return `No quorum: ${count}. etcd cannot accept writes.`
+  if (fenced.some((each) => each.clusterId === clusterId)) return `Fenced: ${count}, but the API servers do not use this cluster.`
   if (margin === 0) return `Quorum: ${count}. etcd cannot tolerate a member failure.`
   return `Quorum: ${count}. etcd can tolerate ${margin} member ${margin === 1 ? 'failure' : 'failures'}.`
+}
+
+/** Describes a fence, and both ways to end it. */
+export function fenceText({ members, replacedBy }: FencedCluster): string {
+  return (
+    `FENCED ${members.join(', ')}: replaced by the cluster at ${replacedBy}. ` +
+    `To join that cluster, run "quorate etcd rejoin --endpoints ${replacedBy}" on each fenced host. ` +
+    'To keep the fenced data instead, see "quorate etcd unfence --help".'
+  )
 }

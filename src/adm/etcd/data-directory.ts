@@ -2,7 +2,8 @@
  * The contents of an etcd data directory that belong to a Kubernetes cluster. The etcd package of Debian and Ubuntu starts a member of its
  * own in /var/lib/etcd/default. Quorate's member uses /var/lib/etcd/member, so it ignores that directory and never deletes it.
  */
-import { posix } from 'node:path'
+import { existsSync, readdirSync } from 'node:fs'
+import { join, posix } from 'node:path'
 import type { NodeFiles } from '../machine/node-files.js'
 
 export const packagedDataPath = '/var/lib/etcd/default'
@@ -13,4 +14,10 @@ export function clusterDataIn(files: NodeFiles, dataDir: string): string[] {
     .list(dataDir)
     .map((name) => posix.join(dataDir, name))
     .filter((path) => path !== packagedDataPath)
+}
+
+/** Returns whether etcd would continue from this data directory. Without a write-ahead log, it starts as a new member. */
+export function hasMemberData(dataDir: string): boolean {
+  const wal = join(dataDir, 'member/wal')
+  return existsSync(wal) && readdirSync(wal).some((name) => name.endsWith('.wal'))
 }

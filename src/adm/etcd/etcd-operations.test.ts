@@ -10,15 +10,16 @@ import { freePort } from '../../base/testdata/free-ports.js'
 import { alarmRequest, methods, putRequest } from '../../storage/etcd/rpc.js'
 import { readSnapshot } from '../../storage/etcd/snapshot/snapshot-file.js'
 import { type EtcdCluster, etcdMissing, startEtcd } from '../../storage/etcd/testdata/etcd-process.js'
-import { clusterStateOf, quorumText } from './cluster-state.js'
-import { changeMembers, defragment, disarm, findMember, moveLeader, saveSnapshot } from './operations.js'
-import { memberClient, surveyCluster, surveyMembers, type SurveyOptions } from './survey.js'
+import { currentState, quorumText, surveyCluster } from './cluster-state.js'
+import { changeMembers, defragment, disarm, findMember, moveLeader } from './operations.js'
+import { saveSnapshot } from './save.js'
+import type { SurveyOptions } from './survey.js'
 
 describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissing ? ` (${etcdMissing})` : ''}`, () => {
   let cluster: EtcdCluster
   let options: SurveyOptions
   const dir = mkdtempSync(join(tmpdir(), 'quorate-etcd-ops-'))
-  const state = async () => clusterStateOf(await surveyMembers(options))
+  const state = () => surveyCluster(options)
   const healthy = (count: number) =>
     vi.waitFor(async () => expect((await state()).quorum.healthy).toBe(count), { timeout: 20_000, interval: 100 })
 
@@ -96,8 +97,7 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
   })
 
   it('recovers from a NOSPACE alarm by compacting, defragmenting and disarming', { timeout: 60_000 }, async () => {
-    const member = memberClient(cluster.endpoints[0] ?? '', options)
-    const id = (await member.members())[0]?.id ?? ''
+    const { id } = (await currentState(options)).members[0].member
     const channel = new Channel({ url: cluster.endpoints[0] ?? '', clock: options.clock })
     const megabyte = 2 ** 20
     const value = new Uint8Array(megabyte)
@@ -110,7 +110,6 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
     // Raise the alarm as a full member does. Action 1 is ACTIVATE.
     await channel.unary(methods.alarm, alarmRequest.encode({ action: 1, memberId: id, alarm: 1 }), 5_000)
     channel.close()
-    member.close()
     expect((await state()).alarms).toEqual([{ member: expect.stringMatching(/^m\d$/), alarm: 'NOSPACE' }])
     for (let times = 0; times < 2; times++) expect(await defragment(options, () => undefined)).toBe(0)
     expect(Math.max(...(await sizes()))).toBeLessThan(4 * megabyte)
@@ -120,7 +119,7 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
 
   it('disarms the alarms of all members when the first endpoint is down', async () => {
     const channel = new Channel({ url: cluster.endpoints[0] ?? '', clock: options.clock })
-    for (const { member } of await surveyMembers(options))
+    for (const { member } of (await currentState(options)).members)
       await channel.unary(methods.alarm, alarmRequest.encode({ action: 1, memberId: member.id, alarm: 1 }), 5_000)
     channel.close()
     const endpoints = [`http://127.0.0.1:${await freePort()}`, ...cluster.endpoints]

@@ -10,7 +10,7 @@ import { syncDirectory } from '../../base/node/files.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import type { MachineService } from '../service/machine-service.js'
 import { memberManifestPath, memberServicePath, type OwnMember, withMemberFlags } from './own-member.js'
-import { memberClient, type SurveyOptions } from './survey.js'
+import { responds, type SurveyOptions, withMember } from './survey.js'
 
 export interface MemberMachine {
   readonly member: OwnMember
@@ -22,17 +22,22 @@ export interface MemberMachine {
   print(line: string): void
 }
 
+export interface MemberSettings {
+  readonly name: string
+  readonly peerUrl: string
+  readonly clientUrl: string
+  readonly dataDir: string
+}
+
+/** The start of the names of the directories that hold a member's previous data. */
+export const asidePrefix = 'member-until-'
+
 const pollMs = 200
 const endTimeoutMs = 20_000
 const startTimeoutMs = 120_000
 
-/** Returns a machine that starts each printed line with the command's name, as kubeadm does with its phases. */
-export function withTag(machine: MemberMachine, tag: string): MemberMachine {
-  return { ...machine, print: (line) => machine.print(`[${tag}] ${line}`) }
-}
-
 /** Reads a member's name, URLs and data directory from the flags that kubeadm sets. Throws QuorateError EtcdUnknown if one is missing. */
-export function memberSettings({ flag }: OwnMember): { name: string; peerUrl: string; clientUrl: string; dataDir: string } {
+export function memberSettings({ flag }: OwnMember): MemberSettings {
   const required = (name: string) => {
     const value = flag(name)
     if (value !== undefined) return value
@@ -50,33 +55,18 @@ export function memberSettings({ flag }: OwnMember): { name: string; peerUrl: st
 export async function stopMember({ member, service, clock, survey }: MemberMachine): Promise<void> {
   await service.stop()
   const { clientUrl } = memberSettings(member)
-  if (await pollUntil({ clock, timeoutMs: endTimeoutMs, intervalMs: pollMs }, async () => !(await answers(clientUrl, survey)))) return
+  if (await pollUntil({ clock, timeoutMs: endTimeoutMs, intervalMs: pollMs }, async () => !(await responds(clientUrl, survey)))) return
   await service.start()
   throw new QuorateError('EtcdRuns', `etcd is still running at ${clientUrl}: it is not managed by Quorate`, {
     remedy: 'Stop etcd with the tool that started it, such as "crictl stop" or "systemctl stop". Then run the command again.',
   })
 }
 
-async function answers(url: string, survey: SurveyOptions): Promise<boolean> {
-  const client = memberClient(url, survey)
-  try {
-    await client.status()
-    return true
-  } catch {
-    return false
-  } finally {
-    client.close()
-  }
-}
-
 /** Starts the member with its current data, and waits until it serves linearizable reads. */
 export async function startMember({ member, service, clock, survey }: MemberMachine): Promise<void> {
   await service.start()
   const { clientUrl } = memberSettings(member)
-  const prove = (): Promise<void> => {
-    const client = memberClient(clientUrl, survey)
-    return client.prove().finally(() => client.close())
-  }
+  const prove = (): Promise<void> => withMember(clientUrl, survey, (client) => client.prove())
   await retry({ clock, timeoutMs: startTimeoutMs, intervalMs: pollMs }, prove).catch((cause: unknown) => {
     throw new QuorateError('EtcdDown', `etcd at ${clientUrl} did not become ready within ${scaled(startTimeoutMs) / 1000}s`, {
       remedy: `Check the output of "${service.logs}" and the static pod logs in /var/log/pods. ${slowMachineHint}`,
@@ -92,7 +82,7 @@ export function setDataAside({ member, files, clock }: MemberMachine): { path: s
   mkdirSync(dir, { recursive: true, mode: 0o700 })
   if (!files.exists(join(memberSettings(member).dataDir, 'member'))) return { path: undefined, undo: () => undefined }
   // The data stays inside the data directory, which may be a separate file system.
-  const path = `${data}-until-${new Date(clock.now()).toISOString().replaceAll(/[:.]/g, '-')}`
+  const path = join(dir, asidePrefix + new Date(clock.now()).toISOString().replaceAll(/[:.]/g, '-'))
   renameSync(data, path)
   syncDirectory(dir)
   return { path, undo: () => renameSync(path, data) }

@@ -3,39 +3,28 @@ import type { Pod } from '../../api/types/core-v1.js'
 import type { Clock } from '../../base/clock.js'
 import { parseDurationMs } from '../../base/duration.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
-import { silentLogger } from '../../base/logger.js'
 import { retry } from '../../base/poll.js'
 import { scaledDuration, slowMachineHint } from '../../base/timeout-scale.js'
-import type { Client } from '../../client/client.js'
+import type { Client, ListOptions } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
-import { type EtcdMembers, etcdMembers, type EtcdMember } from '../../storage/etcd/members.js'
-import type { NodeFiles } from '../machine/node-files.js'
-import { ownMember } from './own-member.js'
+import type { EtcdMember, EtcdMembers } from '../../storage/etcd/members.js'
 
 const clientUrlsAnnotation = 'kubeadm.kubernetes.io/etcd.advertise-client-urls'
 const retryMs = 200
-/** Slightly longer than etcd takes to consider a new member healthy. */
-const removalTimeoutMs = 8_000
 
-/** Returns the client URLs of the members, from the annotations of their static pods. It omits the member on `exceptNode`. */
-export async function memberEndpoints(client: Client, exceptNode?: string): Promise<string[]> {
+interface EndpointOptions extends Pick<ListOptions, 'resourceVersion' | 'signal'> {
+  /** Omits the member on this node. */
+  readonly exceptNode?: string
+}
+
+/** Returns the client URLs of the members, from the annotations of their static pods. */
+export async function memberEndpoints(client: Client, { exceptNode, ...options }: EndpointOptions = {}): Promise<string[]> {
   const { items } = await client
     .resource<Pod>(resources.pods)
-    .list({ namespace: 'kube-system', labelSelector: 'component=etcd,tier=control-plane' })
+    .list({ ...options, namespace: 'kube-system', labelSelector: 'component=etcd,tier=control-plane' })
   return items
     .filter(({ spec }) => exceptNode === undefined || spec?.nodeName !== exceptNode)
     .flatMap(({ metadata }) => metadata.annotations?.[clientUrlsAnnotation]?.split(',') ?? [])
-}
-
-/** Connects with the health check client certificate, as kubeadm does. */
-export function connectMembers(endpoints: readonly string[], files: NodeFiles, certificatesDir: string, clock: Clock): EtcdMembers {
-  const read = (file: string) => {
-    const text = files.read(`${certificatesDir}/etcd/${file}`)
-    if (text === undefined) throw new QuorateError('CertificateMissing', `${certificatesDir}/etcd/${file} does not exist`)
-    return text
-  }
-  const tls = { ca: read('ca.crt'), cert: read('healthcheck-client.crt'), key: read('healthcheck-client.key') }
-  return etcdMembers({ endpoints, tls, clock, logger: silentLogger })
 }
 
 /**
@@ -47,8 +36,6 @@ export async function addMember(
   peerUrl: string,
   { timeout, clock }: { timeout: string; clock: Clock },
 ): Promise<{ own: EtcdMember; others: EtcdMember[] }> {
-  // Without a reachable member, fail now instead of at the timeout.
-  await members.list()
   const add = async (): Promise<{ own: EtcdMember; others: EtcdMember[] }> => {
     // Another node can join between two attempts, and the new member starts only if --initial-cluster lists all members.
     const all = await members.list()
@@ -83,40 +70,15 @@ export async function promoteMember(members: EtcdMembers, id: string, timeout: s
   })
 }
 
-/**
- * Removes the local member, which must be running, and returns the number of other members. The last member is never removed. Throws if the
- * other members are unreachable or would lose quorum (etcd's strict reconfiguration check).
- */
-export async function leaveMembers(files: NodeFiles, certificatesDir: string, clock: Clock): Promise<number> {
-  const member = ownMember(files)
-  const [clientUrl = '', peerUrl = ''] = [member?.flag('advertise-client-urls'), member?.flag('initial-advertise-peer-urls')]
-  const all = await withMembers([clientUrl], { files, certificatesDir, clock }, (members) => members.list())
-  const own = all.find(({ peerUrls }) => peerUrls.includes(peerUrl))
-  const others = all.filter((each) => each !== own)
-  if (!own || others.length === 0) return others.length
-  // The request goes to the other members, because a member that removes itself stops responding.
-  await withMembers(
-    others.flatMap(({ clientUrls }) => clientUrls),
-    { files, certificatesDir, clock },
-    (members) => retryUntilTimeout(() => members.remove(own.id), clock, removalTimeoutMs),
-  )
-  return others.length
-}
-
-async function withMembers<T>(
-  endpoints: readonly string[],
-  { files, certificatesDir, clock }: { files: NodeFiles; certificatesDir: string; clock: Clock },
-  work: (members: EtcdMembers) => Promise<T>,
-): Promise<T> {
-  const members = connectMembers(endpoints, files, certificatesDir, clock)
-  try {
-    return await work(members)
-  } finally {
-    members.close()
+/** Removes a member. It may be the one that handles the request, so a lost response is no failure. */
+export async function removeMember(members: EtcdMembers, id: string, clock: Clock, timeoutMs: number): Promise<void> {
+  const remove = async (): Promise<void> => {
+    if ((await members.list()).some((each) => each.id === id)) await members.remove(id)
   }
+  await retryUntilTimeout(remove, clock, timeoutMs)
 }
 
 /** Retries until success or the timeout, because etcd rejects a membership change for a few seconds after the previous one. */
-export async function retryUntilTimeout<T>(act: () => Promise<T>, clock: Clock, timeoutMs: number): Promise<T> {
+function retryUntilTimeout<T>(act: () => Promise<T>, clock: Clock, timeoutMs: number): Promise<T> {
   return retry({ clock, timeoutMs, intervalMs: retryMs }, act)
 }

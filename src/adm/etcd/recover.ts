@@ -4,102 +4,100 @@
  */
 import { join } from 'node:path'
 import { QuorateError } from '../../base/errors.js'
+import { type History, mergeHistories } from '../../storage/etcd/fence/history.js'
 import { rejoinCommand, type Replacement } from '../../storage/etcd/fence/records.js'
-import { storedClientUrls } from '../../storage/etcd/snapshot/snapshot-file.js'
-import { type MemberMachine, memberSettings, withTag } from './member-machine.js'
-import { commitData, stageData, startWithNewData, unfinishedNote, withStaging } from './replace-data.js'
+import { type Finding, findCurrentCluster, type FoundCluster, unclearError } from './current-cluster.js'
+import { hasLeader, reportName } from './health/report.js'
+import type { MemberHost } from './member-host.js'
+import { noteText, parseNote, type Recovery } from './note.js'
 import { saveNewest } from './survivor-snapshot.js'
-import { assertQuorumLost, type Contacts, contactMembers, knownUrls, replacementFor, type Survivors } from './survivors.js'
+import { responds } from './survey.js'
+import { announceFence, assertNotRetired, fencedUrls, historyToRecord, separateOwnCluster, startNewCluster } from './takeover.js'
+import { fencedAtEndpoints, respondsAt } from './verdict.js'
+
+export type { Recovery }
 
 export interface RecoverOptions {
-  /** Runs the checks and chooses the survivor, but changes nothing. */
+  /** Runs the checks, chooses the survivor and tries its data, but changes nothing. */
   readonly dryRun: boolean
 }
 
-export interface Recovery {
-  /** The survivor whose data is used. */
-  readonly member: string
-  /** The last revision that the survivor had. */
-  readonly revision: number
-  /** The members that have yet to rejoin: client URLs on a host, and host names in a lab. */
-  readonly toRejoin: readonly string[]
-  /** True if an interrupted run had already replaced the data. */
-  readonly resumed: boolean
-}
-
-/** Returns the survivors that a host can use: its own data directory, and the members that it reaches. */
-export function hostSurvivors({ member, files, survey }: Pick<MemberMachine, 'member' | 'files' | 'survey'>): Survivors {
-  const { name, dataDir, clientUrl } = memberSettings(member)
-  return { survey, directories: [{ name, clientUrl, dataDir: files.locate(dataDir) }], program: process.env.QUORATE_ETCD ?? 'etcd' }
+interface Plan {
+  readonly recovery: Recovery
+  readonly history: History
 }
 
 /** Throws QuorateError ClusterAlive, before it changes anything, if it finds a quorum. `afterStart` is the last step. */
-export async function recoverCluster(host: MemberMachine, options: RecoverOptions, afterStart?: () => Promise<void>): Promise<Recovery> {
-  const machine = withTag(host, 'recover')
-  const recovery = (await interruptedRecovery(machine)) ?? (await replaceWithNewest(machine, options))
-  if (!options.dryRun) await startWithNewData(machine, { afterStart })
+export async function recoverCluster(host: MemberHost, options: RecoverOptions, afterStart?: () => Promise<void>): Promise<Recovery> {
+  const { recovery, history } = (await interruptedRecovery(host)) ?? (await replaceWithNewest(host, options))
+  if (!options.dryRun) await startNewCluster(host, history, afterStart)
   return recovery
 }
 
-async function replaceWithNewest(machine: MemberMachine, { dryRun }: RecoverOptions): Promise<Recovery> {
-  const { print } = machine
-  const survivors = hostSurvivors(machine)
-  const urls = knownUrls(survivors)
+async function replaceWithNewest(host: MemberHost, { dryRun }: RecoverOptions): Promise<Plan> {
+  const { print, survey, directory } = host
   print('Checking that no etcd member has quorum')
-  const contacts = await checkQuorumLost(machine, urls)
-  for (const { error } of contacts.unreached) print(`No response from ${error}`)
-  const { clientUrl } = memberSettings(machine.member)
-  const toRejoin = [...contacts.reached, ...contacts.unreached]
-    .map(({ url }) => url)
-    .filter((url) => url !== clientUrl)
-    .toSorted()
-  return withStaging(machine, async (dir) => {
+  const found = await checkQuorumLost(host)
+  for (const { error } of found.silent) print(`No response from ${error}`)
+  const history = historyToRecord(host, found)
+  announceFence(host, history, found)
+  return host.withStaging(async (dir) => {
     const file = join(dir, 'survivor.db')
     print('Reading the data of the survivors')
-    const { member, revision, replacement } = await saveNewest(file, survivors, contacts, print)
-    if (replacement) throw alreadyRecovered(replacement)
-    const recovery: Recovery = { member, revision, toRejoin, resumed: false }
-    await stageData(machine, file, revision)
-    if (dryRun) return recovery
+    const survivors = { survey, directories: [directory], running: found.cluster?.reports ?? [], fencedError: alreadyRecovered }
+    const { member, revision } = await saveNewest(file, survivors, print)
+    const plan = { recovery: { member, revision, toRejoin: fencedUrls(history, host), resumed: false }, history }
+    await host.stage(file, revision)
+    if (dryRun) return plan
     // Those steps take time, in which a failed host can return.
-    await checkQuorumLost(machine, urls)
-    await commitData(machine, JSON.stringify(recovery))
-    return recovery
+    await checkQuorumLost(host)
+    await host.commit(noteText({ kind: 'recover', ...plan }))
+    return plan
   })
 }
 
-async function interruptedRecovery(machine: MemberMachine): Promise<Recovery | undefined> {
-  const { files, survey, print } = machine
-  const { dataDir, clientUrl } = memberSettings(machine.member)
-  const note = unfinishedNote(machine)
-  // The note of a restore is a digest. If members have joined since the note was written, this is another loss of quorum.
-  if (!note?.startsWith('{') || storedClientUrls(files.locate(join(dataDir, 'member/snap/db'))).length > 1) return undefined
-  const recovery = JSON.parse(note) as Recovery
+async function interruptedRecovery(host: MemberHost): Promise<Plan | undefined> {
+  const note = parseNote(host.unfinishedNote())
+  if (note?.kind !== 'recover') return undefined
+  const { toRejoin } = note.recovery
   // While this member was stopped, the others may have regained quorum or been recovered.
-  if ((await contactMembers([clientUrl], survey)).reached.length === 0) await checkQuorumLost(machine, recovery.toRejoin)
-  print('Found an interrupted recovery. Writes made since then are kept')
-  return { ...recovery, resumed: true }
+  if (!(await responds(host.clientUrl, host.survey))) await checkQuorumLost(host, toRejoin)
+  host.print('Found an interrupted recovery. Writes made since then are kept')
+  const history =
+    note.history ?? mergeHistories([{ replaced: [], formerEndpoints: [host.clientUrl, ...toRejoin], voters: toRejoin.length + 1 }])
+  return { recovery: { ...note.recovery, resumed: true }, history }
 }
 
-async function checkQuorumLost({ survey, member }: MemberMachine, urls: readonly string[]): Promise<Contacts> {
-  const { clientUrl } = memberSettings(member)
-  const found = await contactMembers(urls, survey)
-  // The members that this host has fenced serve nothing, even with a quorum.
-  const contacts = { ...found, reached: found.reached.filter((each) => replacementFor(each, found)?.endpoint !== clientUrl) }
-  const [replacement] = contacts.reached.flatMap((each) => replacementFor(each, found) ?? [])
+async function checkQuorumLost(host: MemberHost, moreUrls?: readonly string[]): Promise<Finding> {
+  const found = await findCurrentCluster(host.survey, moreUrls)
+  const replacement = fencedAtEndpoints(found)[0]?.replacement ?? found.cluster?.replacement
   if (replacement) throw alreadyRecovered(replacement)
-  const own = contacts.reached.find(({ url }) => url === clientUrl)
-  assertQuorumLost(contacts, ({ url }) =>
-    own && own.status.leaderId !== '0'
+  const separate = separateOwnCluster(found, host)
+  assertQuorumLost(found, (serving) =>
+    respondsAt(serving, [host.clientUrl])
       ? 'Nothing was changed. Run "quorate etcd status" to check the members.'
-      : `Nothing was changed. If this host's member cannot return to that cluster, run "${rejoinCommand({ endpoint: url })}".`,
+      : `Nothing was changed. If this host's member cannot return to that cluster, run "${rejoinCommand({ endpoint: serving.reports[0]?.url ?? '' })}".`,
   )
-  return contacts
+  if (separate)
+    throw hasQuorumError(separate, 'Nothing was changed. This host lacks the data of the other members. Recover on one of them.')
+  assertNotRetired(found, host)
+  return found
+}
+
+/** Throws unless the finding shows that quorum is lost. The code is ClusterAlive if a cluster has a leader, or can elect one. */
+export function assertQuorumLost(found: Finding, remedy: (serving: FoundCluster) => string): void {
+  if (found.kind === 'current') throw hasQuorumError(found.cluster, remedy(found.cluster))
+  if (found.kind === 'unclear') throw unclearError(found)
+}
+
+function hasQuorumError({ reports }: FoundCluster, remedy: string): QuorateError {
+  const [led] = reports.filter(hasLeader).map((report) => `${reportName(report)} at ${report.url}`)
+  return new QuorateError('ClusterAlive', `etcd has quorum: ${led} has a leader`, { remedy })
 }
 
 /** The successor may only be unreachable from here, and a second recovery would discard its writes. */
 function alreadyRecovered(replacement: Replacement): QuorateError {
   return new QuorateError('ClusterAlive', `this etcd cluster has already been recovered at ${replacement.endpoint}`, {
-    remedy: `Nothing was changed. To join that cluster, run "${rejoinCommand(replacement)}". If its data is lost, see "Recovering from a lost quorum" in docs/hosts/etcd.md.`,
+    remedy: `Nothing was changed. To join that cluster, run "${rejoinCommand(replacement)}". If its data is lost, see "Lifting a fence" in docs/hosts/fencing.md.`,
   })
 }

@@ -6,12 +6,12 @@ import { join } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { renameSync } from '../../base/node/busy-files.js'
 import { makeDirectory, remove, syncDirectory } from '../../base/node/files.js'
-import { recordRecovery } from '../../storage/etcd/fence/record-recovery.js'
 import { restoredRevision } from '../../storage/etcd/snapshot/restored-revision.js'
+import { storedClientUrls } from '../../storage/etcd/snapshot/snapshot-file.js'
+import { hasMemberData } from './data-directory.js'
 import { type MemberMachine, memberSettings, setDataAside, setMemberFlags, startMember, stopMember } from './member-machine.js'
 import { findMemberPrograms } from './programs/programs.js'
 import { unpackSnapshot } from './programs/unpack.js'
-import { hasMemberData } from './survivor-snapshot.js'
 
 const stagingDir = 'quorate-restoring'
 const stagedDataDir = `${stagingDir}/data`
@@ -29,6 +29,8 @@ function isHalfSwapped(machine: MemberMachine): boolean {
 
 /** Returns the note of an interrupted run that had already moved the old data aside. */
 export function unfinishedNote(machine: MemberMachine): string | undefined {
+  // If members have joined since the note was written, its run is long over.
+  if (storedClientUrls(machine.files.locate(inDataDir(machine, 'member/snap/db'))).length > 1) return undefined
   return machine.files.read(inDataDir(machine, isHalfSwapped(machine) ? stagedDataDir : '', noteFile))
 }
 
@@ -87,35 +89,15 @@ async function swap(machine: MemberMachine): Promise<void> {
 }
 
 /** Starts the member with the new data, runs `afterStart`, and removes the note. */
-export async function startWithNewData(
-  machine: MemberMachine,
-  { afterStart, snapshot }: { afterStart: (() => Promise<void>) | undefined; snapshot?: string },
-): Promise<void> {
+export async function startWithNewData(machine: MemberMachine, afterStart: () => Promise<void>): Promise<void> {
   if (isHalfSwapped(machine)) await swap(machine)
   machine.files.remove(inDataDir(machine, stagingDir))
   try {
     machine.print('Starting the etcd member')
     await startMember(machine)
-    await recordReplacedCluster(machine, snapshot)
-    await afterStart?.()
+    await afterStart()
   } finally {
     // After a reported failure, the next run starts from the beginning.
     machine.files.remove(inDataDir(machine, noteFile))
   }
-}
-
-/** The new member list already fences the old cluster in the usual case, so a failure is only a warning. */
-async function recordReplacedCluster(machine: MemberMachine, snapshot: string | undefined): Promise<void> {
-  const { member, files, survey, clock, print } = machine
-  const previous = files
-    .list(inDataDir(machine))
-    .filter((name) => name.startsWith('member-until-'))
-    .toSorted()
-    .toReversed()
-  const databases = [...previous.map((name) => files.locate(inDataDir(machine, name, 'snap/db'))), ...(snapshot ? [snapshot] : [])]
-  await recordRecovery({ url: memberSettings(member).clientUrl, tls: survey.access.tls, clock, databases }).catch((error: unknown) =>
-    print(
-      `WARNING: cannot record which cluster was replaced: ${messageOf(error)}. Start the old members one at a time, and let each rejoin`,
-    ),
-  )
 }

@@ -7,11 +7,12 @@ import { silentLogger } from '../../base/logger.js'
 import { realClock } from '../../base/real-clock.js'
 import { openEtcdStore } from '../../storage/etcd/etcd.js'
 import { type EtcdCluster, startEtcd } from '../../storage/etcd/testdata/etcd-process.js'
-import { clusterStateOf } from './cluster-state.js'
-import { saveSnapshot } from './operations.js'
+import { surveyCluster } from './cluster-state.js'
+import { memberHost } from './member-host.js'
 import { restoreCluster } from './restore.js'
-import { surveyMembers, type SurveyOptions } from './survey.js'
-import { memberHost, restoreToolsMissing as missing } from './testdata/member-host.js'
+import { saveSnapshot } from './save.js'
+import type { SurveyOptions } from './survey.js'
+import { memberMachine, restoreToolsMissing as missing } from './testdata/member-machine.js'
 
 const clock = realClock()
 
@@ -30,7 +31,7 @@ describe.skipIf(missing !== undefined)(`restoring a snapshot${missing ? ` (${mis
     timeout: 60_000,
   }, async () => {
     const survey: SurveyOptions = { access: { endpoints: cluster.endpoints }, clock, timeoutMs: 1_000 }
-    const healthy = async () => clusterStateOf(await surveyMembers(survey)).quorum.healthy
+    const healthy = async () => (await surveyCluster(survey)).quorum.healthy
     await vi.waitFor(async () => expect(await healthy()).toBe(3), { timeout: 20_000 })
     const put = async (key: string, endpoints = cluster.endpoints) => {
       const store = openEtcdStore({ endpoints, clock, logger: silentLogger })
@@ -43,17 +44,18 @@ describe.skipIf(missing !== undefined)(`restoring a snapshot${missing ? ` (${mis
     await put('/r/after')
     await cluster.signal(2, 'SIGKILL')
     await vi.waitFor(async () => expect(await healthy()).toBe(2), { timeout: 20_000 })
-    const machine = await memberHost(cluster, 0, survey)
-    await expect(restoreCluster(machine, { file, force: false, checkDigest: true })).rejects.toMatchObject({ code: 'ClusterAlive' })
+    const machine = await memberMachine(cluster, 0, survey)
+    const host = memberHost(machine, 'restore')
+    await expect(restoreCluster(host, { file, force: false, checkDigest: true })).rejects.toMatchObject({ code: 'ClusterAlive' })
     // The first run never gets past its last step.
     await new Promise<void>((reached, failed) => {
-      restoreCluster(machine, { file, force: true, checkDigest: true }, () => new Promise(() => reached())).catch(failed)
+      restoreCluster(host, { file, force: true, checkDigest: true }, () => new Promise(() => reached())).catch(failed)
     })
     await put('/r/meanwhile', cluster.endpoints.slice(0, 1))
     await machine.service.stop()
-    await restoreCluster(machine, { file, force: true, checkDigest: true })
-    await expect(restoreCluster(machine, { file, force: false, checkDigest: true })).rejects.toMatchObject({ code: 'ClusterAlive' })
-    const state = clusterStateOf(await surveyMembers(machine.survey))
+    await restoreCluster(host, { file, force: true, checkDigest: true })
+    await expect(restoreCluster(host, { file, force: false, checkDigest: true })).rejects.toMatchObject({ code: 'ClusterAlive' })
+    const state = await surveyCluster(machine.survey)
     expect(state).toMatchObject({ leader: 'm0', quorum: { voters: 1, healthy: 1 } })
     const store = openEtcdStore({ endpoints: cluster.endpoints.slice(0, 1), clock, logger: silentLogger })
     expect((await store.range('/r/')).revision).toBeGreaterThan(1_000_000_000)

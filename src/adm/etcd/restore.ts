@@ -2,93 +2,135 @@
  * Restores a snapshot on one member's host, as a single-member cluster that serves immediately. The other members then join as new ones
  * (`rejoin`). Hosts therefore never need to agree on a snapshot, and an old member that returns is rejected.
  */
-import { createHash } from 'node:crypto'
-import { createReadStream } from 'node:fs'
 import { QuorateError } from '../../base/errors.js'
-import { assertSnapshotOf, readSnapshot, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
-import type { EtcdMember } from '../../storage/etcd/members.js'
-import { clusterStateOf, type EtcdClusterState, hexId } from './cluster-state.js'
-import { type MemberMachine, memberSettings, withTag } from './member-machine.js'
-import { retryUntilTimeout } from './membership.js'
-import { changeMembers } from './operations.js'
-import { commitData, stageData, startWithNewData, unfinishedNote, withStaging } from './replace-data.js'
-import { surveyMembers } from './survey.js'
+import { type History, historyOf, mergeHistories, type StoredView } from '../../storage/etcd/fence/history.js'
+import { assertSnapshotOf, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
+import { clusterStateOf } from './cluster-state.js'
+import { type Finding, findCurrentCluster, seenText, splitError, unclearError } from './current-cluster.js'
+import { reportName } from './health/report.js'
+import type { MemberHost } from './member-host.js'
+import { removeMember } from './membership.js'
+import { noteText, parseNote } from './note.js'
+import { withMembers, workingUrls } from './operations.js'
+import { responds } from './survey.js'
+import {
+  announceFence,
+  assertNotRetired,
+  fencedUrls,
+  historyToRecord,
+  originalOf,
+  separateOwnCluster,
+  startNewCluster,
+} from './takeover.js'
 
 /** After the leader is removed, the next request can still go to it and hang until its own timeout. This leaves time to repeat it. */
 const removalTimeoutMs = 30_000
 
 export interface RestoreOptions {
   readonly file: string
-  /** Restores even if the cluster has quorum, which discards all writes since the snapshot. */
+  /** Restores even if the cluster has or may have quorum, which discards all writes since the snapshot. */
   readonly force: boolean
   /** Set to false for a copy of a member's database (member/snap/db), which has no checksum. */
   readonly checkDigest: boolean
 }
 
+export interface Restored {
+  readonly revision: number
+  /** The client URLs of the members that have yet to rejoin. */
+  readonly toRejoin: readonly string[]
+}
+
+interface Snapshot {
+  readonly info: SnapshotInfo
+  readonly digest: string
+  readonly view: StoredView
+}
+
 /**
- * Throws before changing anything if the file is not a snapshot, or if the cluster has quorum and `force` is not set. `afterStart` is the
- * last step of the restore. If an interrupted run has already replaced the data, this one keeps that data, which may have new writes.
+ * Throws before changing anything if the file is not a snapshot, or if the cluster may have quorum and `force` is not set. `afterStart` is
+ * the last step of the restore. If an interrupted run has already replaced the data, this one keeps that data, which may have new writes.
  */
-export async function restoreCluster(
-  host: MemberMachine,
-  options: RestoreOptions,
-  afterStart?: () => Promise<void>,
-): Promise<SnapshotInfo> {
-  const machine = withTag(host, 'restore')
-  const { print, member } = machine
-  const info = readSnapshot(options.file, options)
-  assertSnapshotOf('etcd', info, options.file)
-  const { dataDir } = memberSettings(member)
-  const digest = await digestOf(options.file)
-  if (unfinishedNote(machine) === digest)
-    print('Resuming an interrupted restore of this snapshot. Writes made since then are kept. To discard them, restore again with --force')
-  else
-    await withStaging(machine, async () => {
-      await checkQuorum(machine, options, info)
-      print(`Restoring revision ${info.revision} to ${dataDir}`)
-      await stageData(machine, options.file, info.revision)
-      // Unpacking takes time, in which the cluster can regain quorum.
-      const running = await checkQuorum(machine, options, info)
-      // Otherwise, the other members would keep running as a separate cluster.
-      if (running) await removeOthers(machine, running)
-      await commitData(machine, digest)
-    })
-  await startWithNewData(machine, { afterStart, snapshot: options.file })
-  return info
+export async function restoreCluster(host: MemberHost, options: RestoreOptions, afterStart?: () => Promise<void>): Promise<Restored> {
+  const snapshot = await host.readSnapshot(options.file, options)
+  assertSnapshotOf('etcd', snapshot.info, options.file)
+  const note = parseNote(host.unfinishedNote())
+  const isInterrupted = note?.kind === 'restore' && note.digest === snapshot.digest
+  const history = await (isInterrupted ? resume(host, snapshot, options, note.history) : replaceData(host, snapshot, options))
+  await startNewCluster(host, history, afterStart)
+  return { revision: snapshot.info.revision, toRejoin: fencedUrls(history, host) }
 }
 
-async function digestOf(file: string): Promise<string> {
-  const hash = createHash('sha256')
-  for await (const chunk of createReadStream(file)) hash.update(chunk as Buffer)
-  return hash.digest('hex')
+async function resume(host: MemberHost, snapshot: Snapshot, options: RestoreOptions, noted: History | undefined): Promise<History> {
+  const history = noted ?? historyOf(snapshot.view)
+  // While this member was stopped, the others may have regained quorum.
+  if (!(await responds(host.clientUrl, host.survey)))
+    assertReplaceable(host, await findCurrentCluster(host.survey, history.formerEndpoints), snapshot, options)
+  host.print(
+    'Resuming an interrupted restore of this snapshot. Writes made since then are kept. To discard them, restore again with --force',
+  )
+  return history
 }
 
-/** Returns the state of a cluster that has quorum, or throws if `force` is not set. Returns undefined if there is no quorum. */
-async function checkQuorum({ survey }: MemberMachine, options: RestoreOptions, info: SnapshotInfo): Promise<EtcdClusterState | undefined> {
-  const state = await surveyMembers(survey).then(clusterStateOf, () => undefined)
-  if (!state || state.quorum.margin < 0) return undefined
-  if (!options.force)
+async function replaceData(host: MemberHost, snapshot: Snapshot, options: RestoreOptions): Promise<History> {
+  const { info, digest, view } = snapshot
+  const check = async (): Promise<{ found: Finding; history: History }> => {
+    const found = await findCurrentCluster(host.survey, historyOf(view).formerEndpoints)
+    assertReplaceable(host, found, snapshot, options)
+    return { found, history: historyToRecord(host, found, view) }
+  }
+  const first = await check()
+  const original = originalOf(view, first.found).map(reportName)
+  if (original.length > 0) host.print(`The snapshot's cluster keeps running on ${original.join(', ')}. This host gets a separate copy`)
+  announceFence(host, first.history, first.found)
+  return host.withStaging(async () => {
+    host.print(`Restoring revision ${info.revision} to ${host.dataDir}`)
+    await host.stage(options.file, info.revision)
+    // Unpacking takes time, in which the cluster can regain quorum.
+    const { found, history: latest } = await check()
+    const history = mergeHistories([first.history, latest])
+    if (history.formerEndpoints.length > first.history.formerEndpoints.length) announceFence(host, history, found)
+    await removeOthers(host, found)
+    await host.commit(noteText({ kind: 'restore', digest, history }))
+    return history
+  })
+}
+
+/** --force settles whether the cluster has a quorum, but not which of two clusters the user means. */
+function assertReplaceable(host: MemberHost, found: Finding, { info }: Snapshot, { force }: RestoreOptions): void {
+  const separate = separateOwnCluster(found, host)
+  if ((found.kind === 'unclear' && found.doubt === 'split') || (found.kind === 'current' && separate)) throw splitError(found)
+  assertNotRetired(found, host)
+  if (force) return
+  if (found.kind === 'current' || separate)
     throw new QuorateError(
       'ClusterAlive',
-      `etcd still has quorum, and restoring the snapshot would discard all writes after revision ${info.revision}`,
+      `etcd still has quorum, and restoring the snapshot would discard all writes after revision ${info.revision}${seenText(found)}`,
       {
-        remedy: 'To restore the snapshot anyway, pass --force.',
+        remedy:
+          'Nothing was changed. To repair only this member, run "quorate etcd rejoin". To test a backup, use "quorate etcd snapshot test". To restore the snapshot anyway, and fence the other members, pass --force.',
       },
     )
-  return state
+  if (found.kind === 'unclear') {
+    const { code, message, remedy } = unclearError(found)
+    throw new QuorateError(code === 'NodeFenced' ? 'ClusterAlive' : code, message, { remedy: `${remedy} To restore anyway, pass --force.` })
+  }
 }
 
-/** Removes unhealthy members first, because etcd rejects a change that would leave them in the majority. */
-async function removeOthers({ survey, member, print, clock }: MemberMachine, state: EtcdClusterState): Promise<void> {
-  const { peerUrl } = memberSettings(member)
-  const lives = ({ id }: EtcdMember) => state.members.some((each) => each.healthy && each.id === hexId(id))
-  await changeMembers(survey, async (members, known) => {
-    const others = known.filter(({ peerUrls }) => !peerUrls.includes(peerUrl))
-    for (const { id, name } of others.toSorted((a, b) => Number(lives(a)) - Number(lives(b)))) {
-      print(`Removing ${name || 'an unstarted member'} from the current etcd cluster to stop it`)
-      // The removed member may be the one that handles the request, so the response can be lost.
-      const remove = async () => ((await members.list()).some((each) => each.id === id) ? members.remove(id) : undefined)
-      await retryUntilTimeout(remove, clock, removalTimeoutMs)
+/**
+ * Stops the other members of a running cluster, because other API servers than Quorate's ignore the fence. That needs this member's vote,
+ * and its data then holds every write. Without it, only the fence stops the others.
+ */
+async function removeOthers({ survey, clientUrl, print }: MemberHost, found: Finding): Promise<void> {
+  if (found.kind !== 'current') return
+  const { members } = clusterStateOf(found.cluster, found)
+  const own = members.find(({ endpoints }) => endpoints.includes(clientUrl))
+  if (!own || workingUrls([own]).length === 0) return
+  // etcd rejects a change that would leave unhealthy members in the majority.
+  const others = members.filter((each) => each !== own).toSorted((a, b) => Number(a.healthy) - Number(b.healthy))
+  await withMembers(workingUrls(members), survey, async (client) => {
+    for (const { member } of others) {
+      print(`Removing ${member.name || 'an unstarted member'} from the current etcd cluster to stop it`)
+      await removeMember(client, member.id, survey.clock, removalTimeoutMs)
     }
   })
 }

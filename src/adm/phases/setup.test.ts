@@ -102,5 +102,5 @@ it("leaves a joining node's own learner out of the etcd endpoints", async () => 
     spec: { nodeName },
   }))
   const client = { resource: () => ({ list: async () => ({ items }) }) } as unknown as Client
-  expect(await memberEndpoints(client, 'two')).toEqual(['https://one:2379'])
+  expect(await memberEndpoints(client, { exceptNode: 'two' })).toEqual(['https://one:2379'])
 })

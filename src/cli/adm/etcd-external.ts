@@ -5,6 +5,7 @@ import type { Command } from 'commander'
 import type { EtcdAccessFlags } from '../../adm/etcd/access.js'
 import { etcdSpec } from '../../adm/etcd/etcd-service.js'
 import { clientUrl, createExternalCluster, type ExternalMember, installMember } from '../../adm/etcd/external-cluster.js'
+import { memberHost } from '../../adm/etcd/member-host.js'
 import { ownMember } from '../../adm/etcd/own-member.js'
 import { rejoinCluster } from '../../adm/etcd/rejoin.js'
 import { machineEtcd } from '../../adm/machine/facts.js'
@@ -118,7 +119,7 @@ async function runInstall(directory: string, { existing, ignorePreflightErrors =
     for (const warning of warnings) console.error(warning)
   }
   const { name, renewed } = installMember(resolve(directory), { files, version: machineEtcd() })
-  if (existing && !renewed) return rejoinCluster(thisMember(access), stepTimeout)
+  if (existing && !renewed) return rejoinCluster(memberHost(thisMember(access), 'rejoin'), stepTimeout)
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
   const service = machineService(etcdSpec, files, launcher)
   await service.start()

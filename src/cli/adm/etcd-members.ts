@@ -1,8 +1,8 @@
 /** `quorate etcd members` and `member remove|promote`. */
 import type { Command } from 'commander'
-import { hexId } from '../../adm/etcd/cluster-state.js'
+import { currentState } from '../../adm/etcd/cluster-state.js'
+import { hexId } from '../../adm/etcd/health/report.js'
 import { changeMembers, findMember } from '../../adm/etcd/operations.js'
-import { findMembers } from '../../adm/etcd/survey.js'
 import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
 import type { NodeFiles } from '../../adm/machine/node-files.js'
@@ -26,7 +26,7 @@ export function addMembers(etcd: Command): void {
 }
 
 async function showMembers(flags: AccessFlags & { output?: 'json' }): Promise<void> {
-  const members = (await findMembers(surveyOf(flags))).map(({ id, ...member }) => ({ id: hexId(id), ...member }))
+  const members = (await currentState(surveyOf(flags))).members.map(({ id, member }) => ({ ...member, id }))
   if (flags.output === 'json') return console.log(JSON.stringify(members))
   const rows = members.map(({ id, name, peerUrls, clientUrls, isLearner }) => [
     id,

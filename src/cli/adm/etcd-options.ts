@@ -1,7 +1,7 @@
 /** The flags and environment variables that the `quorate etcd` commands share. They have etcdctl's names. */
 import { type Command, Option } from 'commander'
-import { type EtcdAccessFlags, etcdAccess, usesEtcd } from '../../adm/etcd/access.js'
-import { localDiskError } from '../../adm/etcd/own-disk.js'
+import { type EtcdAccessFlags, usesEtcd } from '../../adm/etcd/access.js'
+import { hostSurvey } from '../../adm/etcd/host-survey.js'
 import type { SurveyOptions } from '../../adm/etcd/survey.js'
 import { type NodeFiles, nodeFiles } from '../../adm/machine/node-files.js'
 import { realClock } from '../../base/real-clock.js'
@@ -14,6 +14,7 @@ import { listOption } from './options.js'
 
 export interface AccessFlags extends EtcdAccessFlags {
   readonly cluster?: string
+  readonly fenced?: true
 }
 
 const clusterHelp = 'Name of a local cluster created by "quorate up". Replaces --endpoints and the certificate flags'
@@ -70,8 +71,11 @@ export function withEndpoints(command: Command): Command {
 
 export function surveyOf(flags: AccessFlags): SurveyOptions {
   if (flags.cluster !== undefined) return openCluster(localContext(), flags.cluster).store.access()
-  const files = nodeFiles()
-  return { access: etcdAccess(flags, files), clock: realClock(), localError: () => localDiskError(files) }
+  return { ...hostSurvey(flags, nodeFiles(), realClock()), wantsFenced: flags.fenced === true }
+}
+
+export function fencedOption(): Option {
+  return new Option('--fenced', 'Use the fenced cluster on this host or at --endpoints, instead of the current one').conflicts('cluster')
 }
 
 /** Returns whether `-c` names a cluster that uses the embedded store. */

@@ -1,5 +1,6 @@
 /** `quorate etcd recover` brings back a cluster that has lost quorum, from the data of a surviving member. */
 import type { Command } from 'commander'
+import { memberHost } from '../../adm/etcd/member-host.js'
 import { memberSettings } from '../../adm/etcd/member-machine.js'
 import { type RecoverOptions, type Recovery, recoverCluster } from '../../adm/etcd/recover.js'
 import { withHostLock } from '../../adm/machine/host-lock.js'
@@ -28,7 +29,7 @@ export function addRecover(etcd: Command): void {
     .command('recover')
     .description('Recover from a lost quorum without a backup, from the data of the most recent surviving member')
     .option('-c, --cluster <name>', 'Name of a local cluster created by "quorate up" to recover, instead of this host\'s cluster')
-    .option('--dry-run', 'Check that quorum is lost and show which survivor would be used, without changing anything')
+    .option('--dry-run', 'Check that quorum is lost, and choose and try the data of a survivor, without changing anything')
     .addOption(outputOption())
     .action(runRecover)
   withExamples(recover, [
@@ -55,9 +56,11 @@ async function onThisHost(options: RecoverOptions, out: NodeJS.WriteStream): Pro
     ...thisMember({}, `${useMemberHost} To recover a local cluster, pass -c NAME. "quorate list" shows the names.`),
     print: (line: string): void => void out.write(`${escapeLine(line)}\n`),
   }
-  const recovery = await withHostLock(machine, () => recoverCluster(machine, options, () => waitForControlPlane(machine)))
+  const recovery = await withHostLock(machine, () =>
+    recoverCluster(memberHost(machine, 'recover'), options, () => waitForControlPlane(machine)),
+  )
   const { name } = memberSettings(machine.member)
-  const others = recovery.toRejoin.map((url) => new URL(url).hostname)
+  const others = recovery.toRejoin
   return { recovery, nextSteps: `${name} is now the only etcd member.${others.length > 0 ? `\n${rejoinAdvice(others, machine)}` : ''}` }
 }
 

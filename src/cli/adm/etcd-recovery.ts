@@ -2,15 +2,14 @@
 import { hostname } from 'node:os'
 import { resolve } from 'node:path'
 import { type Command, Option } from 'commander'
-import { type EtcdAccessFlags, etcdAccess } from '../../adm/etcd/access.js'
+import type { EtcdAccessFlags } from '../../adm/etcd/access.js'
 import { memberService } from '../../adm/etcd/etcd-service.js'
+import { hostSurvey } from '../../adm/etcd/host-survey.js'
+import { memberHost } from '../../adm/etcd/member-host.js'
 import { type MemberMachine, memberSettings } from '../../adm/etcd/member-machine.js'
-import { memberEndpoints } from '../../adm/etcd/membership.js'
 import { ownMember } from '../../adm/etcd/own-member.js'
-import { hostSurvivors } from '../../adm/etcd/recover.js'
 import { rejoinCluster } from '../../adm/etcd/rejoin.js'
 import { restoreCluster } from '../../adm/etcd/restore.js'
-import { contactMembers, knownUrls, replacementFor } from '../../adm/etcd/survivors.js'
 import { kubeconfigPath, localUrl } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
 import { withHostLock } from '../../adm/machine/host-lock.js'
@@ -33,7 +32,10 @@ export function addRestore(snapshot: Command): void {
     .command('restore')
     .description("Restore this host's etcd member, a local cluster or an embedded store from a snapshot")
     .argument('<file>', 'Snapshot file to restore')
-    .option('--force', 'Restore even if the cluster is running, and discard all writes made after the snapshot')
+    .option(
+      '--force',
+      'Restore even if the cluster is running. This stops its other members, and discards all writes made after the snapshot',
+    )
     .option('--skip-hash-check', 'Skip checksum verification. Required for a copy of member/snap/db or data.mdb, which has no checksum')
     .option('-c, --cluster <name>', 'Name of a local cluster created by "quorate up" to stop, restore and restart')
     .addOption(
@@ -63,7 +65,7 @@ export function thisMember(flags: EtcdAccessFlags, remedy: string = useMemberHos
   if (!member) throw new QuorateError('EtcdUnknown', 'this host has no etcd member', { remedy })
   const clock = realClock()
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
-  const survey = { access: etcdAccess({ endpoints: [memberSettings(member).clientUrl], ...flags }, files), clock }
+  const survey = hostSurvey(flags, files, clock, [memberSettings(member).clientUrl])
   return { member, files, clock, survey, service: memberService(member, files, launcher, clock), print: (line) => console.log(line) }
 }
 
@@ -73,14 +75,15 @@ async function runRestore(file: string, flags: { force?: true; skipHashCheck?: t
   if (flags.dataDir !== undefined) return restoreDataDirectory(flags.dataDir, options)
   const machine = thisMember({}, `${useMemberHost} To restore a local cluster, pass -c NAME. "quorate list" shows the names.`)
   const { name } = memberSettings(machine.member)
-  const { members, revision } = await withHostLock(machine, () => restoreCluster(machine, options, () => waitForControlPlane(machine)))
-  const others = members.filter((each) => each.name !== name).map((each) => each.name)
+  const restore = () => restoreCluster(memberHost(machine, 'restore'), options, () => waitForControlPlane(machine))
+  const { revision, toRejoin } = await withHostLock(machine, restore)
   console.log(`\nRestored the cluster to revision ${revision}. ${name} is now the only etcd member.`)
-  if (others.length > 0) console.log(rejoinAdvice(others, machine))
+  if (toRejoin.length > 0) console.log(rejoinAdvice(toRejoin, machine))
 }
 
-/** Returns the steps that make a one-member cluster whole again. */
-export function rejoinAdvice(others: readonly string[], { member }: MemberMachine): string {
+/** Returns the steps that make a one-member cluster whole again. `toRejoin` has the client URLs of the other members. */
+export function rejoinAdvice(toRejoin: readonly string[], { member }: MemberMachine): string {
+  const others = toRejoin.map((url) => new URL(url).hostname)
   const rejoin = `Next, run this command on the host of each other member (${others.join(', ')}) that still exists:
 
   quorate etcd rejoin --endpoints ${memberSettings(member).clientUrl}`
@@ -96,27 +99,10 @@ To replace a host that is lost, remove its member, upload the certificates to ge
 }
 
 async function runRejoin(flags: EtcdAccessFlags): Promise<void> {
-  const machine = thisMember({ ...flags, endpoints: flags.endpoints ?? (await knownEndpoints()) })
+  const machine = thisMember(flags)
   await withHostLock(machine, async () => {
-    await rejoinCluster(machine, stepTimeout)
+    await rejoinCluster(memberHost(machine, 'rejoin'), stepTimeout)
     await waitForControlPlane(machine)
-  })
-}
-
-/** Collects the members' client URLs from this host's member, from its data, and from the Kubernetes API, which another host may still serve. */
-async function knownEndpoints(): Promise<string[]> {
-  const machine = thisMember({})
-  const { survey, files } = machine
-  const contacts = await contactMembers(knownUrls(hostSurvivors(machine)), survey)
-  const found = contacts.reached.flatMap((member) => [member.url, replacementFor(member, contacts)?.endpoint ?? member.url])
-  if (files.exists(kubeconfigPath('admin'))) {
-    const client = clusterClient(files, [kubeconfigPath('admin')])
-    found.push(...(await memberEndpoints(client).catch(() => [])))
-    await client.close()
-  }
-  if (found.length > 0) return [...new Set(found)]
-  throw new QuorateError('EtcdUnreachable', 'cannot get the list of etcd members from etcd or from the API server', {
-    remedy: 'Specify a running member with --endpoints https://HOST:2379.',
   })
 }
 

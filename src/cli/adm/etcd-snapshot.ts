@@ -1,9 +1,8 @@
 /** `quorate etcd snapshot save|status|restore`. */
 import type { Command } from 'commander'
-import { type SavedSnapshot, saveSnapshot } from '../../adm/etcd/operations.js'
 import { ownMember } from '../../adm/etcd/own-member.js'
-import { hostSurvivors } from '../../adm/etcd/recover.js'
-import { saveFromAnyMember } from '../../adm/etcd/survivor-snapshot.js'
+import { type SavedSnapshot, saveSnapshot } from '../../adm/etcd/save.js'
+import { ownDirectory } from '../../adm/etcd/survivor-directory.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { table } from '../../base/table.js'
 import { withExamples } from '../../component-base/help-examples.js'
@@ -11,12 +10,13 @@ import { openCluster } from '../../local/clusters.js'
 import { assertSnapshotOf, readSnapshot } from '../../storage/etcd/snapshot/snapshot-file.js'
 import { localContext } from '../local/context.js'
 import { outputOption } from '../local/output.js'
-import { type AccessFlags, bytesText, usesEmbeddedStore, surveyOf, withAccess } from './etcd-options.js'
+import { type AccessFlags, bytesText, fencedOption, usesEmbeddedStore, surveyOf, withAccess } from './etcd-options.js'
 import { addRestore } from './etcd-recovery.js'
 
 export function addSnapshot(snapshot: Command): void {
-  const save = withAccess(snapshot.command('save').description('Save a snapshot of etcd to a file'))
+  const save = withAccess(snapshot.command('save').description('Save a snapshot of the current etcd cluster to a file'))
     .argument('<file>', 'Snapshot file to write. Its directory must exist')
+    .addOption(fencedOption())
     .addOption(outputOption())
     .action(runSave)
   withExamples(save, [
@@ -46,9 +46,8 @@ async function runSave(file: string, { output, ...access }: AccessFlags & { outp
 function saveOnHost(file: string, access: AccessFlags): Promise<SavedSnapshot> {
   const survey = surveyOf(access)
   const files = nodeFiles()
-  // Explicit endpoints can belong to another cluster than this host's member.
-  const member = access.endpoints === undefined ? ownMember(files) : undefined
-  return member ? saveFromAnyMember(file, survey, () => hostSurvivors({ member, files, survey })) : saveSnapshot(file, survey)
+  const member = survey.host && ownMember(files)
+  return saveSnapshot(file, survey, member ? [ownDirectory(member, files, survey.clock)] : [])
 }
 
 function showSnapshot(file: string, { output, cluster }: { output?: 'json'; cluster?: string }): void {

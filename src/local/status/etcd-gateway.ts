@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { type Agent, request } from 'node:https'
 import { join } from 'node:path'
 import type { EtcdReport, EtcdStatus, Lineage } from '../../adm/etcd/health/report.js'
-import { parseRecovery, parseReplacement, recordsPrefix, recoveryKey, replacementKey } from '../../storage/etcd/fence/records.js'
+import { parseRecords, recordsPrefix } from '../../storage/etcd/fence/records.js'
 import { rangeEnd } from '../../storage/etcd/keys.js'
 import { alarmsOf } from '../../storage/etcd/member-client.js'
 
@@ -57,8 +57,7 @@ export function lineageOf(responses: readonly (GatewayResponse | undefined)[]): 
   const valueOf = (key: string): string => pairs.find((pair) => pair.key === key)?.value ?? ''
   return {
     kubernetesUid: uidIn(valueOf(namespaceRange.key)),
-    recovery: parseRecovery(Buffer.from(valueOf(btoa(recoveryKey)), 'base64')),
-    replacement: parseReplacement(Buffer.from(valueOf(btoa(replacementKey)), 'base64')),
+    ...parseRecords((key) => Buffer.from(valueOf(btoa(key)), 'base64')),
   }
 }
 

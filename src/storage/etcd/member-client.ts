@@ -3,7 +3,8 @@ import type { Clock } from '../../base/clock.js'
 import { Channel, type ChannelTls, RpcError } from '../../base/node/grpc/channel.js'
 import { grpcCode } from '../../base/node/grpc/status.js'
 import { scaled } from '../../base/timeout-scale.js'
-import { type MemberView, readMemberView } from './fence/member-view.js'
+import { type MemberView, readMemberView, writeRecord } from './fence/member-view.js'
+import type { KeyedRecord } from './fence/records.js'
 import { type EtcdMember, toEtcdMember } from './members.js'
 import * as rpc from './rpc.js'
 
@@ -34,10 +35,10 @@ export interface MemberAlarm {
 
 export interface MemberClientOptions {
   readonly url: string
-  readonly tls?: ChannelTls
+  readonly tls?: ChannelTls | undefined
   readonly clock: Clock
   /** The timeout of one call. Defaults to 5 seconds. */
-  readonly timeoutMs?: number
+  readonly timeoutMs?: number | undefined
 }
 
 const defaultTimeoutMs = 5_000
@@ -108,6 +109,11 @@ export class MemberClient {
   /** Returns the facts from which `replacementOf` decides whether a cluster is fenced. It works without a quorum. */
   view(): Promise<MemberView> {
     return readMemberView(this.#channel, this.#timeoutMs)
+  }
+
+  /** Stores a fencing record. It fails without a quorum, and while the database is full. */
+  store(record: KeyedRecord): Promise<void> {
+    return writeRecord(this.#channel, record, this.#timeoutMs)
   }
 
   /** Performs a linearizable read, which fails without a quorum. */

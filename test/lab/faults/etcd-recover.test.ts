@@ -2,7 +2,7 @@
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { restoreToolsMissing } from '../../../src/adm/etcd/testdata/member-host.js'
+import { restoreToolsMissing } from '../../../src/adm/etcd/testdata/member-machine.js'
 import { type TestCluster, upCluster } from '../../support/cluster.js'
 import { packageDir, quorate } from '../../support/hosts/control-plane.js'
 import type { Host } from '../../support/hosts/host.js'

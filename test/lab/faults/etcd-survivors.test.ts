@@ -2,10 +2,11 @@
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { memberHost } from '../../../src/adm/etcd/member-host.js'
 import type { MemberMachine } from '../../../src/adm/etcd/member-machine.js'
-import { hostSurvivors, recoverCluster } from '../../../src/adm/etcd/recover.js'
-import { saveFromAnyMember } from '../../../src/adm/etcd/survivor-snapshot.js'
-import { memberHost, restoreToolsMissing } from '../../../src/adm/etcd/testdata/member-host.js'
+import { recoverCluster } from '../../../src/adm/etcd/recover.js'
+import { saveSnapshot } from '../../../src/adm/etcd/save.js'
+import { memberMachine, restoreToolsMissing } from '../../../src/adm/etcd/testdata/member-machine.js'
 import { realClock } from '../../../src/base/real-clock.js'
 import { replacementKey } from '../../../src/storage/etcd/fence/records.js'
 import { readSnapshot, storedClientUrls } from '../../../src/storage/etcd/snapshot/snapshot-file.js'
@@ -13,7 +14,8 @@ import { startEtcd } from '../../../src/storage/etcd/testdata/etcd-process.js'
 
 const soon = { timeout: 60_000, interval: 100 }
 const alive = { code: 'ClusterAlive' }
-const recover = (host: MemberMachine) => recoverCluster(host, { dryRun: false })
+const recover = (machine: MemberMachine, { dryRun = false, afterStart = undefined } = {}) =>
+  recoverCluster(memberHost(machine, 'recover'), { dryRun }, afterStart)
 
 interface Answer {
   readonly header: { readonly cluster_id: string; readonly member_id: string; readonly revision: string }
@@ -44,7 +46,7 @@ async function threeMembers() {
   for (const index of [0, 1, 2]) await vi.waitFor(() => expect(storedClientUrls(database(index))).toHaveLength(3), soon)
   const header = await put(0, '/a')
   const survey = { access: { endpoints: cluster.endpoints }, clock: realClock(), timeoutMs: 3_000 }
-  const [first, second] = await Promise.all([memberHost(cluster, 0, survey), memberHost(cluster, 1, survey)])
+  const [first, second] = await Promise.all([memberMachine(cluster, 0, survey), memberMachine(cluster, 1, survey)])
   return { cluster, dir: cluster.dataDir(0), call, until, database, put, keys, kill, header, first, second }
 }
 
@@ -60,7 +62,7 @@ describe.skipIf(restoreToolsMissing !== undefined)(
       await put(0, 'next')
       await kill(0, 1, 2)
       writeFileSync(database(0), lagging)
-      await recoverCluster(first, { dryRun: true })
+      await recover(first, { dryRun: true })
       expect(readdirSync(dir)).toEqual(['member'])
       expect(await recover(first)).toMatchObject({ member: 'm0', toRejoin: cluster.endpoints.slice(1).toSorted() })
       expect(await keys(0)).toEqual(['/a', '/b'])
@@ -97,7 +99,7 @@ describe.skipIf(restoreToolsMissing !== undefined)(
 
     it('saves from the quorum if there is one, and otherwise from a restarted survivor, which it also recovers', async () => {
       const { cluster, put, keys, kill, first, second } = await threeMembers()
-      const save = (host: MemberMachine) => saveFromAnyMember(host.files.locate('/now.db'), host.survey, () => hostSurvivors(host))
+      const save = (host: MemberMachine) => saveSnapshot(host.files.locate('/now.db'), host.survey, [memberHost(host, 'save').directory])
       await kill(0)
       const revision = Number((await put(1, '/b')).revision)
       expect(await save(first)).toMatchObject({ hasQuorum: true, revision })
@@ -153,7 +155,7 @@ describe.skipIf(restoreToolsMissing !== undefined)(
       await expect(recover(first)).rejects.toMatchObject(alive)
       await kill(1, 2)
       await new Promise<void>((reached, failed) => {
-        recoverCluster(first, { dryRun: false }, () => new Promise(() => reached())).catch(failed)
+        recover(first, { afterStart: () => new Promise(() => reached()) }).catch(failed)
       })
       await put(0, '/b')
       expect(await recover(first)).toMatchObject({ resumed: true })
@@ -166,7 +168,7 @@ describe.skipIf(restoreToolsMissing !== undefined)(
       const { dir, kill, first } = await threeMembers()
       await kill(0, 1, 2)
       writeFileSync(join(dir, 'member/quorate-unfinished-restore'), JSON.stringify({ member: 'm0', revision: 1, toRejoin: [] }))
-      expect(await recoverCluster(first, { dryRun: true })).toMatchObject({ resumed: false })
+      expect(await recover(first, { dryRun: true })).toMatchObject({ resumed: false })
     })
   },
 )

@@ -107,7 +107,7 @@ describe.skipIf(etcdMissing)(`fencing (skipped: ${etcdMissing ?? 'no'})`, { time
     await etcd.record(0)
     await eventually(() => api.write('first')).toMatch(/^201/)
     await etcd.restore(2)
-    await etcd.record(2, 0)
+    await etcd.record(2, { timeMs: 0, seen: [0] })
     await eventually(api.readyz).toMatch(fenced)
     await eventually((await etcd.apiServer(2)).readyz).toBe('200 ok')
   })

@@ -1,11 +1,12 @@
 /** Sorts the etcd processes that respond into clusters, and decides which cluster is the current one. */
+import type { Replacement } from '../../../storage/etcd/fence/records.js'
 import { replacementOf } from '../../../storage/etcd/fence/succession.js'
 import type { EtcdMember } from '../../../storage/etcd/members.js'
 import { type EtcdReport, type EtcdStatus, hasLeader, isAtPlaceOf } from './report.js'
 
 /** The responding processes of one Raft cluster. */
-interface Group {
-  readonly reports: readonly EtcdReport[]
+interface Group<Report extends EtcdReport = EtcdReport> {
+  readonly reports: readonly Report[]
   /** The status of the member with the latest knowledge of the leader. */
   readonly latest: EtcdStatus
   /** Empty if no process returned its list. */
@@ -20,23 +21,26 @@ interface Group {
  */
 export type Standing = 'replaced' | 'stray' | 'removed' | 'rival'
 
-export interface EtcdCluster extends Group {
+export interface EtcdCluster<Report extends EtcdReport = EtcdReport> extends Group<Report> {
   readonly standing: Standing
+  /** Set if the standing is "replaced". */
+  readonly replacement?: Replacement
 }
 
-type Responding = EtcdReport & { readonly status: EtcdStatus }
+type Responding<Report extends EtcdReport> = Report & { readonly status: EtcdStatus }
 
 /** Returns the clusters with the best claim to be the current one first. */
-export function etcdClustersOf(reports: readonly EtcdReport[]): readonly EtcdCluster[] {
-  let groups: Responding[][] = []
-  const responding = reports.filter((each): each is Responding => each.status !== undefined)
+export function etcdClustersOf<Report extends EtcdReport>(reports: readonly Report[]): readonly EtcdCluster<Report>[] {
+  let groups: Responding<Report>[][] = []
+  const responding = reports.filter((each): each is Responding<Report> => each.status !== undefined)
   for (const report of responding) {
     const related = groups.filter((group) => group.some(({ status }) => agree(status, report.status)))
     groups = [...groups.filter((group) => !related.includes(group)), [...related.flat(), report]]
   }
   const views = responding.flatMap(({ url, status, lineage }) => (lineage ? { ...lineage, ...status, url } : []))
-  const clusters = groups.map(groupOf).map((group, _, all): EtcdCluster => {
-    if (replacementOf(group.latest.clusterId, views)) return { ...group, standing: 'replaced' }
+  const clusters = groups.map(groupOf).map((group, _, all): EtcdCluster<Report> => {
+    const replacement = replacementOf(group.latest.clusterId, views)
+    if (replacement) return { ...group, standing: 'replaced', replacement }
     const others = all.filter((other) => other !== group && !replacementOf(other.latest.clusterId, views))
     if (others.some((other) => hasStrayedFrom(group, other))) return { ...group, standing: 'stray' }
     return { ...group, standing: others.some((other) => wasRemovedFrom(group, other)) ? 'removed' : 'rival' }
@@ -73,7 +77,7 @@ function agree(a: EtcdStatus, b: EtcdStatus): boolean {
   return a.clusterId === b.clusterId && lists(a, b) && lists(b, a)
 }
 
-function groupOf(reports: readonly Responding[]): Group {
+function groupOf<Report extends EtcdReport>(reports: readonly Responding<Report>[]): Group<Report> {
   // A deposed leader claims its role until it learns of the new term, and a member that lags has an outdated list.
   const statuses = highestFirst(
     reports.map(({ status }) => status),

@@ -5,7 +5,9 @@ import { QuorateError } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
 import { kubeletClientBinding } from '../../../manifests/bootstrap-objects.js'
 import { controlPlaneWarnings } from '../../config/review/stored.js'
-import { addMember, connectMembers, memberEndpoints, promoteMember } from '../../etcd/membership.js'
+import { etcdAccess } from '../../etcd/access.js'
+import { addMember, memberEndpoints, promoteMember } from '../../etcd/membership.js'
+import { changeMembers } from '../../etcd/operations.js'
 import { memberPod, peerUrlOf, writePod } from '../../manifests/manifests.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import { assertShared, kubeadmCertsName, writeShared } from '../../objects/kubeadm-certs.js'
@@ -103,9 +105,11 @@ export const etcdJoinPhase: Phase<JoinContext> = {
     if (cluster.etcd.external) return print('[etcd] Skipping phase because the cluster uses external etcd')
     const init = await asInit(context)
     // An earlier run may have started this node's member as a learner, which rejects membership requests.
-    const endpoints = await memberEndpoints(await context.admin(), join.nodeRegistration.name)
-    const members = connectMembers(endpoints, files, cluster.certificatesDir, clock)
-    try {
+    const endpoints = await memberEndpoints(await context.admin(), { exceptNode: join.nodeRegistration.name })
+    // kubeadm also connects with the health check's client certificate.
+    const pki = `${cluster.certificatesDir}/etcd`
+    const tls = { cacert: `${pki}/ca.crt`, cert: `${pki}/healthcheck-client.crt`, key: `${pki}/healthcheck-client.key` }
+    await changeMembers({ access: etcdAccess({ endpoints, ...tls }, files), clock }, async (members) => {
       const peerUrl = peerUrlOf(init.init.localAPIEndpoint)
       const { own, others } = await addMember(members, peerUrl, { timeout: join.timeouts.etcdAPICall, clock })
       print(`[etcd] Announced new etcd member joining to the existing etcd cluster: ${peerUrl}`)
@@ -116,9 +120,7 @@ export const etcdJoinPhase: Phase<JoinContext> = {
       const count = others.length + 1
       if (count % 2 === 0)
         print(`[etcd] WARNING: ${evenMembersText(count)}\n\tJoin one more control plane node with "quorate join --control-plane".`)
-    } finally {
-      members.close()
-    }
+    })
   },
 }
 

@@ -1,21 +1,30 @@
-/**
- * Checks whether etcd keeps its quorum without the local member. It queries each member once, instead of waiting for the removal to fail.
- */
+/** Removes the local member from the current etcd cluster, if that cluster keeps its quorum without it. */
 import { quorumOf } from '../../../base/quorum.js'
-import type { Clock } from '../../../base/clock.js'
-import { scaled } from '../../../base/timeout-scale.js'
-import { etcdAccess } from '../../etcd/access.js'
 import { clusterStateOf, type EtcdClusterState } from '../../etcd/cluster-state.js'
-import { ownMember } from '../../etcd/own-member.js'
-import { surveyMembers } from '../../etcd/survey.js'
-import type { NodeFiles } from '../../machine/node-files.js'
+import { clusterToUse, findCurrentCluster, isAmbiguous, unclearError } from '../../etcd/current-cluster.js'
+import { removeMember } from '../../etcd/membership.js'
+import { withMembers, workingUrls } from '../../etcd/operations.js'
+import type { SurveyOptions } from '../../etcd/survey.js'
 
-const responseTimeoutMs = 2_000
+/** Slightly longer than etcd takes to consider a new member healthy. */
+const removalTimeoutMs = 8_000
 
-/** Returns the reason why the local member cannot be removed, or undefined if it can. Throws if no member responds. */
-export async function removalBlocker(files: NodeFiles, clock: Clock): Promise<string | undefined> {
-  const state = clusterStateOf(await surveyMembers({ access: etcdAccess({}, files), clock, timeoutMs: scaled(responseTimeoutMs) }))
-  return removalBlockerOf(state, ownMember(files)?.flag('name') ?? '')
+/**
+ * Returns the number of other members, or the reason why nothing was changed. It checks first, instead of waiting for the removal to fail.
+ * The last member is never removed. Throws if no member responds.
+ */
+export async function leaveCluster(peerUrl: string, survey: SurveyOptions): Promise<{ others: number } | { blocker: string }> {
+  const found = await findCurrentCluster(survey)
+  if (isAmbiguous(found)) return { blocker: unclearError(found).message.replaceAll(/(:?)\n\s*/g, (_, colon) => (colon ? ': ' : '; ')) }
+  const state = clusterStateOf(clusterToUse(found, survey), found)
+  const own = state.members.find(({ member }) => member.peerUrls.includes(peerUrl))
+  const others = state.members.filter((member) => member !== own)
+  if (!own || others.length === 0) return { others: others.length }
+  const blocker = removalBlockerOf(state, own.name)
+  if (blocker !== undefined) return { blocker }
+  // The request goes to the other members, because a member that removes itself stops responding.
+  await withMembers(workingUrls(others), survey, (members) => removeMember(members, own.member.id, survey.clock, removalTimeoutMs))
+  return { others: others.length }
 }
 
 export function removalBlockerOf({ members, quorum }: Pick<EtcdClusterState, 'members' | 'quorum'>, own: string): string | undefined {

@@ -4,6 +4,7 @@
  */
 import { runProgram } from '../../../base/node/run-program.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
+import { scaled } from '../../../base/timeout-scale.js'
 import { removeIptablesChains } from '../../../kubelet/host/iptables-chains.js'
 import type { ResetConfiguration } from '../../config/types.js'
 import { stateDirectory } from '../../endpoint/manifests.js'
@@ -14,14 +15,14 @@ import { unfinishedSetupPath, unfinishedUpgradePath } from '../../machine/unfini
 import type { Clock } from '../../../base/clock.js'
 import { clusterDataIn, packagedDataPath } from '../../etcd/data-directory.js'
 import { memberService } from '../../etcd/etcd-service.js'
-import { leaveMembers } from '../../etcd/membership.js'
+import { hostSurvey } from '../../etcd/host-survey.js'
 import { memberServicePath, ownMember } from '../../etcd/own-member.js'
 import { hasSystemd } from '../../service/choose.js'
 import { removeComponentUnits } from '../../service/component-units.js'
 import { stopComponents } from '../../service/components.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
 import type { Launcher } from '../../service/machine-service.js'
-import { removalBlocker } from './etcd-member.js'
+import { leaveCluster } from './etcd-member.js'
 import { hasPodProcesses, removeIfEmpty, removePodCgroups } from './leftovers.js'
 import { mountsUnder } from './mounts.js'
 import { removeSandboxes } from './sandboxes.js'
@@ -56,6 +57,8 @@ const kubeconfigs = ['admin', 'super-admin', 'kubelet', 'bootstrap-kubelet', 'co
 /** The components that leave rules, routes and interfaces in the kernel, and remove them with --cleanup. */
 const cleaners = ['kube-proxy', 'network']
 
+const responseTimeoutMs = 2_000
+
 class MemberNeeded extends QuorateError {
   constructor(why: string) {
     super('MemberNeeded', `cannot reset this host: ${why}. Nothing was changed`, {
@@ -85,18 +88,18 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
     description: 'Remove the local etcd member from the etcd cluster',
     when: ({ files }) => ownMember(files) !== undefined,
     would: () => 'remove the local etcd member from the etcd cluster',
-    async run({ print, files, reset, clock, force }) {
+    async run({ print, files, clock, force }) {
       print('[reset] Removing the local etcd member from the etcd cluster')
       const leftBehind = (why: string) => {
         print(`[reset] WARNING: the etcd member was not removed: ${why}`)
         print('[reset] If the cluster has other members, run "quorate etcd member remove NAME --delete-node" on one of them')
       }
       try {
-        const problem = await removalBlocker(files, clock)
-        if (problem !== undefined && !force) throw new MemberNeeded(problem)
-        if (problem !== undefined) return leftBehind(problem)
-        const left = await leaveMembers(files, reset.certificatesDir, clock)
-        if (left === 0) print('[reset] This is the only etcd member, so all cluster data will be deleted')
+        const survey = { ...hostSurvey({}, files, clock), timeoutMs: scaled(responseTimeoutMs) }
+        const outcome = await leaveCluster(ownMember(files)?.flag('initial-advertise-peer-urls') ?? '', survey)
+        if ('blocker' in outcome && !force) throw new MemberNeeded(outcome.blocker)
+        if ('blocker' in outcome) return leftBehind(outcome.blocker)
+        if (outcome.others === 0) print('[reset] This is the only etcd member, so all cluster data will be deleted')
       } catch (error) {
         if (error instanceof MemberNeeded) throw error
         leftBehind(messageOf(error).replaceAll(/\n\s*/g, ' '))

@@ -9,10 +9,10 @@ import { networkProbe } from '../../../kubelet/runtimes/native/network-probe.js'
 import { kubeletClientBinding } from '../../../manifests/bootstrap-objects.js'
 import type { StaticPod } from '../../../manifests/static-pod.js'
 import { renew, renewableNames } from '../../certs/renew.js'
-import { etcdAccess } from '../../etcd/access.js'
-import { clusterStateOf } from '../../etcd/cluster-state.js'
-import { moveLeader, saveSnapshot } from '../../etcd/operations.js'
-import { surveyMembers } from '../../etcd/survey.js'
+import { currentState } from '../../etcd/cluster-state.js'
+import { hostSurvey } from '../../etcd/host-survey.js'
+import { moveLeader } from '../../etcd/operations.js'
+import { saveSnapshot } from '../../etcd/save.js'
 import { socketPath } from '../../machine/cri-socket.js'
 import { manifestDirectory, writePod } from '../../manifests/manifests.js'
 import { ensureObjects } from '../../objects/ensure.js'
@@ -90,8 +90,8 @@ async function renewAll(context: UpgradeContext): Promise<void> {
 async function transferLeadership(context: UpgradeContext, changes: readonly ManifestChange[], directory: string): Promise<void> {
   const { cluster, files, clock, print, init } = context
   if (!cluster.etcd.local) return
-  const options = { access: etcdAccess({}, files), clock }
-  const state = clusterStateOf(await surveyMembers(options))
+  const options = hostSurvey({}, files, clock)
+  const state = await currentState(options)
   const { problem, warning } = restartImpactOf(state)
   if (problem)
     throw new QuorateError('NoQuorum', problem, { remedy: 'Recover the other members first. Run "quorate etcd status" to check them.' })

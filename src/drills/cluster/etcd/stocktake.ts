@@ -1,7 +1,6 @@
 /** A drill in which old versions of one object fill the database of a local cluster's stacked etcd. Labs have the drill "backlog". */
-import { clusterStateOf, type EtcdClusterState } from '../../../adm/etcd/cluster-state.js'
+import { surveyCluster, type EtcdClusterState } from '../../../adm/etcd/cluster-state.js'
 import { disarm } from '../../../adm/etcd/operations.js'
-import { surveyMembers } from '../../../adm/etcd/survey.js'
 import { QuorateError } from '../../../base/errors.js'
 import { writeFileAtomically } from '../../../base/node/files.js'
 import { until } from '../../checks.js'
@@ -17,7 +16,7 @@ const reportBytes = 2 ** 19
 /** Returns undefined unless the member of every control plane node is healthy. */
 async function wholeEtcd({ cluster }: DrillContext): Promise<EtcdClusterState | undefined> {
   try {
-    const state = clusterStateOf(await surveyMembers(cluster.store.access()))
+    const state = await surveyCluster(cluster.store.access())
     return state.quorum.healthy === cluster.controlPlanes.length ? state : undefined
   } catch (error) {
     if (error instanceof QuorateError && error.code === 'EtcdUnreachable') return undefined

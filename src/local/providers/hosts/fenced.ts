@@ -1,8 +1,9 @@
 /** Finds a lab's hosts whose etcd cluster a restore or recovery has replaced. They stay unusable until the user lets them rejoin. */
 import { QuorateError } from '../../../base/errors.js'
+import { recoveryOf } from '../../../storage/etcd/fence/cluster-views.js'
 import type { MemberView } from '../../../storage/etcd/fence/member-view.js'
 import { rejoinCommand } from '../../../storage/etcd/fence/records.js'
-import { recoveryOf, replacementOf } from '../../../storage/etcd/fence/succession.js'
+import { replacementOf } from '../../../storage/etcd/fence/succession.js'
 import { withPower } from './driver.js'
 import { memberHosts } from './etcd-commands.js'
 import type { Lab } from './lab.js'
@@ -23,7 +24,7 @@ export async function assertNoneFenced(lab: Lab): Promise<void> {
   const names = fenced.map(({ node }) => node).join(', ')
   const commands = fenced.map((each) => `  ${lab.command(`ssh ${each.node}`)} -- ${rejoinCommand(each)}`)
   throw new QuorateError('NodeFenced', `a restore or recovery has replaced the etcd cluster of these running hosts: ${names}`, {
-    remedy: `Let each host rejoin while the recovered host is running and reachable. The old data is kept.\n${commands.join('\n')}`,
+    remedy: `Let each host rejoin while the recovered host is running and reachable. The old data is kept. To use it instead, see \`quorate etcd unfence --help\`.\n${commands.join('\n')}`,
   })
 }
 

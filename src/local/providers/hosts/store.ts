@@ -1,9 +1,10 @@
 /** Implements `LocalStore` for a lab. This machine cannot reach its etcd, so the hosts run `quorate etcd` and the snapshot is copied. */
 import { once } from 'node:events'
 import { createReadStream } from 'node:fs'
-import { type SavedSnapshot, writeSnapshotFile } from '../../../adm/etcd/operations.js'
 import type { RecoverOptions, Recovery } from '../../../adm/etcd/recover.js'
 import type { RestoreOptions } from '../../../adm/etcd/restore.js'
+import type { SavedSnapshot } from '../../../adm/etcd/save.js'
+import { writeSnapshotFile } from '../../../adm/etcd/snapshot-writer.js'
 import { QuorateError, messageOf } from '../../../base/errors.js'
 import { joinHostPort } from '../../../base/host-port.js'
 import { spawn } from '../../../base/node/child-process.js'
@@ -15,11 +16,11 @@ import { type Progress, restartOptions } from '../../config/options.js'
 import { withClusterLock } from '../../context.js'
 import { clusterAlive } from '../provider.js'
 import { bootHosts } from './boot.js'
+import { currentEtcd, currentHost } from './current-etcd.js'
 import { type Host, withPower } from './driver.js'
 import { commandTimeoutMs, memberHosts, runEtcd, runningMembers, runStep } from './etcd-commands.js'
 import { Lab, openLab } from './lab.js'
 import { startNetwork } from './network.js'
-import { hostMemberHealth } from './probes.js'
 import { untilReady } from './ready.js'
 import { recoverLab } from './recover.js'
 import { downLab } from './teardown.js'
@@ -42,7 +43,7 @@ export function labStore(lab: Lab): LocalStore {
 }
 
 async function save(lab: Lab, file: string): Promise<SavedSnapshot> {
-  const host = (await healthyMember(lab)) ?? (await runningMembers(lab))[0]
+  const host = (await currentFirst(lab))[0]
   try {
     return await withTemporaryFile(host, async (path) => {
       const { member, hasQuorum } = JSON.parse(await runEtcd(host, 'snapshot', 'save', path, '--output=json')) as SavedSnapshot
@@ -80,7 +81,7 @@ async function restore(lab: Lab, options: RestoreOptions, progress: Progress): P
   assertSnapshotOf('etcd', info, options.file)
   await withClusterLock(context, state.name, async () => {
     const current = openLab(context, state.name)
-    if (!options.force && (await healthyMember(current, aliveTimeoutMs))) throw clusterAlive(state.name, info.revision)
+    if (!options.force && (await currentEtcd(current, aliveTimeoutMs)).kind !== 'no-quorum') throw clusterAlive(state.name, info.revision)
     await restoreMembers(current, options, progress)
   })
   progress.done(`Restored revision ${info.revision}`)
@@ -90,7 +91,7 @@ async function restore(lab: Lab, options: RestoreOptions, progress: Progress): P
   await upLab(context, restartOptions(state, readyWaitMs, progress))
 }
 
-/** Restores the first member and lets the others rejoin it, as an administrator does on real hosts. */
+/** Restores one member and lets the others rejoin it, as an administrator does on real hosts. */
 async function restoreMembers(lab: Lab, { file, checkDigest }: RestoreOptions, progress: Progress): Promise<void> {
   const isolated = memberHosts(lab).find((host) => host.partition !== undefined)
   if (isolated)
@@ -101,7 +102,7 @@ async function restoreMembers(lab: Lab, { file, checkDigest }: RestoreOptions, p
   await lab.driver.recover?.(lab.state.hosts, { progress, signal: new AbortController().signal })
   if (!(await lab.driver.hasNetwork())) await startNetwork(lab)
   await bootHosts(lab, await withPower(lab.hosts('control-plane', 'etcd'), 'off', 'paused'))
-  const [first, ...others] = await runningMembers(lab)
+  const [first, ...others] = await currentFirst(lab)
   try {
     await withTemporaryFile(first, async (path) => {
       await first.must(['dd', `of=${path}`, 'bs=1M'], { stdin: createReadStream(file), timeoutMs: commandTimeoutMs })
@@ -116,11 +117,11 @@ async function restoreMembers(lab: Lab, { file, checkDigest }: RestoreOptions, p
   }
 }
 
-/** Returns a host whose member has a leader. */
-async function healthyMember(lab: Lab, timeoutMs?: number): Promise<Host | undefined> {
-  const hosts = memberHosts(lab)
-  const reports = await Promise.all(hosts.map((host) => hostMemberHealth(lab, host, timeoutMs)))
-  return hosts.find((_, at) => reports[at]?.healthy)
+/** Returns the running hosts that have a member, starting with one of the current cluster. */
+async function currentFirst(lab: Lab): Promise<[Host, ...Host[]]> {
+  const [hosts, verdict] = await Promise.all([runningMembers(lab), currentEtcd(lab)])
+  const first = hosts.find(({ name }) => name === currentHost(verdict)) ?? hosts[0]
+  return [first, ...hosts.filter((host) => host !== first)]
 }
 
 /** The file is in root's home directory, because a snapshot contains Secrets and /tmp is in memory. */

@@ -173,7 +173,7 @@ it('moves to the successor as soon as it responds, without waiting for the next 
 })
 
 it('takes no old view for a witness', async () => {
-  const recovered = { at: 9, former: 'c' }
+  const recovered = { at: 9, former: 'c', voters: 3 }
   const earlier = cluster('2', 'c', { recovered: { at: 5 } })
   const { clock, network, changes } = start(at('a'), [...cluster('1', 'a', { recovered }), ...earlier], { c: 100 })
   await clock.advance(1_000)

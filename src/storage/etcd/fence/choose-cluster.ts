@@ -1,7 +1,8 @@
 /** Chooses the one cluster that an API server uses when its endpoints belong to several. */
+import { clusterIn } from './cluster-views.js'
 import type { MemberView } from './member-view.js'
 import type { Replacement } from './records.js'
-import { clusterIn, tookOverHost } from './succession.js'
+import { tookOverHost } from './succession.js'
 
 export interface EndpointState {
   /** The last view from the endpoint. */

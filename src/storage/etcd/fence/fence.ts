@@ -1,17 +1,16 @@
 /**
  * Ties an API server to one etcd cluster, and fences it when a restore or recovery has replaced that cluster. It queries the cluster's
  * current and former members before the first use, periodically, and after the process was suspended. It cannot detect a successor that it
- * cannot reach. It only writes to its own endpoints, so a restored copy cannot fence the original from another address.
+ * cannot reach. It only writes to its own endpoints, so a restored copy cannot fence the original from another address. This file has the
+ * timers and the I/O, and fence-state.ts has the decisions.
  */
 import type { Cancel } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
 import { scaled } from '../../../base/timeout-scale.js'
-import { chooseCluster } from './choose-cluster.js'
-import type { MemberView } from './member-view.js'
+import { FenceState, type PendingRecord } from './fence-state.js'
 import { MemberViews, type MemberViewsOptions } from './member-views.js'
-import { isEndpoint, rejoinCommand, type Replacement } from './records.js'
-import { clusterIn, recoveryOf, replacementOf, selfOf, storedReplacement } from './succession.js'
+import { rejoinCommand, type Replacement } from './records.js'
 
 export interface FenceOptions extends MemberViewsOptions {
   readonly endpoints: readonly string[]
@@ -29,15 +28,17 @@ const suspendedMs = 3_000
 /** How long a check waits for members that hang. It allows for one retransmission. A later response still counts. */
 const patienceMs = 2_000
 const patienceStepMs = 100
-/** An older view cannot prove a replacement, because its host may have joined another cluster since. */
-const witnessMs = 1_000
+
+/** Returns the time within which every running API server notices a fence that is stored in its cluster. */
+export function fenceNoticeMs(): number {
+  return checkEveryMs + tickMs + scaled(patienceMs)
+}
 
 export class Fence {
   readonly #options: FenceOptions
   readonly #views: MemberViews
   readonly #listeners: (() => void)[] = []
-  /** The replaced clusters among the endpoints, by ID. */
-  #replaced = new Map<string, Replacement>()
+  readonly #state: FenceState
   readonly #storing = new Set<string>()
   #clusterId: string | undefined
   #reason: string | undefined
@@ -51,6 +52,7 @@ export class Fence {
   constructor(options: FenceOptions) {
     this.#options = options
     this.#views = new MemberViews(options, () => this.#evaluate())
+    this.#state = new FenceState(options.endpoints, this.#views)
   }
 
   /** The ID of the cluster in use. It is undefined until a check has found one. */
@@ -133,7 +135,7 @@ export class Fence {
     this.#cancelTick = clock.timer(clock.roughly(delayMs), () => {
       void this.pending()
       if (clock.monotonic() - this.#checkedAtMs >= checkEveryMs) void this.#check()
-      const silent = this.#reason === undefined ? this.#silentMembers() : []
+      const silent = this.#reason === undefined ? this.#state.silentMembers() : []
       for (const url of silent) void this.#views.read(url)
       const isStarting = clock.monotonic() - this.#startedAtMs < startupMs
       this.#scheduleTick(isStarting && silent.length > 0 ? startupTickMs : tickMs)
@@ -150,10 +152,13 @@ export class Fence {
     const queried = new Set<string>()
     // The responses can name more members.
     while (this.#cancelTick) {
-      const targets = this.#targets()
+      const targets = this.#state.targets()
       const urls = targets.filter((url) => !queried.has(url))
       this.#views.retain(targets)
-      if (urls.length === 0) return this.#choose()
+      if (urls.length === 0) {
+        this.#state.choose()
+        return this.#publish()
+      }
       for (const url of urls) queried.add(url)
       await this.#waitFor(Promise.all(urls.map((url) => this.#views.read(url))))
     }
@@ -167,77 +172,37 @@ export class Fence {
       await this.#options.clock.sleep(patienceStepMs, ended.signal).catch(() => undefined)
   }
 
-  #endpointViews(): MemberView[] {
-    return this.#options.endpoints.flatMap((url) => this.#views.at(url) ?? [])
-  }
-
-  /** Returns the endpoints, and the other current and former members of their clusters. */
-  #targets(): string[] {
-    const { endpoints } = this.#options
-    const views = this.#endpointViews()
-    const aliases = views.flatMap((view) => selfOf(view)?.clientUrls ?? [])
-    const others = views.flatMap((view) => [...clientUrlsOf(view), ...(recoveryOf([view])?.formerEndpoints ?? [])])
-    // A server without TLS cannot prove that it holds the cluster's credentials.
-    const scheme = endpoints.some((url) => url.startsWith('https:')) ? 'https:' : 'http:'
-    return [...new Set([...endpoints, ...others.filter((url) => isEndpoint(url) && url.startsWith(scheme) && !aliases.includes(url))])]
-  }
-
-  #silentMembers(): string[] {
-    const members = clusterIn(this.#endpointViews(), this.#clusterId).flatMap(clientUrlsOf)
-    return this.#targets().filter((url) => members.includes(url) && !this.#views.responded(url))
-  }
-
-  /** Fences as soon as one response proves a replacement, without waiting for the other members. */
   #evaluate(): void {
-    const views = this.#views.all()
-    const witnesses = views.filter(({ url }) => this.#views.responded(url, witnessMs))
-    const known = this.#replaced
-    this.#replaced = new Map()
-    for (const { clusterId, url } of this.#endpointViews()) {
-      const stored = storedReplacement(clusterIn(views, clusterId))
-      const [found, previous] = [replacementOf(clusterId, views, witnesses), known.get(clusterId)]
-      // The advice changes only when a later recovery appears, and not with the member that responded last.
-      const isLater = found && ![stored, previous].some((each) => each?.successorId === found.successorId)
-      const replacement = isLater ? found : (previous ?? found)
-      if (!replacement) continue
-      this.#replaced.set(clusterId, replacement)
-      if (!stored && this.#views.responded(url)) void this.#store(url, replacement)
-    }
-    this.#use(this.#clusterId)
-    // The successor may be among the endpoints.
-    if (this.#replaced.size > known.size || clusterIn(this.#endpointViews(), this.#clusterId).length === 0) void this.#check()
+    const { records, needsCheck } = this.#state.evaluate()
+    for (const record of records) void this.#store(record)
+    this.#publish()
+    if (needsCheck) void this.#check()
   }
 
-  async #store(url: string, replacement: Replacement): Promise<void> {
+  async #store({ url, ...record }: PendingRecord): Promise<void> {
     if (this.#storing.has(url)) return
     this.#storing.add(url)
     try {
-      await this.#views.store(url, replacement)
+      await this.#views.store(url, record)
     } catch (error) {
-      this.#options.logger.warn('Cannot store the fence in the replaced etcd cluster; retrying', { endpoint: url, error: messageOf(error) })
+      this.#options.logger.warn('Cannot store a fencing record in etcd; retrying', {
+        endpoint: url,
+        key: record.key,
+        error: messageOf(error),
+      })
     } finally {
       this.#storing.delete(url)
     }
   }
 
-  #choose(): void {
-    const endpoints = this.#endpointViews().map((view) => ({
-      view,
-      responds: this.#views.responded(view.url),
-      replacement: this.#replaced.get(view.clusterId) ?? replacementOf(view.clusterId, this.#views.all()),
-    }))
-    const [replacedId] = this.#replaced.keys()
-    this.#use(chooseCluster(endpoints, this.#clusterId) ?? replacedId ?? this.#clusterId)
-  }
-
-  #use(clusterId: string | undefined): void {
-    if (clusterId === undefined) return
+  /** Takes over the state's decision, and reports it if it has changed. */
+  #publish(): void {
     const { logger } = this.#options
-    const replacement = this.#replaced.get(clusterId)
-    // A fence only ends with a move to another cluster.
-    const reason = replacement ? describe(replacement) : clusterId === this.#clusterId ? this.#reason : undefined
-    if (clusterId === this.#clusterId && reason === this.#reason) return
+    const { clusterId, replacement } = this.#state
+    const reason = replacement && describe(replacement)
+    if (clusterId === undefined || (clusterId === this.#clusterId && reason === this.#reason)) return
     if (reason !== undefined) logger.error('Rejecting all requests', { reason })
+    else if (clusterId === this.#clusterId) logger.info('Serving again, because the fence was lifted')
     else if (this.#clusterId !== undefined)
       logger.info('Switching to another etcd cluster', { from: hex(this.#clusterId), to: hex(clusterId) })
     this.#clusterId = clusterId
@@ -246,15 +211,12 @@ export class Fence {
   }
 }
 
-function clientUrlsOf({ members }: MemberView): string[] {
-  return members.flatMap(({ clientUrls }) => clientUrls)
-}
-
 function describe(replacement: Replacement): string {
   const { clusterId, successorId } = replacement
   return (
     `this node is fenced, because a restore or recovery replaced its etcd cluster ${hex(clusterId)} with ${hex(successorId)}. ` +
-    `The old data is kept. On the host of each old etcd member, run: ${rejoinCommand(replacement)}`
+    'The old data is kept. If that was a mistake, see "quorate etcd unfence --help". ' +
+    `Otherwise, on the host of each old etcd member, run: ${rejoinCommand(replacement)}`
   )
 }
 

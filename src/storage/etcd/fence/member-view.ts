@@ -4,10 +4,10 @@ import { grpcCode } from '../../../base/node/grpc/status.js'
 import { keyBytes, rangeEnd } from '../keys.js'
 import { type EtcdMember, toEtcdMember } from '../members.js'
 import * as rpc from '../rpc.js'
-import { parseRecovery, parseReplacement, type Recovery, recordsPrefix, recoveryKey, type Replacement, replacementKey } from './records.js'
+import { type FenceRecords, type KeyedRecord, parseRecords, recordsPrefix } from './records.js'
 
-/** A cluster as one of its members reports it. It can be stored as JSON. */
-export interface MemberView {
+/** A cluster as one of its members reports it. It can be stored as JSON. A record describes another cluster if it came with a snapshot. */
+export interface MemberView extends FenceRecords {
   /** The URL at which the member responded. */
   readonly url: string
   readonly clusterId: string
@@ -16,13 +16,12 @@ export interface MemberView {
   readonly members: readonly EtcdMember[]
   /** The UID of the kube-system namespace, which identifies a Kubernetes cluster across restores. */
   readonly kubernetesUid?: string | undefined
-  /** Either record describes another cluster if it came with a snapshot. */
-  readonly recovery?: Recovery | undefined
-  readonly replacement?: Replacement | undefined
 }
 
-/** In JSON and in protobuf, a namespace's own UID precedes any other. */
-const uidPattern = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/
+/** Returns the UID of a stored object. In JSON and in protobuf, its own UID precedes any other. */
+export function uidOf(value: Uint8Array | undefined): string | undefined {
+  return /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/.exec(Buffer.from(value ?? []).toString('latin1'))?.[0]
+}
 
 /** Throws RpcError if the member does not respond. `prefix` is the API server's --etcd-prefix. */
 export async function readMemberView(channel: Channel, timeoutMs: number, prefix: string = '/registry'): Promise<MemberView> {
@@ -40,14 +39,13 @@ export async function readMemberView(channel: Channel, timeoutMs: number, prefix
     clusterId: namespace.header?.clusterId ?? '0',
     memberId: namespace.header?.memberId ?? '0',
     members: list ? rpc.memberListResponse.decode(list).members.map(toEtcdMember) : [],
-    kubernetesUid: uidPattern.exec(Buffer.from(namespace.kvs[0]?.value ?? []).toString('latin1'))?.[0],
-    recovery: parseRecovery(valueOf(recoveryKey)),
-    replacement: parseReplacement(valueOf(replacementKey)),
+    kubernetesUid: uidOf(namespace.kvs[0]?.value),
+    ...parseRecords(valueOf),
   }
 }
 
 /** Stores a record through one member. Throws RpcError if its cluster has no quorum or no space. */
-export async function writeRecord(channel: Channel, key: string, record: Recovery | Replacement, timeoutMs: number): Promise<void> {
+export async function writeRecord(channel: Channel, { key, record }: KeyedRecord, timeoutMs: number): Promise<void> {
   const request = rpc.putRequest.encode({ key: keyBytes(key), value: Buffer.from(JSON.stringify(record)) })
   await channel.unary(rpc.methods.put, request, timeoutMs, { metadata: { hasleader: 'true' } })
 }

@@ -2,8 +2,9 @@
 import type { Clock } from '../../../base/clock.js'
 import { Channel, type ChannelTls } from '../../../base/node/grpc/channel.js'
 import { scaled } from '../../../base/timeout-scale.js'
+import type { KnownViews } from './fence-state.js'
 import { type MemberView, readMemberView, writeRecord } from './member-view.js'
-import { type Replacement, replacementKey } from './records.js'
+import type { KeyedRecord } from './records.js'
 
 export interface MemberViewsOptions {
   readonly tls?: ChannelTls
@@ -22,7 +23,7 @@ interface Member {
 
 const timeoutMs = 3_000
 
-export class MemberViews {
+export class MemberViews implements KnownViews {
   readonly #options: MemberViewsOptions
   readonly #onView: () => void
   readonly #members = new Map<string, Member>()
@@ -32,7 +33,6 @@ export class MemberViews {
     this.#onView = onView
   }
 
-  /** Returns the last view from a URL, even if the member has stopped responding. */
   at(url: string): MemberView | undefined {
     return this.#members.get(url)?.view
   }
@@ -41,7 +41,6 @@ export class MemberViews {
     return [...this.#members.values()].flatMap(({ view }) => view ?? [])
   }
 
-  /** Returns whether the last read of a URL succeeded, at most `withinMs` ago. */
   responded(url: string, withinMs: number = Number.POSITIVE_INFINITY): boolean {
     const atMs = this.#members.get(url)?.respondedAtMs
     return atMs !== undefined && this.#options.clock.monotonic() - atMs <= withinMs
@@ -55,9 +54,9 @@ export class MemberViews {
   }
 
   /** Throws RpcError if the member's cluster cannot accept the write. */
-  async store(url: string, replacement: Replacement): Promise<void> {
+  async store(url: string, record: KeyedRecord): Promise<void> {
     const member = this.#members.get(url)
-    if (member) await writeRecord(member.channel, replacementKey, replacement, scaled(timeoutMs))
+    if (member) await writeRecord(member.channel, record, scaled(timeoutMs))
   }
 
   /** Drops all connections and the reads in flight, but keeps the views. */

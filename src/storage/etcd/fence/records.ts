@@ -1,13 +1,14 @@
 /**
- * The two records that fencing stores in etcd. Each names the cluster that it describes, because a snapshot carries it into other clusters.
+ * The records that fencing stores in etcd. Each names the cluster that it describes, because a snapshot carries it into other clusters.
  * Cluster IDs are in decimal.
  */
 
 export const recordsPrefix = 'quorate_fencing/'
 export const recoveryKey = `${recordsPrefix}recovery`
 export const replacementKey = `${recordsPrefix}replacement`
+export const reinstatementKey = `${recordsPrefix}reinstatement`
 /** The maximum length of each list in a record. */
-export const listMax = 32
+const listMax = 32
 
 /** Stored in a cluster that a restore or recovery created. */
 export interface Recovery {
@@ -18,6 +19,10 @@ export interface Recovery {
   readonly replaced: readonly string[]
   /** The client URLs of the members before the recovery. */
   readonly formerEndpoints: readonly string[]
+  /** The number of voting members before the recovery. Records of Quorate 0.5.0 lack it. */
+  readonly voters?: number
+  /** Set once the cluster has had that many members again. */
+  readonly wasWhole?: true
 }
 
 /** Stored in a cluster that has been replaced. It keeps that cluster fenced while its successor is unreachable. */
@@ -26,24 +31,65 @@ export interface Replacement {
   readonly successorId: string
   /** The client URL of a member of the successor. */
   readonly endpoint: string
+  /** The highest round of a reinstatement that was known on either side. Absent if there was none. */
+  readonly round?: number
 }
 
-/** Returns undefined for a missing or malformed record. */
-export function parseRecovery(value: Uint8Array | undefined): Recovery | undefined {
-  const { clusterId, timeMs, replaced, formerEndpoints } = jsonFields(value)
+/** Stored in a cluster whose fence an operator has lifted. It overrules every replacement and reinstatement of a lower round. */
+export interface Reinstatement {
+  readonly clusterId: string
+  /** Counts from 1. */
+  readonly round: number
+  /** The IDs of the clusters that the operator rejected. */
+  readonly replaced: readonly string[]
+}
+
+export interface FenceRecords {
+  readonly recovery?: Recovery | undefined
+  readonly replacement?: Replacement | undefined
+  readonly reinstatement?: Reinstatement | undefined
+}
+
+/** A record, and the key to store it under. */
+export type KeyedRecord =
+  | { readonly key: typeof recoveryKey; readonly record: Recovery }
+  | { readonly key: typeof replacementKey; readonly record: Replacement }
+  | { readonly key: typeof reinstatementKey; readonly record: Reinstatement }
+
+/** A missing or malformed record is undefined. */
+export function parseRecords(valueOf: (key: string) => Uint8Array | undefined): FenceRecords {
+  return {
+    recovery: parseRecovery(jsonFields(valueOf(recoveryKey))),
+    replacement: parseReplacement(jsonFields(valueOf(replacementKey))),
+    reinstatement: parseReinstatement(jsonFields(valueOf(reinstatementKey))),
+  }
+}
+
+function parseRecovery({ clusterId, timeMs, replaced, formerEndpoints, voters, wasWhole }: Record<string, unknown>): Recovery | undefined {
   if (!isId(clusterId) || typeof timeMs !== 'number' || !Array.isArray(replaced) || !Array.isArray(formerEndpoints)) return undefined
   return {
     clusterId,
     timeMs,
     replaced: replaced.filter(isId).slice(0, listMax),
     formerEndpoints: formerEndpoints.filter(isEndpoint).slice(0, listMax),
+    ...(isCount(voters) ? { voters } : {}),
+    ...(wasWhole === true ? { wasWhole } : {}),
   }
 }
 
-/** Returns undefined for a missing or malformed record. */
-export function parseReplacement(value: Uint8Array | undefined): Replacement | undefined {
-  const { clusterId, successorId, endpoint } = jsonFields(value)
-  return isId(clusterId) && isId(successorId) && isEndpoint(endpoint) ? { clusterId, successorId, endpoint } : undefined
+function parseReplacement({ clusterId, successorId, endpoint, round }: Record<string, unknown>): Replacement | undefined {
+  if (!isId(clusterId) || !isId(successorId) || !isEndpoint(endpoint)) return undefined
+  return { clusterId, successorId, endpoint, ...(isCount(round) ? { round } : {}) }
+}
+
+function parseReinstatement({ clusterId, round, replaced }: Record<string, unknown>): Reinstatement | undefined {
+  if (!isId(clusterId) || !isCount(round) || !Array.isArray(replaced)) return undefined
+  return { clusterId, round, replaced: replaced.filter(isId).slice(0, listMax) }
+}
+
+/** Returns the distinct items that fit into a record. */
+export function boundedList(items: readonly string[]): string[] {
+  return [...new Set(items)].slice(0, listMax)
 }
 
 /** Returns the command that makes a host of the replaced cluster a member of the successor. */
@@ -58,7 +104,6 @@ export function isEndpoint(value: unknown): value is string {
 
 /** Returns the fields of a JSON object, or no fields for any other input. */
 export function jsonFields(value: Uint8Array | undefined): Record<string, unknown> {
-  if (!value) return {}
   try {
     return { ...(JSON.parse(new TextDecoder().decode(value)) as object) }
   } catch {
@@ -68,4 +113,8 @@ export function jsonFields(value: Uint8Array | undefined): Record<string, unknow
 
 function isId(value: unknown): value is string {
   return typeof value === 'string' && /^\d{1,20}$/.test(value)
+}
+
+function isCount(value: unknown): value is number {
+  return Number.isSafeInteger(value) && (value as number) > 0
 }

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest'
 import { chooseCluster } from './choose-cluster.js'
 import type { MemberView } from './member-view.js'
-import { parseRecovery, parseReplacement } from './records.js'
 import { replacementOf } from './succession.js'
 import { cluster, urlOf } from './testdata/views.js'
 
@@ -157,23 +156,4 @@ it.each([
   const silent = down.split('').map(urlOf)
   const endpoints = views.map((view) => ({ view, responds: !silent.includes(view.url), replacement: replacementOf(view.clusterId, views) }))
   expect(chooseCluster(endpoints, '1')).toBe(expected)
-})
-
-const json = (value: unknown) => Buffer.from(JSON.stringify(value))
-
-it.each([
-  ['https://10.0.0.1:2379', '2', true],
-  ['https://[fd00::1]:2379', '2', true],
-  ['https://a:2379/; echo', '2', false],
-  ['https://a:99999', '2', false],
-  ['https://a:2379', 'two', false],
-])('validates a replacement at %s by cluster %s', (endpoint, successorId, isValid) => {
-  const record = { clusterId: '1', successorId, endpoint }
-  expect(parseReplacement(json(record))).toEqual(isValid ? record : undefined)
-})
-
-it('ignores malformed recoveries, and bounds their lists', () => {
-  for (const value of [Buffer.from('{'), json(null), json({ clusterId: '1' })]) expect(parseRecovery(value)).toBeUndefined()
-  const record = { clusterId: '1', timeMs: 1, replaced: Array(99).fill('2'), formerEndpoints: [7, urlOf('a')] }
-  expect(parseRecovery(json(record))).toEqual({ ...record, replaced: Array(32).fill('2'), formerEndpoints: [urlOf('a')] })
 })

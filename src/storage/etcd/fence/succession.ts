@@ -3,11 +3,21 @@
  * conflicts, neither is replaced, because fencing the wrong cluster is worse than reporting a split.
  */
 import type { EtcdMember } from '../members.js'
+import {
+  type Cluster,
+  clusterIn,
+  endpointOf,
+  isMajority,
+  membersOf,
+  recoveryOf,
+  reinstatementOf,
+  roundOf,
+  selfOf,
+  storedReplacement,
+  watchedUrls,
+} from './cluster-views.js'
 import type { MemberView } from './member-view.js'
-import { isEndpoint, type Recovery, type Replacement } from './records.js'
-
-/** The views of one cluster's members. */
-type Cluster = readonly MemberView[]
+import type { Replacement } from './records.js'
 
 /**
  * Returns the replacement of a cluster, or undefined if these views do not show one. A replaced cluster is fenced, even if it has a quorum.
@@ -20,26 +30,17 @@ export function replacementOf(
 ): Replacement | undefined {
   const own = clusterIn(views, clusterId)
   const successors = witnesses.filter((view) => view.clusterId !== clusterId && replaces(clusterIn(witnesses, view.clusterId), own))
-  const current = successors.find((view) => !storedReplacement([view]))
-  if (current) return { clusterId, successorId: current.clusterId, endpoint: selfOf(current)?.clientUrls.find(isEndpoint) ?? current.url }
-  // A successor that has been replaced in turn names the cluster to join.
-  const stored = storedReplacement(own) ?? storedReplacement(successors)
-  return stored && { ...stored, clusterId }
-}
-
-/** Returns the views of one cluster. */
-export function clusterIn(views: readonly MemberView[], clusterId: string | undefined): Cluster {
-  return views.filter((view) => view.clusterId === clusterId)
-}
-
-/** Returns the record in which a cluster itself says that it has been replaced. */
-export function storedReplacement(cluster: Cluster): Replacement | undefined {
-  return cluster.find(({ clusterId, replacement }) => replacement?.clusterId === clusterId)?.replacement
-}
-
-/** Returns the record of the recovery that created a cluster. */
-export function recoveryOf(cluster: Cluster): Recovery | undefined {
-  return cluster.find(({ clusterId, recovery }) => recovery?.clusterId === clusterId)?.recovery
+  const storedIn = (view: MemberView): Replacement | undefined => storedReplacement(clusterIn(views, view.clusterId))
+  const naming = (successorId: string, endpoint: string): Replacement => {
+    const round = Math.max(roundOf(own), roundOf(clusterIn(views, successorId)))
+    return { clusterId, successorId, endpoint, ...(round > 0 ? { round } : {}) }
+  }
+  const current = successors.find((view) => !storedIn(view))
+  if (current) return naming(current.clusterId, endpointOf(current))
+  // A successor that has been replaced in turn names the cluster to join, unless that is this one or the operator has rejected it.
+  const rejected = [clusterId, ...(reinstatementOf(own)?.replaced ?? [])]
+  const next = successors.flatMap((view) => storedIn(view) ?? []).find(({ successorId }) => !rejected.includes(successorId))
+  return storedReplacement(own) ?? (next && naming(next.successorId, next.endpoint))
 }
 
 /** Returns whether `next` continues the Kubernetes cluster of `old` on a host that `old` still lists as a member. */
@@ -48,18 +49,40 @@ export function tookOverHost(next: Cluster, old: Cluster): boolean {
 }
 
 function replaces(next: Cluster, old: Cluster): boolean {
-  if (!isRelated(next, old) || descendsFrom(old, next)) return false
-  if (descendsFrom(next, old)) return true
+  const [nextRound, oldRound] = [roundAgainst(next, old), roundAgainst(old, next)]
+  if (nextRound + oldRound > 0) return isLater([nextRound, next], [oldRound, old])
+  if (!isRelated(next, old) || hasRetired(old, next)) return false
+  if (hasRetired(next, old)) return true
+  if (descendsFrom(old, next)) return false
+  return descendsFrom(next, old) || isNewer(next, old)
+}
+
+/** Orders two clusters that do not know of each other. */
+function isNewer(next: Cluster, old: Cluster): boolean {
   const [nextRecovery, oldRecovery] = [recoveryOf(next), recoveryOf(old)]
-  if (storedReplacement(next)?.successorId === old[0]?.clusterId) return false
+  if (storedReplacement(next)?.successorId === idOf(old)) return false
   if (nextRecovery && !oldRecovery) return runsOnHostOf(next, old)
   if (storedReplacement(next) || (oldRecovery && !nextRecovery)) return false
   // A recovery starts a new member list, while the old cluster still lists the recovered host. This needs no record and no clock.
   if (listsAny(old, membersOf(next))) return runsOnHostOf(next, old) && !runsOnHostOf(old, next)
   if (!nextRecovery || !oldRecovery || membersOf(next).length === 0 || membersOf(old).length === 0) return false
-  // Two hosts were recovered without knowing of each other. Both sides compute the same order, even from wrong clocks.
-  if (nextRecovery.timeMs !== oldRecovery.timeMs) return nextRecovery.timeMs > oldRecovery.timeMs
-  return nextRecovery.clusterId > oldRecovery.clusterId
+  // Both sides compute the same order, even from wrong clocks.
+  return isLater([nextRecovery.timeMs, next], [oldRecovery.timeMs, old])
+}
+
+/** The IDs break a tie. */
+function isLater([position, cluster]: [number, Cluster], [otherPosition, other]: [number, Cluster]): boolean {
+  return position === otherPosition ? idOf(cluster) > idOf(other) : position > otherPosition
+}
+
+function idOf([view]: Cluster): string {
+  return view?.clusterId ?? '0'
+}
+
+/** Returns the round in which an operator chose `cluster` over `other`, or 0. */
+function roundAgainst(cluster: Cluster, other: Cluster): number {
+  const reinstatement = reinstatementOf(cluster)
+  return reinstatement?.replaced.includes(idOf(other)) ? reinstatement.round : 0
 }
 
 /** Excludes another cluster that shares the CA, and the empty cluster that a member can start after it loses its data. */
@@ -69,10 +92,23 @@ function isRelated(next: Cluster, old: Cluster): boolean {
   return old.some((view) => hasSameData(view) || selfOf(view)?.clientUrls.some((url) => former.includes(url)))
 }
 
-/** A record that came with a snapshot also counts: it names the cluster that the snapshot was taken from. */
+/**
+ * Returns whether `other` runs only on former members that `cluster` has forgotten. `cluster` no longer queries them, so `other` must
+ * give way. A minority proves nothing, because it may have missed their return.
+ */
+function hasRetired(cluster: Cluster, other: Cluster): boolean {
+  const urls = membersOf(other).flatMap(({ clientUrls }) => clientUrls)
+  const [former, watched] = [recoveryOf(cluster)?.formerEndpoints, watchedUrls(cluster)]
+  const isForgotten = urls.some((url) => former?.includes(url)) && !urls.some((url) => watched.includes(url))
+  return isForgotten && isMajority(cluster) && !storedReplacement(cluster)
+}
+
 function descendsFrom(next: Cluster, old: Cluster): boolean {
-  const ancestors = next.flatMap(({ recovery }) => (recovery ? [recovery.clusterId, ...recovery.replaced] : []))
-  return old.some(({ clusterId }) => ancestors.includes(clusterId))
+  const own = recoveryOf(next)
+  if (own) return own.replaced.includes(idOf(old))
+  // After a restore with etcd's own tools, the snapshot's record names the origin. Only on a member's host is that more than a copy.
+  const origins = next.flatMap(({ recovery }) => (recovery ? [recovery.clusterId, ...recovery.replaced] : []))
+  return origins.includes(idOf(old)) && runsOnHostOf(next, old)
 }
 
 function runsOnHostOf(cluster: Cluster, other: Cluster): boolean {
@@ -83,14 +119,4 @@ function runsOnHostOf(cluster: Cluster, other: Cluster): boolean {
 function listsAny(cluster: Cluster, members: readonly EtcdMember[]): boolean {
   const listed = new Set(membersOf(cluster).flatMap(({ peerUrls }) => peerUrls))
   return members.some(({ peerUrls }) => peerUrls.some((url) => listed.has(url)))
-}
-
-/** Omits members that have never started. The host of such a member may still run its previous cluster. */
-function membersOf(cluster: Cluster): EtcdMember[] {
-  return cluster.flatMap(({ members }) => members).filter(({ clientUrls }) => clientUrls.length > 0)
-}
-
-/** Returns the member that reported a view. */
-export function selfOf({ members, memberId }: MemberView): EtcdMember | undefined {
-  return members.find(({ id }) => id === memberId)
 }

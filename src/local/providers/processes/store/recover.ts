@@ -3,10 +3,11 @@
  * every member gets the recovered data.
  */
 import { join } from 'node:path'
-import type { RecoverOptions, Recovery } from '../../../../adm/etcd/recover.js'
+import { type Finding, findCurrentCluster } from '../../../../adm/etcd/current-cluster.js'
+import { assertQuorumLost, type RecoverOptions, type Recovery } from '../../../../adm/etcd/recover.js'
 import type { SurveyOptions } from '../../../../adm/etcd/survey.js'
+import { type SurvivorDirectory, survivorDirectory } from '../../../../adm/etcd/survivor-directory.js'
 import { saveNewest } from '../../../../adm/etcd/survivor-snapshot.js'
-import { assertQuorumLost, type Contacts, contactMembers, type Survivors } from '../../../../adm/etcd/survivors.js'
 import { makeDirectory, remove } from '../../../../base/node/files.js'
 import type { Progress } from '../../../config/options.js'
 import { type LocalContext, withClusterLock } from '../../../context.js'
@@ -15,11 +16,13 @@ import { openProcessCluster, type ProcessCluster } from '../process-cluster.js'
 import { ownEtcd } from './cluster-etcd.js'
 import { finishRestore, membersOf, restoreMembers, stagingPrefix } from './restore.js'
 
-/** Returns all members as survivors, the running ones first. */
-export function processSurvivors(context: LocalContext, cluster: ProcessCluster, survey: SurveyOptions): Survivors {
+/** Returns the data directories of all members, the running ones first. */
+export function memberDirectories(context: LocalContext, cluster: ProcessCluster): SurvivorDirectory[] {
   const rank = ({ name }: { name: string }): number => (cluster.processes.running(name) ? 0 : 1)
   const program = ownEtcd(context, cluster.state) ?? process.env.QUORATE_ETCD ?? 'etcd'
-  return { survey, program, directories: membersOf(cluster).toSorted((a, b) => rank(a) - rank(b)) }
+  return membersOf(cluster)
+    .toSorted((a, b) => rank(a) - rank(b))
+    .map((member) => survivorDirectory(member, program, context.clock))
 }
 
 /** Stops the cluster and replaces the data of its members. The cluster stays stopped. */
@@ -31,24 +34,21 @@ export function recoverStore(
 ): Promise<Recovery> {
   return withClusterLock(context, name, async () => {
     const cluster = openProcessCluster(context, name)
-    const survivors = processSurvivors(context, cluster, survey)
-    const checkQuorumLost = async (): Promise<Contacts> => {
-      const contacts = await contactMembers(
-        survivors.directories.map(({ clientUrl }) => clientUrl),
-        survey,
-      )
-      assertQuorumLost(contacts, () => nothingToRecover(name))
-      return contacts
+    const checkQuorumLost = async (): Promise<Finding> => {
+      const found = await findCurrentCluster(survey)
+      assertQuorumLost(found, () => nothingToRecover(name))
+      return found
     }
     progress.working('Checking that no etcd member has quorum')
-    const contacts = await checkQuorumLost()
+    const running = (await checkQuorumLost()).cluster?.reports ?? []
     const replacedEarlier = dryRun ? [] : finishRestore(cluster)
     const dir = join(cluster.paths.dir, `${stagingPrefix}survivor`)
     try {
       makeDirectory(dir)
       const file = join(dir, 'survivor.db')
       progress.working('Reading the data of the survivors')
-      const { member, revision } = await saveNewest(file, survivors, contacts, (line) => progress.done(line))
+      const survivors = { survey, directories: memberDirectories(context, cluster), running }
+      const { member, revision } = await saveNewest(file, survivors, (line) => progress.done(line))
       progress.working(dryRun ? `Trying the data of ${member}` : `Stopping the cluster and giving every member the data of ${member}`)
       const steps = { progress, dryRun, confirm: checkQuorumLost }
       const { replaced } = await restoreMembers(context, cluster, { file, lastRevision: revision }, steps)

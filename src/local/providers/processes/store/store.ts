@@ -1,13 +1,12 @@
 /** Implements `LocalStore` for a cluster of local processes, whose members all listen on this machine. */
 import { join } from 'node:path'
 import { etcdAccess } from '../../../../adm/etcd/access.js'
-import { type MemberResponse, clusterStateOf } from '../../../../adm/etcd/cluster-state.js'
-import { type SavedSnapshot, saveSnapshot } from '../../../../adm/etcd/operations.js'
+import { findCurrentCluster } from '../../../../adm/etcd/current-cluster.js'
 import { localDiskError } from '../../../../adm/etcd/own-disk.js'
 import type { RecoverOptions, Recovery } from '../../../../adm/etcd/recover.js'
 import type { RestoreOptions } from '../../../../adm/etcd/restore.js'
-import { type SurveyOptions, surveyMembers } from '../../../../adm/etcd/survey.js'
-import { saveFromAnyMember } from '../../../../adm/etcd/survivor-snapshot.js'
+import { type SavedSnapshot, saveSnapshot } from '../../../../adm/etcd/save.js'
+import type { SurveyOptions } from '../../../../adm/etcd/survey.js'
 import { nodeFiles } from '../../../../adm/machine/node-files.js'
 import { QuorateError } from '../../../../base/errors.js'
 import { assertSnapshotOf, readSnapshot } from '../../../../storage/etcd/snapshot/snapshot-file.js'
@@ -18,8 +17,8 @@ import { clusterAlive } from '../../provider.js'
 import type { ProcessCluster } from '../process-cluster.js'
 import { storeProcess, storeSocketOnNodes } from '../process-specs.js'
 import { up } from '../up.js'
-import { processSurvivors, recoverStore } from './recover.js'
-import { restoreStore } from './restore.js'
+import { memberDirectories, recoverStore } from './recover.js'
+import { membersOf, restoreStore } from './restore.js'
 import { maintenanceUrl } from './store-access.js'
 
 const readyWaitMs = 120_000
@@ -50,12 +49,14 @@ function endpointsOf(context: LocalContext, { state, paths, processes }: Process
   return state.etcdMembers.map(({ name, clientPort }) => member(name, clientPort, state.controlPlanes[0]?.name ?? ''))
 }
 
-function accessTo(context: LocalContext, { state, paths, processes }: ProcessCluster): SurveyOptions {
+function accessTo(context: LocalContext, cluster: ProcessCluster): SurveyOptions {
+  const { state, paths, processes } = cluster
   const { clock } = context
   const { name } = state
   if (state.store !== 'embedded') {
     const files = nodeFiles(paths.node(state.controlPlanes[0]?.name ?? ''))
-    return { access: etcdAccess({}, files), clock, localError: () => localDiskError(files) }
+    const endpoints = membersOf(cluster).map(({ clientUrl }) => clientUrl)
+    return { access: etcdAccess({ endpoints }, files), clock, localError: () => localDiskError(files) }
   }
   if (!processes.running(storeProcess))
     throw new QuorateError('EtcdUnreachable', `the store of cluster ${name} is not running`, {
@@ -67,9 +68,7 @@ function accessTo(context: LocalContext, { state, paths, processes }: ProcessClu
 }
 
 async function save(context: LocalContext, cluster: ProcessCluster, file: string): Promise<SavedSnapshot> {
-  const survey = accessTo(context, cluster)
-  if (cluster.state.store === 'embedded') return saveSnapshot(file, survey)
-  return saveFromAnyMember(file, survey, () => processSurvivors(context, cluster, survey))
+  return saveSnapshot(file, accessTo(context, cluster), cluster.state.store === 'embedded' ? [] : memberDirectories(context, cluster))
 }
 
 async function recover(context: LocalContext, cluster: ProcessCluster, options: RecoverOptions, progress: Progress): Promise<Recovery> {
@@ -92,11 +91,11 @@ async function restore(
   const isEmbedded = cluster.state.store === 'embedded'
   const info = readSnapshot(file, { checkDigest })
   assertSnapshotOf(isEmbedded ? 'embedded' : 'etcd', info, file)
-  const answers = isEmbedded ? [] : await surveyMembers(accessTo(context, cluster)).catch((): MemberResponse[] => [])
-  const isServing = isEmbedded ? cluster.processes.running(storeProcess) : answers.length > 0 && clusterStateOf(answers).quorum.margin >= 0
+  const found = isEmbedded ? undefined : await findCurrentCluster(accessTo(context, cluster))
+  const isServing = found ? found.kind !== 'no-quorum' : cluster.processes.running(storeProcess)
   if (isServing && !force) throw clusterAlive(cluster.state.name, info.revision)
   progress.working('Stopping the cluster and restoring its store')
-  const lastRevision = Math.max(info.revision, ...answers.map(({ status }) => status?.revision ?? 0))
+  const lastRevision = Math.max(info.revision, ...(found?.clusters ?? []).map(({ latest }) => latest.revision))
   const { revision, replaced } = await restoreStore(context, cluster.state.name, { file, checkDigest, lastRevision }, progress)
   progress.done(`Restored revision ${info.revision}; the store continues from revision ${revision}`)
   for (const path of replaced) progress.done(`The replaced data is in ${path}`)

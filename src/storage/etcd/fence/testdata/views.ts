@@ -9,13 +9,14 @@ export interface ClusterFacts {
   readonly unstarted?: string
   /** Null for a cluster without Kubernetes objects. */
   readonly uid?: string | null
-  readonly recovered?: { readonly at: number; readonly replaced?: string[]; readonly former?: string; readonly of?: string }
-  readonly fencedBy?: { readonly id: string; readonly host: string; readonly of?: string }
+  readonly recovered?: { readonly at: number; readonly replaced?: string[]; readonly former?: string; readonly of?: string; readonly voters?: number; readonly wasWhole?: true }
+  readonly fencedBy?: { readonly id: string; readonly host: string; readonly of?: string; readonly round?: number }
+  readonly reinstated?: { readonly round: number; readonly over: string[]; readonly of?: string }
 }
 
 /** Returns the views of the responding hosts of a cluster. */
 export function cluster(clusterId: string, hosts: string, facts: ClusterFacts = {}): MemberView[] {
-  const { lists = hosts, unstarted = '', uid = 'ours', recovered, fencedBy } = facts
+  const { lists = hosts, unstarted = '', uid = 'ours', recovered, fencedBy, reinstated } = facts
   const members = (lists + unstarted).split('').map((host) => ({
     id: clusterId + host,
     name: host,
@@ -34,7 +35,15 @@ export function cluster(clusterId: string, hosts: string, facts: ClusterFacts = 
       timeMs: recovered.at,
       replaced: recovered.replaced ?? [],
       formerEndpoints: (recovered.former ?? '').split('').map(urlOf),
+      ...(recovered.voters ? { voters: recovered.voters } : {}),
+      ...(recovered.wasWhole ? { wasWhole: true as const } : {}),
     },
-    replacement: fencedBy && { clusterId: fencedBy.of ?? clusterId, successorId: fencedBy.id, endpoint: urlOf(fencedBy.host) },
+    replacement: fencedBy && {
+      clusterId: fencedBy.of ?? clusterId,
+      successorId: fencedBy.id,
+      endpoint: urlOf(fencedBy.host),
+      ...(fencedBy.round ? { round: fencedBy.round } : {}),
+    },
+    reinstatement: reinstated && { clusterId: reinstated.of ?? clusterId, round: reinstated.round, replaced: reinstated.over },
   }))
 }

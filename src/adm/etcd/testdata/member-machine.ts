@@ -4,29 +4,33 @@ import { dirname } from 'node:path'
 import { type EtcdCluster, etcdMissing } from '../../../storage/etcd/testdata/etcd-process.js'
 import { nodeFiles } from '../../machine/node-files.js'
 import type { MachineService } from '../../service/machine-service.js'
+import { currentState } from '../cluster-state.js'
+import { ownHost } from '../host-survey.js'
 import type { MemberMachine } from '../member-machine.js'
-import { findMembers, type SurveyOptions } from '../survey.js'
+import type { SurveyOptions } from '../survey.js'
 
 export const restoreToolsMissing: string | undefined =
   etcdMissing ?? (['etcdutl', 'etcdctl'].every((tool) => spawnSync(tool, ['version']).error) ? 'etcdctl is not installed' : undefined)
 
 /** Call it while a member of the cluster responds. */
-export async function memberHost(cluster: EtcdCluster, index: number, survey: SurveyOptions): Promise<MemberMachine> {
+export async function memberMachine(cluster: EtcdCluster, index: number, survey: SurveyOptions): Promise<MemberMachine> {
   const clientUrl = cluster.endpoints[index] ?? ''
   const flags: Readonly<Record<string, string | undefined>> = {
     name: `m${index}`,
-    'initial-advertise-peer-urls': (await findMembers(survey))[index]?.peerUrls[0],
+    'initial-advertise-peer-urls': (await currentState(survey)).members[index]?.member.peerUrls[0],
     'advertise-client-urls': clientUrl,
     'data-dir': `/m${index}`,
   }
   const stop = (): Promise<void> => cluster.signal(index, 'SIGKILL')
   const service = { logs: '', stop, start: () => stop().then(() => cluster.start(index)) }
+  const files = nodeFiles(dirname(cluster.dataDir(index)))
+  const member = { runsAs: 'service' as const, flag: (name: string) => flags[name] }
   return {
-    files: nodeFiles(dirname(cluster.dataDir(index))),
+    files,
     clock: survey.clock,
-    survey: { ...survey, access: { endpoints: [clientUrl] } },
+    survey: { ...survey, access: { endpoints: [clientUrl] }, host: ownHost(member, files) },
     print: () => undefined,
-    member: { runsAs: 'service', flag: (name) => flags[name] },
+    member,
     service: service as unknown as MachineService,
   }
 }

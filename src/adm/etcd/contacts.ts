@@ -1,0 +1,78 @@
+/**
+ * Queries etcd members, and every other member that they name. All queries run concurrently, each with its own timeout, so that a failed
+ * member is identified and does not delay the others.
+ */
+import { quorumOf } from '../../base/quorum.js'
+import { votersOf, watchedUrls } from '../../storage/etcd/fence/cluster-views.js'
+import type { MemberView } from '../../storage/etcd/fence/member-view.js'
+import type { MemberStatus } from '../../storage/etcd/member-client.js'
+import { type EtcdReport, type EtcdStatus, hasLeader } from './health/report.js'
+import { errorAt, type SurveyOptions, withMember } from './survey.js'
+
+export interface Contact extends EtcdReport {
+  readonly status?: (EtcdStatus & MemberStatus) | undefined
+  /** The reason why there is no status. It includes the URL. */
+  readonly error?: string
+}
+
+/** Returns the facts about a member that the fence's rules need, or undefined if it did not respond. */
+export function viewOf({ url, status, lineage }: EtcdReport): MemberView | undefined {
+  return status && { ...lineage, url, clusterId: status.clusterId, memberId: status.memberId, members: status.members }
+}
+
+/** Returns the URLs at which a member knows of other members of its cluster, or of that cluster's successor or predecessor. */
+export function urlsNamedBy(report: EtcdReport): string[] {
+  const view = viewOf(report)
+  if (!view) return []
+  const successor = view.replacement?.clusterId === view.clusterId ? [view.replacement.endpoint] : []
+  return [...watchedUrls([view]), ...successor]
+}
+
+/** Returns `known`, and a contact for each additional URL. */
+export async function contactMembers(urls: readonly string[], survey: SurveyOptions, known: readonly Contact[] = []): Promise<Contact[]> {
+  const contacts = new Map<string, Contact>(known.map((contact) => [contact.url, contact]))
+  const contact = async (url: string): Promise<void> => {
+    if (contacts.has(url)) return
+    // The entry keeps the order of the sources, and prevents a second query.
+    contacts.set(url, { url })
+    const result = await query(url, survey)
+    contacts.set(url, result)
+    await Promise.all(urlsNamedBy(result).map(contact))
+  }
+  await Promise.all(urls.map(contact))
+  return [...contacts.values()]
+}
+
+async function query(url: string, survey: SurveyOptions): Promise<Contact> {
+  try {
+    return await withMember(url, survey, async (client) => {
+      // A learner rejects the view and the list, and a member with a CORRUPT alarm rejects the view.
+      const [status, view] = await Promise.all([client.status(), client.view().catch(() => undefined)])
+      const members = view?.members ?? (await client.members().catch(() => []))
+      const node = members.find(({ id }) => id === status.memberId)?.name
+      return { url, node, status: { ...status, members }, lineage: view }
+    })
+  } catch (error) {
+    return { url, error: errorAt(url, error) }
+  }
+}
+
+/** A member names a dead leader until its election timeout. A read without quorum takes longer than that to fail. */
+export function confirmLeaders(contacts: readonly Contact[], survey: SurveyOptions): Promise<Contact[]> {
+  const confirm = async (contact: Contact): Promise<Contact> => {
+    const { url, status } = contact
+    if (!status || !hasLeader(contact)) return contact
+    const led = contacts.filter((each) => hasLeader(each) && each.status?.clusterId === status.clusterId)
+    const voters = votersOf(status)
+    const ledVoters = voters.filter(({ id }) => led.some((each) => each.status?.memberId === id))
+    if (ledVoters.length >= quorumOf(voters.length)) return contact
+    return withMember(url, survey, async (client) => {
+      const latest = await client.prove().then(
+        () => status,
+        () => client.status().catch(() => status),
+      )
+      return { ...contact, status: { ...status, leaderId: latest.leaderId } }
+    })
+  }
+  return Promise.all(contacts.map(confirm))
+}

@@ -1,0 +1,67 @@
+/** The steps that change a member's host. `restore`, `recover` and `rejoin` only decide which of them to take. */
+import { createHash } from 'node:crypto'
+import { createReadStream } from 'node:fs'
+import { readStoredView, type StoredView } from '../../storage/etcd/fence/history.js'
+import { readSnapshot, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
+import { type MemberMachine, type MemberSettings, memberSettings, setDataAside, setMemberFlags, stopMember } from './member-machine.js'
+import { commitData, stageData, startWithNewData, unfinishedNote, withStaging } from './replace-data.js'
+import { ownDirectory, type SurvivorDirectory } from './survivor-directory.js'
+import type { SurveyOptions } from './survey.js'
+
+export interface MemberHost extends MemberSettings {
+  readonly survey: SurveyOptions
+  readonly directory: SurvivorDirectory
+  print(line: string): void
+  /** Throws QuorateError SnapshotUnusable. */
+  readSnapshot(file: string, options: { checkDigest: boolean }): Promise<{ info: SnapshotInfo; digest: string; view: StoredView }>
+  /** Returns the note of an interrupted run that had already moved the old data aside. */
+  unfinishedNote(): string | undefined
+  /** Calls `use` with an empty directory on the member's disk, and removes it afterward. */
+  withStaging<T>(use: (dir: string) => Promise<T>): Promise<T>
+  /** Builds and tries the data of a new one-member cluster. Call it inside `withStaging`. */
+  stage(snapshot: string, lastRevision: number): Promise<void>
+  /** Stops the member, sets its data aside, and puts the staged data and a note in its place. */
+  commit(note: string): Promise<void>
+  /** Starts the member with the committed data, runs `afterStart`, and removes the note. */
+  start(afterStart: () => Promise<void>): Promise<void>
+  /** Stops the member, and sets its data aside. */
+  discardData(): Promise<void>
+  /** Starts the member without data, as a part of these members. Each is NAME=PEER_URL. */
+  startAsLearner(members: readonly string[]): Promise<void>
+}
+
+/** Each printed line starts with `tag`, as kubeadm's start with their phase. */
+export function memberHost(untagged: MemberMachine, tag: string): MemberHost {
+  const machine = { ...untagged, print: (line: string) => untagged.print(`[${tag}] ${line}`) }
+  const { member, files, survey, print } = machine
+  return {
+    ...memberSettings(member),
+    survey,
+    directory: ownDirectory(member, files, machine.clock),
+    print,
+    async readSnapshot(file, options) {
+      return { info: readSnapshot(file, options), digest: await digestOf(file), view: readStoredView(file) }
+    },
+    unfinishedNote: () => unfinishedNote(machine),
+    withStaging: (use) => withStaging(machine, use),
+    stage: (snapshot, lastRevision) => stageData(machine, snapshot, lastRevision),
+    commit: (note) => commitData(machine, note),
+    start: (afterStart) => startWithNewData(machine, afterStart),
+    async discardData() {
+      print('Stopping the etcd member and any control plane components on this host')
+      await stopMember(machine)
+      const aside = setDataAside(machine)
+      if (aside.path) print(`Moved the previous etcd data to ${aside.path}`)
+    },
+    async startAsLearner(members) {
+      setMemberFlags(machine, { 'initial-cluster': members.join(','), 'initial-cluster-state': 'existing' })
+      await machine.service.start()
+    },
+  }
+}
+
+async function digestOf(file: string): Promise<string> {
+  const hash = createHash('sha256')
+  for await (const chunk of createReadStream(file)) hash.update(chunk as Buffer)
+  return hash.digest('hex')
+}

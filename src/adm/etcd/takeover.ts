@@ -1,0 +1,96 @@
+/** The decisions that `restore` and `recover` share: whether this host may replace a cluster, and which hosts that fences. */
+import { messageOf, QuorateError } from '../../base/errors.js'
+import { recoveryOf, watchedUrls } from '../../storage/etcd/fence/cluster-views.js'
+import { type History, historyOf, mergeHistories, type StoredView } from '../../storage/etcd/fence/history.js'
+import { recoveryKey } from '../../storage/etcd/fence/records.js'
+import { viewOf } from './contacts.js'
+import { type Finding, type FoundCluster, hostsOf, seenText } from './current-cluster.js'
+import type { MemberHost } from './member-host.js'
+import { parseNote } from './note.js'
+import { withMember } from './survey.js'
+import { isServing, respondsAt, sharesMembers } from './verdict.js'
+
+/** Returns the cluster that this host's member serves, if that is not the current one and is not fenced. */
+export function separateOwnCluster({ clusters, cluster: current }: Finding, { clientUrl }: MemberHost): FoundCluster | undefined {
+  return clusters.find((each) => each !== current && !each.replacement && isServing(each) && respondsAt(each, [clientUrl]))
+}
+
+/** Throws QuorateError ClusterAlive if the current cluster would never notice a new cluster on this host, so that both would serve. */
+export function assertNotRetired(found: Finding, { clientUrl }: MemberHost): void {
+  const { cluster, scope } = found
+  if (!cluster || cluster.replacement || watchedUrls(cluster.reports.flatMap((each) => viewOf(each) ?? [])).includes(clientUrl)) return
+  // A member that was cut off can lack a host that joined later.
+  if (!isServing(cluster) && cluster.reports.some((report) => sharesMembers(report, scope.stored))) return
+  throw new QuorateError(
+    'ClusterAlive',
+    `this host is no longer a member of the etcd cluster on ${hostsOf(cluster).join(', ')}${seenText(found)}`,
+    {
+      remedy: 'Nothing was changed. Run the command on the host of a current member. To test a backup, use "quorate etcd snapshot test".',
+    },
+  )
+}
+
+/** Returns the clusters and members that a new cluster on this host replaces. `snapshot` is the data that it will have. */
+export function historyToRecord(host: MemberHost, found: Finding, snapshot?: StoredView): History {
+  const views = found.clusters.flatMap(({ reports }) => reports).flatMap((report) => viewOf(report) ?? [])
+  const own: StoredView[] = [...views, ...(found.scope.stored ? [found.scope.stored] : [])]
+  const histories = [
+    ...own.map(historyOf),
+    parseNote(host.unfinishedNote())?.history ?? [],
+    snapshot ? inheritedFrom(snapshot, own, found) : [],
+  ]
+  const { formerEndpoints, ...history } = mergeHistories(histories.flat())
+  return { ...history, formerEndpoints: formerEndpoints.filter((url) => !found.bystanders.some((each) => each.url === url)) }
+}
+
+/** A snapshot's members are the former ones only if this host was among them, and if no more recent source knows that cluster. */
+function inheritedFrom(snapshot: StoredView, own: readonly StoredView[], found: Finding): History {
+  const history = historyOf(snapshot)
+  const isKnown = own.some(({ kubernetesUid }) => kubernetesUid === snapshot.kubernetesUid) || originalOf(snapshot, found).length > 0
+  const isOwn = history.formerEndpoints.some((url) => url === found.scope.ownUrl)
+  return isOwn && !isKnown ? history : { ...history, formerEndpoints: [], voters: 0 }
+}
+
+/** Returns the running members of the cluster that a snapshot was taken from, if that cluster has nothing to do with this host. */
+export function originalOf({ kubernetesUid }: StoredView, { bystanders }: Finding): Finding['bystanders'] {
+  return bystanders.filter(({ lineage }) => lineage?.kubernetesUid === kubernetesUid)
+}
+
+/** Returns the client URLs of the other hosts that a new cluster with this history fences. */
+export function fencedUrls({ formerEndpoints }: History, { clientUrl }: MemberHost): string[] {
+  return formerEndpoints.filter((url) => url !== clientUrl).toSorted()
+}
+
+/** Returns a member's name and address, or only its address if no list has it. */
+export function hostName(url: string, { clusters, scope }: Finding): string {
+  const members = [...clusters, ...(scope.stored ? [scope.stored] : [])].flatMap(({ members }) => members)
+  const name = members.find(({ clientUrls }) => clientUrls.includes(url))?.name
+  const { hostname } = new URL(url)
+  return name ? `${name} (${hostname})` : hostname
+}
+
+export function announceFence(host: MemberHost, history: History, found: Finding): void {
+  const names = fencedUrls(history, host).map((url) => hostName(url, found))
+  host.print(names.length > 0 ? `These hosts will be fenced until they rejoin: ${names.join(', ')}` : 'No other host will be fenced')
+}
+
+/** Starts the member with the committed data, stores its history, and runs `afterStart`. It is safe to repeat. */
+export function startNewCluster(host: MemberHost, history: History, afterStart: (() => Promise<void>) | undefined): Promise<void> {
+  return host.start(async () => {
+    // The new member list already fences the old cluster in the usual case, so a failure is only a warning.
+    await storeHistory(host, history).catch((error: unknown) =>
+      host.print(
+        `WARNING: cannot record which cluster was replaced: ${messageOf(error)}. Start the old members one at a time, and let each rejoin`,
+      ),
+    )
+    await afterStart?.()
+  })
+}
+
+function storeHistory({ clientUrl, survey }: MemberHost, history: History): Promise<void> {
+  return withMember(clientUrl, survey, async (client) => {
+    const view = await client.view()
+    if (recoveryOf([view])) return
+    await client.store({ key: recoveryKey, record: { ...history, clusterId: view.clusterId, timeMs: survey.clock.now() } })
+  })
+}

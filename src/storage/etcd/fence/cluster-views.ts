@@ -1,0 +1,85 @@
+/** Reads the facts about one etcd cluster from the views of its members. Some members can lag behind the others. */
+import { quorumOf } from '../../../base/quorum.js'
+import type { EtcdMember } from '../members.js'
+import type { MemberView } from './member-view.js'
+import { isEndpoint, type Recovery, type Reinstatement, type Replacement } from './records.js'
+
+/** The views of one cluster's members. */
+export type Cluster = readonly MemberView[]
+
+/** Returns the views of one cluster. */
+export function clusterIn(views: readonly MemberView[], clusterId: string | undefined): Cluster {
+  return views.filter((view) => view.clusterId === clusterId)
+}
+
+/** Returns the member that reported a view. */
+export function selfOf({ members, memberId }: MemberView): EtcdMember | undefined {
+  return members.find(({ id }) => id === memberId)
+}
+
+/** Returns the URL at which other hosts reach the member that reported a view. */
+export function endpointOf(view: MemberView): string {
+  return selfOf(view)?.clientUrls.find(isEndpoint) ?? view.url
+}
+
+/** Omits members that have never started. The host of such a member may still run its previous cluster. */
+export function membersOf(cluster: readonly Pick<MemberView, 'members'>[]): EtcdMember[] {
+  return cluster.flatMap(({ members }) => members).filter(({ clientUrls }) => clientUrls.length > 0)
+}
+
+/** Returns the voting members in one member list. */
+export function votersOf(list: Pick<MemberView, 'members'>): EtcdMember[] {
+  return membersOf([list]).filter(({ isLearner }) => !isLearner)
+}
+
+/** Returns whether the views come from a majority of the voters, by every member's list. */
+export function isMajority(cluster: Cluster): boolean {
+  return cluster.every((view) => {
+    const voters = votersOf(view)
+    return voters.filter(({ id }) => cluster.some(({ memberId }) => memberId === id)).length >= quorumOf(voters.length)
+  })
+}
+
+/** Returns the record of the recovery that created a cluster. */
+export function recoveryOf(cluster: Cluster): Recovery | undefined {
+  return cluster.find(({ clusterId, recovery }) => recovery?.clusterId === clusterId)?.recovery
+}
+
+/** Returns the latest record with which an operator has lifted a cluster's fence. */
+export function reinstatementOf(cluster: Cluster): Reinstatement | undefined {
+  const records = cluster.flatMap(({ clusterId, reinstatement }) => (reinstatement?.clusterId === clusterId ? reinstatement : []))
+  return records.toSorted((a, b) => b.round - a.round)[0]
+}
+
+/** Returns 0 for a cluster whose fence was never lifted. */
+export function roundOf(cluster: Cluster): number {
+  return reinstatementOf(cluster)?.round ?? 0
+}
+
+/** Returns whether an operator has lifted a cluster's fence since this replacement was found. */
+export function isLifted({ round = 0 }: Replacement, cluster: Cluster): boolean {
+  return round < roundOf(cluster)
+}
+
+/** Returns the record in which a cluster itself says that it has been replaced. */
+export function storedReplacement(cluster: Cluster): Replacement | undefined {
+  const records = cluster.flatMap(({ clusterId, replacement }) => (replacement?.clusterId === clusterId ? replacement : []))
+  return records.find((replacement) => !isLifted(replacement, cluster))
+}
+
+/** Returns the number of voters with which a recovered cluster is whole again. */
+export function wholeSizeOf({ voters, formerEndpoints }: Recovery): number {
+  return voters ?? formerEndpoints.length
+}
+
+/** Returns whether a recovered cluster with this member list has, or once had, as many voters as before. */
+export function isWhole(list: Pick<MemberView, 'members'>, recovery: Recovery): boolean {
+  return recovery.wasWhole === true || votersOf(list).length >= wholeSizeOf(recovery)
+}
+
+/** Returns the client URLs of the members, and of the former members that the cluster has not forgotten. Its API servers query these. */
+export function watchedUrls(cluster: Cluster): string[] {
+  const recovery = recoveryOf(cluster)
+  const isRemembered = recovery && !cluster.some((view) => isWhole(view, view.recovery ?? recovery))
+  return [...membersOf(cluster).flatMap(({ clientUrls }) => clientUrls), ...(isRemembered ? recovery.formerEndpoints : [])]
+}

@@ -1,0 +1,71 @@
+/** Collects the clusters and members that a restore or recovery replaces, from running members and from database files. */
+import type { EtcdMember } from '../members.js'
+import { keyValue } from '../rpc.js'
+import { BoltFile } from '../snapshot/bolt-file.js'
+import { isWhole, membersOf, votersOf, wholeSizeOf } from './cluster-views.js'
+import { type MemberView, uidOf } from './member-view.js'
+import { boundedList, isEndpoint, jsonFields, parseRecords, type Recovery, recordsPrefix } from './records.js'
+
+/** The part of a member's view that its database holds. etcd does not store the cluster's ID there. */
+export type StoredView = Omit<MemberView, 'url' | 'clusterId' | 'memberId'>
+
+/** The part of a recovery's record that is settled before the data is replaced. */
+export type History = Required<Pick<Recovery, 'replaced' | 'formerEndpoints' | 'voters'>>
+
+const namespaceKey = '/registry/namespaces/kube-system'
+
+/** Returns the history that a cluster passes on to its successor. */
+export function historyOf(view: StoredView): History {
+  const { recovery, replacement, reinstatement } = view
+  const unfinished = recovery && !isWhole(view, recovery) ? recovery : undefined
+  const members = membersOf([view]).flatMap(({ clientUrls }) => clientUrls)
+  return {
+    replaced: [replacement?.successorId, recovery?.clusterId, recovery?.replaced, reinstatement?.replaced].flatMap((ids) => ids ?? []),
+    formerEndpoints: [members, replacement?.endpoint, unfinished?.formerEndpoints].flatMap((urls) => urls ?? []).filter(isEndpoint),
+    voters: Math.max(votersOf(view).length, unfinished ? wholeSizeOf(unfinished) : 0),
+  }
+}
+
+/** Earlier histories take precedence if a list is too long. */
+export function mergeHistories(histories: readonly History[]): History {
+  return {
+    replaced: boundedList(histories.flatMap(({ replaced }) => replaced)),
+    formerEndpoints: boundedList(histories.flatMap(({ formerEndpoints }) => formerEndpoints)),
+    voters: Math.max(1, ...histories.map(({ voters }) => voters)),
+  }
+}
+
+/** Reads a snapshot, or a member's database (snap/db). Lost or damaged data is a common reason for a restore, so it never throws. */
+export function readStoredView(path: string): StoredView {
+  const members: EtcdMember[] = []
+  const values = new Map<string, Uint8Array>()
+  let file: BoltFile | undefined
+  try {
+    file = new BoltFile(path)
+    for (const { key, value } of file.entries('members')) members.push(memberOf(key, value))
+    // The entries are in revision order, so the last version of a key stays.
+    for (const { value } of file.entries('key')) {
+      const entry = keyValue.decode(value)
+      const key = Buffer.from(entry.key).toString()
+      if (key.startsWith(recordsPrefix) || key === namespaceKey) values.set(key, entry.value)
+    }
+  } catch {
+    // The readable part still helps.
+  } finally {
+    file?.close()
+  }
+  return { members, kubernetesUid: uidOf(values.get(namespaceKey)), ...parseRecords((key) => values.get(key)) }
+}
+
+/** The key is the ID in hexadecimal. The JSON has it too, but as a number that JavaScript would round. */
+function memberOf(key: Buffer, value: Buffer): EtcdMember {
+  const { name, peerURLs, clientURLs, isLearner } = jsonFields(value)
+  const strings = (list: unknown): string[] => (Array.isArray(list) ? list.map(String) : [])
+  return {
+    id: String(BigInt(`0x${key}`)),
+    name: String(name ?? ''),
+    peerUrls: strings(peerURLs),
+    clientUrls: strings(clientURLs),
+    isLearner: isLearner === true,
+  }
+}
