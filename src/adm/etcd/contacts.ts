@@ -4,9 +4,8 @@
  */
 import { quorumOf } from '../../base/quorum.js'
 import { votersOf, watchedUrls } from '../../storage/etcd/fence/cluster-views.js'
-import type { MemberView } from '../../storage/etcd/fence/member-view.js'
 import type { MemberStatus } from '../../storage/etcd/member-client.js'
-import { type EtcdReport, type EtcdStatus, hasLeader } from './health/report.js'
+import { type EtcdReport, type EtcdStatus, hasLeader, viewsOf } from './health/report.js'
 import { errorAt, type SurveyOptions, withMember } from './survey.js'
 
 export interface Contact extends EtcdReport {
@@ -15,14 +14,9 @@ export interface Contact extends EtcdReport {
   readonly error?: string
 }
 
-/** Returns the facts about a member that the fence's rules need, or undefined if it did not respond. */
-export function viewOf({ url, status, lineage }: EtcdReport): MemberView | undefined {
-  return status && { ...lineage, url, clusterId: status.clusterId, memberId: status.memberId, members: status.members }
-}
-
 /** Returns the URLs at which a member knows of other members of its cluster, or of that cluster's successor or predecessor. */
 export function urlsNamedBy(report: EtcdReport): string[] {
-  const view = viewOf(report)
+  const [view] = viewsOf([report])
   if (!view) return []
   const successor = view.replacement?.clusterId === view.clusterId ? [view.replacement.endpoint] : []
   return [...watchedUrls([view]), ...successor]

@@ -47,7 +47,7 @@ async function replaceWithNewest(host: MemberHost, { dryRun }: RecoverOptions): 
     const survivors = { survey, directories: [directory], running: found.cluster?.reports ?? [], fencedError: alreadyRecovered }
     const { member, revision } = await saveNewest(file, survivors, print)
     const plan = { recovery: { member, revision, toRejoin: fencedUrls(history, host), resumed: false }, history }
-    await host.stage(file, revision)
+    await host.stage(file, revision, history)
     if (dryRun) return plan
     // Those steps take time, in which a failed host can return.
     await checkQuorumLost(host)

@@ -3,7 +3,7 @@
  * (`rejoin`). Hosts therefore never need to agree on a snapshot, and an old member that returns is rejected.
  */
 import { QuorateError } from '../../base/errors.js'
-import { type History, historyOf, mergeHistories, type StoredView } from '../../storage/etcd/fence/history.js'
+import { type History, historyOf, isSameHistory, type StoredView } from '../../storage/etcd/fence/history.js'
 import { assertSnapshotOf, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
 import { clusterStateOf } from './cluster-state.js'
 import { type Finding, findCurrentCluster, seenText, splitError, unclearError } from './current-cluster.js'
@@ -73,10 +73,10 @@ async function resume(host: MemberHost, snapshot: Snapshot, options: RestoreOpti
 
 async function replaceData(host: MemberHost, snapshot: Snapshot, options: RestoreOptions): Promise<History> {
   const { info, digest, view } = snapshot
-  const check = async (): Promise<{ found: Finding; history: History }> => {
+  const check = async (earlier?: History): Promise<{ found: Finding; history: History }> => {
     const found = await findCurrentCluster(host.survey, historyOf(view).formerEndpoints)
     assertReplaceable(host, found, snapshot, options)
-    return { found, history: historyToRecord(host, found, view) }
+    return { found, history: historyToRecord(host, found, view, earlier) }
   }
   const first = await check()
   const original = originalOf(view, first.found).map(reportName)
@@ -84,11 +84,10 @@ async function replaceData(host: MemberHost, snapshot: Snapshot, options: Restor
   announceFence(host, first.history, first.found)
   return host.withStaging(async () => {
     host.print(`Restoring revision ${info.revision} to ${host.dataDir}`)
-    await host.stage(options.file, info.revision)
+    await host.stage(options.file, info.revision, first.history)
     // Unpacking takes time, in which the cluster can regain quorum.
-    const { found, history: latest } = await check()
-    const history = mergeHistories([first.history, latest])
-    if (history.formerEndpoints.length > first.history.formerEndpoints.length) announceFence(host, history, found)
+    const { found, history } = await check(first.history)
+    if (!isSameHistory(history, first.history)) announceFence(host, history, found)
     await removeOthers(host, found)
     await host.commit(noteText({ kind: 'restore', digest, history }))
     return history

@@ -1,5 +1,6 @@
 /** Saves a snapshot of the current etcd cluster. It saves a fenced cluster only on request. */
 import { QuorateError } from '../../base/errors.js'
+import { clientUrlsOf } from '../../storage/etcd/fence/cluster-views.js'
 import type { Replacement } from '../../storage/etcd/fence/records.js'
 import { describeMemberError } from '../../storage/etcd/member-client.js'
 import type { SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
@@ -30,7 +31,7 @@ export async function saveSnapshot(
   } else {
     // Someone who saves on a fenced host may want either side, so that must not be guessed.
     if (fenced?.replacement && !hasCurrentEndpoint(found)) throw fencedError(fenced.replacement, found)
-    if (found.kind === 'no-quorum' && directories.length > 0) {
+    if (found.kind === 'no-quorum' && directories.length > 0 && !wasRemoved(found)) {
       const running = found.cluster?.reports ?? []
       return saveSurvivor(file, { survey, directories, running, fencedError: (replacement) => fencedError(replacement, found) })
     }
@@ -40,6 +41,12 @@ export async function saveSnapshot(
 
 function hasCurrentEndpoint({ cluster, scope }: Finding): boolean {
   return cluster !== undefined && !cluster.replacement && respondsAt(cluster, scope.endpoints)
+}
+
+/** The data of a removed member is outdated, and its cluster may be running out of reach. */
+function wasRemoved({ scope: { stored, ownUrl } }: Finding): boolean {
+  const urls = stored ? clientUrlsOf([stored]) : []
+  return urls.length > 0 && !urls.some((url) => url === ownUrl)
 }
 
 async function saveSurvivor(file: string, survivors: Survivors): Promise<SavedSnapshot> {

@@ -1,10 +1,10 @@
 /** The decisions that `restore` and `recover` share: whether this host may replace a cluster, and which hosts that fences. */
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { recoveryOf, watchedUrls } from '../../storage/etcd/fence/cluster-views.js'
-import { type History, historyOf, mergeHistories, type StoredView } from '../../storage/etcd/fence/history.js'
+import { type History, historyOf, isSameHistory, mergeHistories, type StoredView } from '../../storage/etcd/fence/history.js'
 import { recoveryKey } from '../../storage/etcd/fence/records.js'
-import { viewOf } from './contacts.js'
 import { type Finding, type FoundCluster, hostsOf, seenText } from './current-cluster.js'
+import { viewsOf } from './health/report.js'
 import type { MemberHost } from './member-host.js'
 import { parseNote } from './note.js'
 import { withMember } from './survey.js'
@@ -18,7 +18,7 @@ export function separateOwnCluster({ clusters, cluster: current }: Finding, { cl
 /** Throws QuorateError ClusterAlive if the current cluster would never notice a new cluster on this host, so that both would serve. */
 export function assertNotRetired(found: Finding, { clientUrl }: MemberHost): void {
   const { cluster, scope } = found
-  if (!cluster || cluster.replacement || watchedUrls(cluster.reports.flatMap((each) => viewOf(each) ?? [])).includes(clientUrl)) return
+  if (!cluster || cluster.replacement || watchedUrls(viewsOf(cluster.reports)).includes(clientUrl)) return
   // A member that was cut off can lack a host that joined later.
   if (!isServing(cluster) && cluster.reports.some((report) => sharesMembers(report, scope.stored))) return
   throw new QuorateError(
@@ -30,17 +30,24 @@ export function assertNotRetired(found: Finding, { clientUrl }: MemberHost): voi
   )
 }
 
-/** Returns the clusters and members that a new cluster on this host replaces. `snapshot` is the data that it will have. */
-export function historyToRecord(host: MemberHost, found: Finding, snapshot?: StoredView): History {
-  const views = found.clusters.flatMap(({ reports }) => reports).flatMap((report) => viewOf(report) ?? [])
-  const own: StoredView[] = [...views, ...(found.scope.stored ? [found.scope.stored] : [])]
-  const histories = [
+/**
+ * Returns the clusters and members that a new cluster on this host replaces. `snapshot` is the data that it will have, and `earlier` the
+ * result of an earlier check.
+ */
+export function historyToRecord(host: MemberHost, found: Finding, snapshot?: StoredView, earlier?: History): History {
+  const own: StoredView[] = found.clusters.flatMap(({ reports }) => viewsOf(reports))
+  if (found.scope.stored) own.push(found.scope.stored)
+  const { replaced, formerEndpoints, voters } = mergeHistories([
+    { replaced: [], formerEndpoints: [host.clientUrl], voters: 1 },
     ...own.map(historyOf),
-    parseNote(host.unfinishedNote())?.history ?? [],
-    snapshot ? inheritedFrom(snapshot, own, found) : [],
-  ]
-  const { formerEndpoints, ...history } = mergeHistories(histories.flat())
-  return { ...history, formerEndpoints: formerEndpoints.filter((url) => !found.bystanders.some((each) => each.url === url)) }
+    ...[earlier, parseNote(host.unfinishedNote())?.history, snapshot && inheritedFrom(snapshot, own, found)].flatMap((each) => each ?? []),
+  ])
+  const bystanders = viewsOf(found.bystanders)
+  return {
+    replaced: replaced.filter((id) => !bystanders.some(({ clusterId }) => clusterId === id)),
+    formerEndpoints: formerEndpoints.filter((endpoint) => !bystanders.some(({ url }) => url === endpoint)),
+    voters,
+  }
 }
 
 /** A snapshot's members are the former ones only if this host was among them, and if no more recent source knows that cluster. */
@@ -87,10 +94,12 @@ export function startNewCluster(host: MemberHost, history: History, afterStart: 
   })
 }
 
+/** The data lacks the record if it could not be tried, and the last check can have found more members. */
 function storeHistory({ clientUrl, survey }: MemberHost, history: History): Promise<void> {
   return withMember(clientUrl, survey, async (client) => {
     const view = await client.view()
-    if (recoveryOf([view])) return
-    await client.store({ key: recoveryKey, record: { ...history, clusterId: view.clusterId, timeMs: survey.clock.now() } })
+    const stored = recoveryOf([view])
+    if (stored && isSameHistory(stored, history)) return
+    await client.store({ key: recoveryKey, record: { clusterId: view.clusterId, timeMs: survey.clock.now(), ...history } })
   })
 }

@@ -3,14 +3,14 @@
  * It changes no other data, so the same command on the other side undoes it.
  */
 import { messageOf, QuorateError } from '../../base/errors.js'
-import { clusterIn, endpointOf, reinstatementOf, roundOf, storedReplacement } from '../../storage/etcd/fence/cluster-views.js'
+import { endpointOf, reinstatementOf, roundOf, storedReplacement } from '../../storage/etcd/fence/cluster-views.js'
 import { fenceNoticeMs } from '../../storage/etcd/fence/fence.js'
 import type { MemberView } from '../../storage/etcd/fence/member-view.js'
-import { boundedList, type KeyedRecord, reinstatementKey, replacementKey } from '../../storage/etcd/fence/records.js'
-import { viewOf } from './contacts.js'
+import { boundedList, type KeyedRecord, reinstatementKey, type Replacement, replacementKey } from '../../storage/etcd/fence/records.js'
 import { type Finding, findCurrentCluster, type FoundCluster, hostsOf, seenText, unreachableError } from './current-cluster.js'
+import { kubernetesUidOf } from './health/clusters.js'
 import { activeAlarms } from './health/health.js'
-import { hasLeader, hexId } from './health/report.js'
+import { hasLeader, hexId, viewsOf } from './health/report.js'
 import { type SurveyOptions, withMember } from './survey.js'
 import { isServing, respondsAt } from './verdict.js'
 
@@ -31,50 +31,38 @@ export interface Unfenced {
   readonly toRejoin: readonly string[]
 }
 
+/** The clusters that must give way. */
+interface Rivals {
+  readonly running: readonly FoundCluster[]
+  /** The endpoints of the successors that do not respond, by their IDs. */
+  readonly silent: ReadonlyMap<string, string>
+}
+
 export async function liftFence(survey: SurveyOptions, options: UnfenceOptions): Promise<Unfenced> {
   const found = await findCurrentCluster(survey)
   const cluster = namedCluster(found, survey)
   const { clusterId } = cluster.latest
-  const views = found.clusters.flatMap(({ reports }) => reports).flatMap((report) => viewOf(report) ?? [])
-  const own = clusterIn(views, clusterId)
-  const result = { clusterId: hexId(clusterId), endpoint: endpointOf(own[0] as MemberView) }
-  if (!cluster.replacement) return { ...result, lifted: false, toRejoin: [] }
+  const views = viewsOf(cluster.reports)
+  const endpoint = endpointOf(views[0] as MemberView)
+  if (!cluster.replacement) return { lifted: false, clusterId: hexId(clusterId), endpoint, toRejoin: [] }
   assertWritable(cluster, found)
 
-  const successors = successorsOf(cluster, found)
-  const round = 1 + Math.max(...views.map((view) => Math.max(roundOf([view]), storedReplacement([view])?.round ?? 0)))
-  const running = found.clusters.filter((each) => each !== cluster && (successors.has(each.latest.clusterId) || each === found.cluster))
-  const unfenced = running.filter((each) => !storedReplacement(clusterIn(views, each.latest.clusterId)))
-  const silent = [...successors].filter(([id]) => clusterIn(views, id).length === 0).map(([, endpoint]) => endpoint)
-  const obstacles = [
-    ...silent.map((endpoint) => `the cluster at ${endpoint} does not respond`),
-    ...unfenced.filter((each) => !isServing(each)).map((each) => `the cluster on ${hostsOf(each).join(', ')} has no quorum`),
-  ]
-  for (const obstacle of obstacles) passOnlyWithForce(obstacle, options)
+  const { running, silent } = rivalsOf(cluster, found)
+  const round = 1 + Math.max(...[cluster, ...running].map(lastRoundOf))
+  for (const url of silent.values()) passOnlyWithForce(`the cluster at ${url} does not respond`, options)
+  await fenceAll(running, { successorId: clusterId, endpoint, round }, survey, options)
 
-  for (const other of unfenced.filter(isServing)) {
-    options.print(`Fencing ${hostsOf(other).join(', ')}. Their data is kept`)
-    const record = { clusterId: other.latest.clusterId, successorId: clusterId, endpoint: result.endpoint, round }
-    await store(other, { key: replacementKey, record }, survey).catch((error: unknown) =>
-      passOnlyWithForce(`the cluster on ${hostsOf(other).join(', ')} cannot store the fence: ${messageOf(error)}`, options),
-    )
-  }
-  if (running.length > 0) {
-    options.print('Waiting until their API servers have stopped serving')
-    await survey.clock.sleep(fenceNoticeMs())
-  }
-
-  const ids = [...successors.keys(), ...running.map(({ latest }) => latest.clusterId), ...(reinstatementOf(own)?.replaced ?? [])]
-  await store(cluster, { key: reinstatementKey, record: { clusterId, round, replaced: boundedList(ids) } }, survey).catch(
-    (cause: unknown) => {
-      throw new QuorateError('EtcdRefused', `cannot lift the fence: ${messageOf(cause)}`, {
-        remedy: 'Both clusters may now be fenced. Run the command again, or run it on the other cluster to return to that one.',
-        cause,
-      })
-    },
-  )
-  const toRejoin = [...running.flatMap(({ members }) => members).flatMap(({ clientUrls }) => clientUrls.slice(0, 1)), ...silent]
-  return { ...result, lifted: true, toRejoin: [...new Set(toRejoin)].toSorted() }
+  const rejected = [...running.map(({ latest }) => latest.clusterId), ...silent.keys()]
+  const replaced = boundedList([...rejected, ...(reinstatementOf(views)?.replaced ?? [])])
+  await store(cluster, { key: reinstatementKey, record: { clusterId, round, replaced } }, survey).catch((cause: unknown) => {
+    throw new QuorateError('EtcdRefused', `cannot lift the fence: ${messageOf(cause)}`, {
+      remedy: 'Both clusters may now be fenced. Run the command again, or run it on the other cluster to return to that one.',
+      cause,
+    })
+  })
+  const members = running.flatMap((each) => each.members).flatMap(({ clientUrls }) => clientUrls[0] ?? [])
+  const toRejoin = [...new Set([...members, ...silent.values()])].toSorted()
+  return { lifted: true, clusterId: hexId(clusterId), endpoint, toRejoin }
 }
 
 /** With endpoints on both sides, each run would reverse the previous one. */
@@ -101,27 +89,57 @@ function assertWritable(cluster: FoundCluster, found: Finding): void {
     })
 }
 
-/** Returns the clusters that replaced a cluster, directly or in turn, with an endpoint for each ID. */
-function successorsOf(cluster: FoundCluster, { clusters }: Finding): Map<string, string> {
-  const successors = new Map<string, string>()
-  let next = cluster.replacement
-  while (next && next.successorId !== cluster.latest.clusterId && !successors.has(next.successorId)) {
-    const { successorId, endpoint } = next
-    successors.set(successorId, endpoint)
-    next = clusters.find(({ latest }) => latest.clusterId === successorId)?.replacement
+/** Returns the clusters that continue the same Kubernetes cluster, or have replaced one that does. */
+function rivalsOf(cluster: FoundCluster, { clusters }: Finding): Rivals {
+  const replacements = clusters.flatMap(({ reports, replacement }) => [replacement ?? [], storedReplacement(viewsOf(reports)) ?? []].flat())
+  const isSuccessor = ({ latest }: FoundCluster, { successorId }: Replacement): boolean => latest.clusterId === successorId
+  const isRival = (other: FoundCluster): boolean =>
+    kubernetesUidOf(other) === kubernetesUidOf(cluster) || replacements.some((each) => isSuccessor(other, each))
+  const unseen = replacements.filter((each) => !clusters.some((other) => isSuccessor(other, each)))
+  return {
+    running: clusters.filter((other) => other.latest.clusterId !== cluster.latest.clusterId && isRival(other)),
+    silent: new Map(unseen.map(({ successorId, endpoint }) => [successorId, endpoint])),
   }
-  return successors
+}
+
+/** A stored fence has the round of its successor, even while that is unreachable. */
+function lastRoundOf({ reports }: FoundCluster): number {
+  const views = viewsOf(reports)
+  return Math.max(roundOf(views), storedReplacement(views)?.round ?? 0)
+}
+
+/** Returns when the API servers of these clusters have stopped serving. */
+async function fenceAll(
+  clusters: readonly FoundCluster[],
+  successor: Omit<Replacement, 'clusterId'>,
+  survey: SurveyOptions,
+  options: UnfenceOptions,
+): Promise<void> {
+  const unfenced = clusters.filter(({ reports }) => !storedReplacement(viewsOf(reports)))
+  // The rest of such a cluster can be serving behind a partition.
+  for (const cluster of unfenced.filter((each) => !isServing(each)))
+    passOnlyWithForce(`the cluster on ${hostsOf(cluster).join(', ')} has no quorum`, options)
+  for (const cluster of unfenced.filter(isServing)) {
+    const hosts = hostsOf(cluster).join(', ')
+    options.print(`Fencing ${hosts}. The data there is kept`)
+    await store(cluster, { key: replacementKey, record: { ...successor, clusterId: cluster.latest.clusterId } }, survey).catch(
+      (error: unknown) => passOnlyWithForce(`the cluster on ${hosts} cannot store the fence: ${messageOf(error)}`, options),
+    )
+  }
+  if (clusters.length === 0) return
+  options.print("Waiting until the other cluster's API servers have stopped serving")
+  await survey.clock.sleep(fenceNoticeMs())
 }
 
 function passOnlyWithForce(obstacle: string, { force, print }: UnfenceOptions): void {
-  if (force) return print(`WARNING: ${obstacle}. Keep its hosts turned off until they rejoin`)
+  if (force) return print(`WARNING: ${obstacle}. Let its hosts rejoin as soon as they return`)
   throw new QuorateError('ClusterAlive', `cannot fence the other etcd cluster, which may still be serving: ${obstacle}`, {
     remedy: 'Start its hosts, or heal the network. If they are lost or turned off, pass --force.',
   })
 }
 
 function store({ reports }: FoundCluster, record: KeyedRecord, survey: SurveyOptions): Promise<void> {
-  // A learner has no view, and rejects writes.
+  // A learner has no lineage, and rejects writes.
   const url = reports.find((report) => hasLeader(report) && report.lineage)?.url ?? ''
   return withMember(url, survey, (client) => client.store(record))
 }

@@ -3,7 +3,7 @@
  * partition.
  */
 import { quorumOf } from '../../base/quorum.js'
-import { votersOf } from '../../storage/etcd/fence/cluster-views.js'
+import { clientUrlsOf, votersOf } from '../../storage/etcd/fence/cluster-views.js'
 import type { StoredView } from '../../storage/etcd/fence/history.js'
 import type { Replacement } from '../../storage/etcd/fence/records.js'
 import { urlsNamedBy } from './contacts.js'
@@ -99,7 +99,7 @@ export function sharesMembers({ status }: EtcdReport, stored: StoredView | undef
 function isInScope(report: EtcdReport, { endpoints, ownUrl, stored }: Scope): boolean {
   const { url, status, lineage } = report
   if (endpoints.includes(url) || sharesMembers(report, stored)) return true
-  const listed = (status?.members ?? []).flatMap(({ clientUrls }) => clientUrls)
+  const listed = status ? clientUrlsOf([status]) : []
   const former = lineage?.recovery?.clusterId === status?.clusterId ? lineage?.recovery?.formerEndpoints : undefined
   return [url, ...listed, ...(former ?? [])].some((each) => each === ownUrl)
 }
@@ -117,7 +117,7 @@ function relatedReports<R extends Report>(reports: readonly R[], scope: Scope): 
 /** Excludes a separate cluster that merely runs on the host of a former member. */
 function isInvolved(cluster: EtcdCluster, all: readonly EtcdCluster[], scope: Scope): boolean {
   const others = all.filter((other) => other !== cluster)
-  const listed = others.flatMap(({ members }) => members).flatMap(({ clientUrls }) => clientUrls)
+  const listed = clientUrlsOf(others)
   return (
     cluster.standing !== 'rival' ||
     cluster.reports.some((report) => isInScope(report, scope)) ||

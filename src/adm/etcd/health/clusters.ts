@@ -1,8 +1,9 @@
 /** Sorts the etcd processes that respond into clusters, and decides which cluster is the current one. */
+import { recoveryOf } from '../../../storage/etcd/fence/cluster-views.js'
 import type { Replacement } from '../../../storage/etcd/fence/records.js'
 import { replacementOf } from '../../../storage/etcd/fence/succession.js'
 import type { EtcdMember } from '../../../storage/etcd/members.js'
-import { type EtcdReport, type EtcdStatus, hasLeader, isAtPlaceOf } from './report.js'
+import { type EtcdReport, type EtcdStatus, hasLeader, isAtPlaceOf, viewsOf } from './report.js'
 
 /** The responding processes of one Raft cluster. */
 interface Group<Report extends EtcdReport = EtcdReport> {
@@ -37,12 +38,15 @@ export function etcdClustersOf<Report extends EtcdReport>(reports: readonly Repo
     const related = groups.filter((group) => group.some(({ status }) => agree(status, report.status)))
     groups = [...groups.filter((group) => !related.includes(group)), [...related.flat(), report]]
   }
-  const views = responding.flatMap(({ url, status, lineage }) => (lineage ? { ...lineage, ...status, url } : []))
-  const clusters = groups.map(groupOf).map((group, _, all): EtcdCluster<Report> => {
-    const replacement = replacementOf(group.latest.clusterId, views)
+  const all = groups.map(groupOf)
+  const replacements = new Map(all.map((group) => [group, replacementIn(group, all)]))
+  const clusters = all.map((group): EtcdCluster<Report> => {
+    const replacement = replacements.get(group)
     if (replacement) return { ...group, standing: 'replaced', replacement }
-    const others = all.filter((other) => other !== group && !replacementOf(other.latest.clusterId, views))
-    if (others.some((other) => hasStrayedFrom(group, other))) return { ...group, standing: 'stray' }
+    const others = all.filter((other) => other !== group && !replacements.get(other))
+    // A recovery from another cluster's snapshot also has other data than the cluster that it replaced.
+    const origins = recoveryOf(viewsOf(group.reports)) ? others : all
+    if (origins.some((other) => hasStrayedFrom(group, other))) return { ...group, standing: 'stray' }
     return { ...group, standing: others.some((other) => wasRemovedFrom(group, other)) ? 'removed' : 'rival' }
   })
   // Size comes last: after a restore, the old members are usually the majority.
@@ -54,19 +58,34 @@ export function etcdClustersOf<Report extends EtcdReport>(reports: readonly Repo
   ])
 }
 
-const uidOf = ({ reports }: Group): string | undefined => reports.map(({ lineage }) => lineage?.kubernetesUid).find(Boolean)
+/** A new cluster on the first member's host has the same ID as the old one, and must not share its fence. */
+function replacementIn(group: Group, all: readonly Group[]): Replacement | undefined {
+  const { clusterId } = group.latest
+  const isNamesake = (other: Group): boolean => other.latest.clusterId === clusterId && kubernetesUidOf(other) !== kubernetesUidOf(group)
+  const reports = all.filter((other) => !isNamesake(other)).flatMap((other) => other.reports)
+  return replacementOf(clusterId, viewsOf(reports.filter(({ lineage }) => lineage)))
+}
+
+export const kubernetesUidOf = ({ reports }: Group): string | undefined =>
+  reports.map(({ lineage }) => lineage?.kubernetesUid).find(Boolean)
 
 function listsHostOf({ members }: Group, { reports }: Group): boolean {
   return members.some((member) => reports.some((report) => isAtPlaceOf(member, report)))
 }
 
 function hasStrayedFrom(group: Group, origin: Group): boolean {
-  const hasOtherData = group.reports.some(({ lineage }) => lineage) && uidOf(origin) !== undefined && uidOf(group) !== uidOf(origin)
+  const hasOtherData =
+    group.reports.some(({ lineage }) => lineage) &&
+    kubernetesUidOf(origin) !== undefined &&
+    kubernetesUidOf(group) !== kubernetesUidOf(origin)
   return hasOtherData && listsHostOf(origin, group) && !listsHostOf(group, origin)
 }
 
 function wasRemovedFrom(group: Group, origin: Group): boolean {
-  const hasSameData = uidOf(group) !== undefined && uidOf(group) === uidOf(origin) && group.latest.clusterId === origin.latest.clusterId
+  const hasSameData =
+    kubernetesUidOf(group) !== undefined &&
+    kubernetesUidOf(group) === kubernetesUidOf(origin) &&
+    group.latest.clusterId === origin.latest.clusterId
   return hasSameData && !group.reports.some(hasLeader) && origin.reports.some(hasLeader)
 }
 

@@ -36,6 +36,13 @@ export interface EtcdStatus {
   readonly members: readonly EtcdMember[]
 }
 
+/** Returns the facts that the fence's rules need, for each member that responds. */
+export function viewsOf(reports: readonly EtcdReport[]): MemberView[] {
+  return reports.flatMap(({ url, status, lineage }) =>
+    status ? { ...lineage, url, clusterId: status.clusterId, memberId: status.memberId, members: status.members } : [],
+  )
+}
+
 export const hasLeader = ({ status }: Pick<EtcdReport, 'status'>): boolean => status !== undefined && status.leaderId !== '0'
 
 /** Returns an ID as etcdctl prints it. */

@@ -5,7 +5,7 @@ import { Channel, RpcError } from '../../../base/node/grpc/channel.js'
 import { grpcCode } from '../../../base/node/grpc/status.js'
 import { offsetClock } from '../../../base/testdata/offset-clock.js'
 import * as rpc from '../rpc.js'
-import { Fence } from './fence.js'
+import { Fence, fenceNoticeMs } from './fence.js'
 import { responseOf } from './testdata/responses.js'
 import { cluster, urlOf } from './testdata/views.js'
 
@@ -51,6 +51,18 @@ const at = (hosts) => hosts.split('').map(urlOf)
 it.each([
   ['its members', at('a'), whole, 'a b c'],
   ['the former members of a recovered cluster', at('a'), cluster('1', 'a', { recovered: { at: 9, former: 'ad' } }), 'a d'],
+  ['no former member once it is whole', at('a'), cluster('1', 'ab', { recovered: { at: 9, former: 'ad' } }), 'a b'],
+  ['no former member after it was whole', at('a'), cluster('1', 'a', { recovered: { at: 9, former: 'ad', wasWhole: true } }), 'a'],
+  [
+    'the other members of a recovery, but not of any other cluster',
+    at('a'),
+    [
+      ...cluster('1', 'a', { lists: 'abc' }),
+      ...cluster('2', 'b', { lists: 'bd', recovered: { at: 9 } }),
+      ...cluster('3', 'c', { lists: 'ce' }),
+    ],
+    'a b c d',
+  ],
   ['no second URL of an endpoint', ['https://localhost:2379'], [{ ...whole[0], url: 'https://localhost:2379' }], 'b c localhost'],
   ['members without TLS if it has none', ['http://a:2379'], JSON.parse(JSON.stringify(whole).replaceAll('https', 'http')), 'a b c'],
   ['members with TLS if one endpoint has it', ['http://d:2379', urlOf('a')], whole, 'a b c d'],
@@ -146,6 +158,20 @@ it.each([
   ['a fence after its record and its successor have vanished', 'a', [whole, split, old], ['1', '1 fenced by 2'], ['error']],
   ['the successor among its endpoints', 'ac', [whole, split], ['1', '1 fenced by 2', '2'], ['error', 'info']],
   ['the successor after its host has rejoined', 'a', [split, cluster('2', 'ac')], ['1 fenced by 2', '2'], ['error', 'info']],
+  [
+    'a lifted fence',
+    'a',
+    [split, [...cluster('1', 'ab', { lists: 'abc', reinstated: { round: 1, over: ['2'] } }), ...cluster('2', 'c')]],
+    ['1 fenced by 2', '1'],
+    ['error', 'info'],
+  ],
+  [
+    'a lagging member that catches up',
+    'a',
+    [[old[0], ...cluster('2', 'c')], cluster('1', 'abd')],
+    ['1 fenced by 2', '1'],
+    ['error', 'info'],
+  ],
   ['a later recovery', 'a', [split, [...old, ...cluster('3', 'c')]], ['1 fenced by 2', '1 fenced by 3'], ['error', 'error']],
   [
     'a later recovery after the stored one',
@@ -195,11 +221,20 @@ it.each([
 })
 
 it('stores the fence at no endpoint that has stopped responding', async () => {
-  const { clock, network } = start(at('ab'), old)
+  const five = cluster('1', 'abde', { lists: 'abcde' })
+  const { clock, network } = start(at('ab'), five)
   await clock.advance(1_000)
-  network.views = old.slice(0, 1)
+  network.views = five.filter(({ url }) => url !== urlOf('b'))
   await clock.advance(5_000)
-  network.views = split.filter(({ url }) => url !== urlOf('b'))
+  network.views = [...network.views, ...cluster('2', 'c')]
   await clock.advance(1_000)
   expect(new Set(network.puts)).toEqual(new Set(['a']))
+})
+
+it('notices a stored fence within the time that `unfence` waits, even beside a member that hangs', async () => {
+  const { clock, network, fence } = start(at('a'), whole, { c: 60_000 })
+  await clock.advance(5_300)
+  network.views = fencedBy('2', 'c')
+  await clock.advance(fenceNoticeMs())
+  expect([fenceNoticeMs(), fence.reason]).toEqual([8_000, expect.stringContaining('is fenced')])
 })

@@ -16,8 +16,9 @@ export function chooseCluster(endpoints: readonly EndpointState[], current: stri
   const views = endpoints.map(({ view }) => view)
   const live = endpoints.filter(({ responds, replacement }) => responds && !replacement).map(({ view }) => view)
   const replaced = endpoints.filter(({ replacement }) => replacement)
-  const continuesReplaced = ({ clusterId, kubernetesUid }: MemberView): boolean =>
-    replaced.some(({ view, replacement }) => replacement?.successorId === clusterId || view.kubernetesUid === kubernetesUid)
+  const isSuccessor = ({ clusterId }: MemberView): boolean => replaced.some(({ replacement }) => replacement?.successorId === clusterId)
+  const continuesReplaced = (view: MemberView): boolean =>
+    isSuccessor(view) || replaced.some((each) => each.view.kubernetesUid === view.kubernetesUid)
   // A restore with etcd's own tools can leave too little evidence to fence the previous cluster.
   const isAbandoned = ({ clusterId }: MemberView): boolean =>
     clusterIn(live, clusterId).length === 0 && live.some((view) => tookOverHost([view], clusterIn(views, clusterId)))
@@ -26,6 +27,7 @@ export function chooseCluster(endpoints: readonly EndpointState[], current: stri
     .map(({ view }) => view)
   const [best] = usable.toSorted(
     (a, b) =>
+      Number(isSuccessor(b)) - Number(isSuccessor(a)) ||
       Number(b.kubernetesUid !== undefined) - Number(a.kubernetesUid !== undefined) ||
       clusterIn(views, b.clusterId).length - clusterIn(views, a.clusterId).length ||
       Number(b.clusterId === current) - Number(a.clusterId === current),

@@ -27,6 +27,12 @@ export function membersOf(cluster: readonly Pick<MemberView, 'members'>[]): Etcd
   return cluster.flatMap(({ members }) => members).filter(({ clientUrls }) => clientUrls.length > 0)
 }
 
+export function clientUrlsOf(cluster: readonly Pick<MemberView, 'members'>[]): string[] {
+  const urls: string[] = []
+  for (const { members } of cluster) for (const { clientUrls } of members) urls.push(...clientUrls)
+  return urls
+}
+
 /** Returns the voting members in one member list. */
 export function votersOf(list: Pick<MemberView, 'members'>): EtcdMember[] {
   return membersOf([list]).filter(({ isLearner }) => !isLearner)
@@ -34,10 +40,9 @@ export function votersOf(list: Pick<MemberView, 'members'>): EtcdMember[] {
 
 /** Returns whether the views come from a majority of the voters, by every member's list. */
 export function isMajority(cluster: Cluster): boolean {
-  return cluster.every((view) => {
-    const voters = votersOf(view)
-    return voters.filter(({ id }) => cluster.some(({ memberId }) => memberId === id)).length >= quorumOf(voters.length)
-  })
+  const isMajorityOf = (voters: readonly EtcdMember[]): boolean =>
+    voters.filter(({ id }) => cluster.some(({ memberId }) => memberId === id)).length >= quorumOf(voters.length)
+  return cluster.length > 0 && cluster.map(votersOf).every(isMajorityOf)
 }
 
 /** Returns the record of the recovery that created a cluster. */
@@ -80,6 +85,6 @@ export function isWhole(list: Pick<MemberView, 'members'>, recovery: Recovery): 
 /** Returns the client URLs of the members, and of the former members that the cluster has not forgotten. Its API servers query these. */
 export function watchedUrls(cluster: Cluster): string[] {
   const recovery = recoveryOf(cluster)
-  const isRemembered = recovery && !cluster.some((view) => isWhole(view, view.recovery ?? recovery))
-  return [...membersOf(cluster).flatMap(({ clientUrls }) => clientUrls), ...(isRemembered ? recovery.formerEndpoints : [])]
+  const isRemembered = recovery && !cluster.some((view) => isWhole(view, recoveryOf([view]) ?? recovery))
+  return [...clientUrlsOf(cluster), ...(isRemembered ? recovery.formerEndpoints : [])]
 }

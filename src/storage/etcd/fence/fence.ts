@@ -1,7 +1,7 @@
 /**
  * Ties an API server to one etcd cluster, and fences it when a restore or recovery has replaced that cluster. It queries the cluster's
  * current and former members before the first use, periodically, and after the process was suspended. It cannot detect a successor that it
- * cannot reach. It only writes to its own endpoints, so a restored copy cannot fence the original from another address. This file has the
+ * cannot reach. It writes to another cluster only after `unfence`, so a restored copy cannot fence the original from another address. This file has the
  * timers and the I/O, and fence-state.ts has the decisions.
  */
 import type { Cancel } from '../../../base/clock.js'

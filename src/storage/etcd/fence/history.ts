@@ -2,7 +2,7 @@
 import type { EtcdMember } from '../members.js'
 import { keyValue } from '../rpc.js'
 import { BoltFile } from '../snapshot/bolt-file.js'
-import { isWhole, membersOf, votersOf, wholeSizeOf } from './cluster-views.js'
+import { clientUrlsOf, isWhole, votersOf, wholeSizeOf } from './cluster-views.js'
 import { type MemberView, uidOf } from './member-view.js'
 import { boundedList, isEndpoint, jsonFields, parseRecords, type Recovery, recordsPrefix } from './records.js'
 
@@ -18,7 +18,7 @@ const namespaceKey = '/registry/namespaces/kube-system'
 export function historyOf(view: StoredView): History {
   const { recovery, replacement, reinstatement } = view
   const unfinished = recovery && !isWhole(view, recovery) ? recovery : undefined
-  const members = membersOf([view]).flatMap(({ clientUrls }) => clientUrls)
+  const members = clientUrlsOf([view])
   return {
     replaced: [replacement?.successorId, recovery?.clusterId, recovery?.replaced, reinstatement?.replaced].flatMap((ids) => ids ?? []),
     formerEndpoints: [members, replacement?.endpoint, unfinished?.formerEndpoints].flatMap((urls) => urls ?? []).filter(isEndpoint),
@@ -33,6 +33,12 @@ export function mergeHistories(histories: readonly History[]): History {
     formerEndpoints: boundedList(histories.flatMap(({ formerEndpoints }) => formerEndpoints)),
     voters: Math.max(1, ...histories.map(({ voters }) => voters)),
   }
+}
+
+/** Returns whether two histories replace the same clusters and members. */
+export function isSameHistory(a: Omit<History, 'voters'>, b: Omit<History, 'voters'>): boolean {
+  const text = ({ replaced, formerEndpoints }: typeof a): string => [...replaced, ...formerEndpoints].toSorted().join()
+  return text(a) === text(b)
 }
 
 /** Reads a snapshot, or a member's database (snap/db). Lost or damaged data is a common reason for a restore, so it never throws. */

@@ -6,6 +6,10 @@ import { cluster, urlOf } from './testdata/views.js'
 
 const original = cluster('1', 'ab', { lists: 'abc' })
 const restoredBefore = cluster('1', 'ab', { lists: 'abc', recovered: { at: 50 } })
+const independent = (id, host, at, facts = {}) => cluster(id, host, { recovered: { at, former: 'abc' }, ...facts })
+/** A recovered cluster that is whole again on the hosts c, d and e. */
+const whole = (hosts, facts = {}) => cluster('2', hosts, { lists: 'cde', recovered: { at: 9, former: 'abc', voters: 3 }, ...facts })
+const onRetiredHost = cluster('1', 'a', { recovered: { at: 50, former: 'abc', replaced: ['2'] } })
 const successors = (views: MemberView[]) => ['1', '2'].map((id) => replacementOf(id, views)?.successorId)
 /** Gives each member a second URL. */
 const withUrls = (views, field) =>
@@ -24,12 +28,12 @@ it.each([
     cluster('1', 'c', { recovered: { at: 50 } }),
     cluster('2', 'a', { recovered: { at: 9, replaced: ['1'] } }),
   ],
-  ['the later of two independent recoveries', cluster('1', 'c', { recovered: { at: 9 } }), cluster('2', 'a', { recovered: { at: 50 } })],
-  ['one of two simultaneous recoveries', cluster('1', 'c', { recovered: { at: 9 } }), cluster('2', 'a', { recovered: { at: 9 } })],
+  ['the later of two independent recoveries', independent('1', 'c', 9), independent('2', 'a', 50)],
+  ['one of two simultaneous recoveries', independent('1', 'c', 9), independent('2', 'a', 9)],
   [
     'a cluster whose fenced predecessor has a later time',
-    cluster('1', 'c', { recovered: { at: 50 }, fencedBy: { id: '2', host: 'a' } }),
-    cluster('2', 'a', { recovered: { at: 9 } }),
+    independent('1', 'c', 50, { fencedBy: { id: '2', host: 'a' } }),
+    independent('2', 'a', 9),
   ],
   ['a restore of fenced data', original, cluster('2', 'c', { fencedBy: { id: '7', host: 'd', of: '1' } })],
   [
@@ -41,6 +45,32 @@ it.each([
     'a restore of which one member has not loaded the data',
     original,
     [...cluster('2', 'c', { lists: 'cd', uid: null }), ...cluster('2', 'd', { lists: 'cd' })],
+  ],
+  ['a cluster that is whole without the host of a later restore', onRetiredHost, whole('cd')],
+  [
+    'a cluster that an operator chose over its successor',
+    cluster('1', 'c', { recovered: { at: 9, replaced: ['2'] } }),
+    cluster('2', 'ab', { lists: 'abc', fencedBy: { id: '1', host: 'c' }, reinstated: { round: 1, over: ['1'] } }),
+  ],
+  [
+    'the later of two choices',
+    cluster('1', 'a', { reinstated: { round: 2, over: ['2'] } }),
+    [...cluster('2', 'c', { reinstated: { round: 1, over: ['1'] } }), ...cluster('2', 'd', { reinstated: { round: 3, over: ['1'] } })],
+  ],
+  [
+    'one of two simultaneous choices',
+    cluster('1', 'a', { reinstated: { round: 1, over: ['2'] } }),
+    cluster('2', 'c', { reinstated: { round: 1, over: ['1'] } }),
+  ],
+  [
+    'a restore after a choice among other clusters',
+    cluster('1', 'ab', { lists: 'abc', reinstated: { round: 1, over: ['7'] } }),
+    cluster('2', 'c', { recovered: { at: 9 } }),
+  ],
+  [
+    "a restore whose snapshot has another cluster's choice",
+    cluster('1', 'ab', { lists: 'abc', reinstated: { round: 1, over: ['2'], of: '7' } }),
+    cluster('2', 'c', { recovered: { at: 9 } }),
   ],
   ['an unreachable successor', cluster('1', 'ab', { fencedBy: { id: '2', host: 'c' } }), []],
 ])('lets %s replace the old cluster, and never the reverse', (_, old, next) => {
@@ -63,9 +93,52 @@ it.each([
   ],
   ['a later recovery without a member list', restoredBefore, cluster('2', 'd', { lists: '', recovered: { at: 99 } })],
   ['an earlier recovery without a member list', restoredBefore, cluster('2', 'd', { lists: '', recovered: { at: 9 } })],
+  [
+    "a restore with etcd's own tools on a former member's host",
+    independent('1', 'c', 9),
+    cluster('2', 'a', { recovered: { at: 9, of: '1' } }),
+  ],
+  ['a later recovery that has never heard of its host', independent('1', 'd', 9), independent('2', 'a', 50)],
+  ['a copy on a retired host', cluster('1', 'a', { recovered: { at: 50, former: 'a', replaced: ['2'] } }), whole('cd')],
   ['a later time, while the shared host is down', restoredBefore, cluster('2', 'd', { lists: 'cd', recovered: { at: 99 } })],
 ])('fences neither side for %s', (_, one, other) => {
   expect(successors([...one, ...other])).toEqual([undefined, undefined])
+})
+
+it.each([
+  ['only a minority says that the host is retired', whole('c')],
+  ['it is not whole yet', whole('cd', { lists: 'cd' })],
+  ['the host has rejoined', whole('cd', { lists: 'acd' })],
+  ['it has stored that fence', whole('cd', { fencedBy: { id: '1', host: 'a' } })],
+  ['the host never was a member', whole('cd', { recovered: { at: 9, former: 'bc', voters: 3 } })],
+])('lets a restore replace a recovered cluster if %s', (_, views) => {
+  expect(successors([...onRetiredHost, ...views])).toEqual([undefined, '1'])
+})
+
+it('gives a replacement the highest round of both sides, so that only a later choice lifts it', () => {
+  const chosen = (id, hosts, round, lists) => cluster(id, hosts, { lists, reinstated: { round, over: ['7'] } })
+  expect(replacementOf('1', [...chosen('1', 'ab', 3, 'abc'), ...chosen('2', 'c', 2)]).round).toBe(3)
+  expect(replacementOf('1', [...chosen('1', 'ab', 3, 'abc'), ...chosen('2', 'c', 4)]).round).toBe(4)
+  expect(replacementOf('1', [...original, ...cluster('2', 'c')])).not.toHaveProperty('round')
+})
+
+it.each([
+  [undefined, 1, undefined],
+  [1, 1, '2'],
+  [1, 2, undefined],
+])('after a fence of round %s and a choice of round %s, the successor is %s', (round, chosen, successor) => {
+  const views = cluster('1', 'ab', { fencedBy: { id: '2', host: 'c', round }, reinstated: { round: chosen, over: ['7'] } })
+  expect(replacementOf('1', views)?.successorId).toBe(successor)
+})
+
+it('follows no successor to a cluster that the operator has rejected', () => {
+  const chosen = cluster('1', 'ab', { lists: 'abc', reinstated: { round: 1, over: ['3'] } })
+  expect(replacementOf('1', [...chosen, ...cluster('2', 'c', { recovered: { at: 9 }, fencedBy: { id: '3', host: 'd' } })])).toBeUndefined()
+})
+
+it('never names a cluster as its own successor', () => {
+  const descendant = cluster('2', 'c', { recovered: { at: 9, replaced: ['1'] }, fencedBy: { id: '1', host: 'a' } })
+  expect(successors([...original, ...descendant])).toEqual([undefined, '1'])
 })
 
 it('names the last of several successors', () => {
@@ -74,7 +147,7 @@ it('names the last of several successors', () => {
 })
 
 it('never lets a fenced recovery replace its successor or another recovery', () => {
-  const fencedBy = (id: string) => cluster('2', 'c', { recovered: { at: 99 }, fencedBy: { id, host: 'd' } })
+  const fencedBy = (id: string) => independent('2', 'c', 99, { fencedBy: { id, host: 'd' } })
   expect(replacementOf('1', [...original, ...fencedBy('1')])).toBeUndefined()
   expect(replacementOf('1', [...cluster('1', 'a', { recovered: { at: 9 } }), ...fencedBy('3')])).toBeUndefined()
 })
@@ -89,10 +162,7 @@ it.each([
 })
 
 it('orders two recoveries by their times before their IDs', () => {
-  expect(successors([...cluster('1', 'c', { recovered: { at: 50 } }), ...cluster('2', 'a', { recovered: { at: 9 } })])).toEqual([
-    undefined,
-    '1',
-  ])
+  expect(successors([...independent('1', 'c', 50), ...independent('2', 'a', 9)])).toEqual([undefined, '1'])
 })
 
 it.each([
@@ -110,6 +180,12 @@ it.each([
   ['the successor, although it is the minority', [...original, ...cluster('2', 'c')], '', '2'],
   ['the successor, although it is down', [...original, ...cluster('2', 'c')], 'c', '2'],
   ['its cluster during an outage', [...original, ...cluster('2', 'c', { uid: 'other' })], 'ab', '1'],
+  [
+    'the named successor before a larger copy',
+    [...cluster('1', 'a', { fencedBy: { id: '2', host: 'c' } }), ...cluster('3', 'de'), ...cluster('2', 'c')],
+    '',
+    '2',
+  ],
   ['the cluster with objects', [...cluster('1', 'ab', { uid: null }), ...cluster('2', 'c')], '', '2'],
   ['its cluster among equals', [...cluster('2', 'a'), ...cluster('1', 'b')], '', '1'],
   ['its cluster among equals in any order', [...cluster('1', 'a'), ...cluster('2', 'b')], '', '1'],

@@ -5,6 +5,7 @@
 import type { EtcdMember } from '../members.js'
 import {
   type Cluster,
+  clientUrlsOf,
   clusterIn,
   endpointOf,
   isMajority,
@@ -52,7 +53,8 @@ function replaces(next: Cluster, old: Cluster): boolean {
   const [nextRound, oldRound] = [roundAgainst(next, old), roundAgainst(old, next)]
   if (nextRound + oldRound > 0) return isLater([nextRound, next], [oldRound, old])
   if (!isRelated(next, old) || hasRetired(old, next)) return false
-  if (hasRetired(next, old)) return true
+  // A copy that does not query the cluster is left alone.
+  if (hasRetired(next, old)) return clientUrlsOf(next).some((url) => watchedUrls(old).includes(url))
   if (descendsFrom(old, next)) return false
   return descendsFrom(next, old) || isNewer(next, old)
 }
@@ -65,7 +67,9 @@ function isNewer(next: Cluster, old: Cluster): boolean {
   if (storedReplacement(next) || (oldRecovery && !nextRecovery)) return false
   // A recovery starts a new member list, while the old cluster still lists the recovered host. This needs no record and no clock.
   if (listsAny(old, membersOf(next))) return runsOnHostOf(next, old) && !runsOnHostOf(old, next)
-  if (!nextRecovery || !oldRecovery || membersOf(next).length === 0 || membersOf(old).length === 0) return false
+  if (!nextRecovery || !oldRecovery || membersOf(next).length === 0) return false
+  // A recovery that has never heard of the other's hosts did not look for a quorum there, and may be a test of an old backup.
+  if (!clientUrlsOf(old).some((url) => nextRecovery.formerEndpoints.includes(url))) return false
   // Both sides compute the same order, even from wrong clocks.
   return isLater([nextRecovery.timeMs, next], [oldRecovery.timeMs, old])
 }
@@ -97,7 +101,7 @@ function isRelated(next: Cluster, old: Cluster): boolean {
  * give way. A minority proves nothing, because it may have missed their return.
  */
 function hasRetired(cluster: Cluster, other: Cluster): boolean {
-  const urls = membersOf(other).flatMap(({ clientUrls }) => clientUrls)
+  const urls = clientUrlsOf(other)
   const [former, watched] = [recoveryOf(cluster)?.formerEndpoints, watchedUrls(cluster)]
   const isForgotten = urls.some((url) => former?.includes(url)) && !urls.some((url) => watched.includes(url))
   return isForgotten && isMajority(cluster) && !storedReplacement(cluster)

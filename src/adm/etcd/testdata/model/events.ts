@@ -1,0 +1,47 @@
+/** The things that happen to hosts without a command of Quorate's. */
+import { startMember } from './shell.js'
+import type { Host, World } from './world.js'
+
+export function powerOff(world: World, host: Host): void {
+  Object.assign(host, { isOn: false, serves: false })
+  world.replicate()
+}
+
+export function powerOn(world: World, host: Host): void {
+  if (host.bootstraps && !host.disk) world.init(host, `empty-${world.nextId()}`)
+  startMember(world, host)
+}
+
+export function damage(world: World, host: Host): void {
+  if (host.disk) host.disk.isDamaged = true
+  world.replicate()
+}
+
+/** Empties the data directory. A first member then starts an empty cluster. */
+export function wipe(world: World, host: Host): void {
+  powerOff(world, host)
+  Object.assign(host, { disk: undefined, setAside: [] })
+  powerOn(world, host)
+}
+
+/** Swaps the member's data with the data that it had before, as if the host had booted from its old disk. */
+export function returnDisk(world: World, host: Host): void {
+  const old = host.setAside.pop()
+  if (!old) return
+  if (host.disk) host.setAside.push(host.disk)
+  host.disk = old
+  powerOn(world, host)
+}
+
+/** Wipes a host, and creates another Kubernetes cluster on it with the same CA, to test a backup there. */
+export function reinstall(world: World, host: Host): void {
+  Object.assign(host, { isOn: true, setAside: [] })
+  world.init(host, `drill-${world.nextId()}`)
+  world.replicate()
+}
+
+/** Separates these hosts from all others. */
+export function partition(world: World, names: string): void {
+  for (const host of [...world.hosts, ...world.apiHosts]) host.side = names.includes(host.name) ? 1 : 0
+  world.replicate()
+}

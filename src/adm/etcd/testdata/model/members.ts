@@ -1,0 +1,116 @@
+/** etcd's API on the modeled members. */
+import type { StoredView } from '../../../../storage/etcd/fence/history.js'
+import type { MemberView } from '../../../../storage/etcd/fence/member-view.js'
+import { type KeyedRecord, recordsPrefix } from '../../../../storage/etcd/fence/records.js'
+import type { EtcdMember, EtcdMembers } from '../../../../storage/etcd/members.js'
+import type { SnapshotInfo } from '../../../../storage/etcd/snapshot/snapshot-file.js'
+import type { EtcdIo, Member } from '../../survey.js'
+import type { Disk, Host, State, World } from './world.js'
+
+/** Runs before each change, and never resolves if the command is interrupted there. */
+export type Gate = (change: string) => Promise<void>
+
+const views = new WeakMap<Disk, { state: State; view: MemberView }>()
+
+export function storedViewOf({ members, kubernetesUid, records }: State): StoredView {
+  return { members, kubernetesUid, ...records }
+}
+
+/** Returns undefined for a learner. The result is the same object until the state changes. */
+export function viewOfMember({ url, disk }: Pick<Host, 'url' | 'disk'>): MemberView | undefined {
+  const { state, memberId } = disk
+  if (state.members.find(({ id }) => id === memberId)?.isLearner) return undefined
+  if (views.get(disk)?.state !== state) views.set(disk, { state, view: { url, clusterId: state.raft.id, memberId, ...storedViewOf(state) } })
+  return views.get(disk).view
+}
+
+export function storeRecord(world: World, host: Host, { key, record }: KeyedRecord): void {
+  if (host.disk.state.alarms.length > 0) throw new Error('database space exceeded')
+  world.commit(host, ({ records, revision }) => ({ records: { ...records, [key.slice(recordsPrefix.length)]: record }, revision: revision + 1 }))
+}
+
+export function infoOf({ revision, members }: State): SnapshotInfo {
+  return { store: 'etcd', sizeBytes: 1, revision, totalKeys: 1, members }
+}
+
+/** Returns a client of a member, which `find` looks up for each call. */
+export function memberAt(world: World, url: string, find: () => Pick<Host, 'url' | 'disk' | 'hasLeader'>, gate: Gate): Member {
+  const view = async (): Promise<MemberView> => viewOfMember(find()) ?? Promise.reject(new Error('rpc not supported for learner'))
+  const client = {
+    url,
+    view,
+    members: async () => (await view()).members,
+    async status() {
+      const { disk, hasLeader } = find()
+      const { raft, revision, index, alarms } = disk.state
+      const leader = world.hosts.find((host) => host.hasLeader && host.disk.state === disk.state)
+      const sizes = { dbSizeBytes: 2, dbSizeInUseBytes: 1, quotaBytes: 8 }
+      const log = { raftTerm: 1, raftIndex: index, raftAppliedIndex: index }
+      return { clusterId: raft.id, memberId: disk.memberId, leaderId: hasLeader ? leader.disk.memberId : '0', revision, alarms, ...sizes, ...log }
+    },
+    async prove() {
+      if (!find().hasLeader) throw new Error('etcdserver: no leader')
+    },
+    async store(record: KeyedRecord) {
+      await gate(record.key)
+      storeRecord(world, find() as Host, record)
+    },
+    compact: () => gate('compact'),
+    defragment: () => gate('defragment'),
+    close: () => undefined,
+    state: () => find().disk.state,
+  }
+  return client as unknown as Member
+}
+
+/** Returns the connections of a command that runs on `from`. */
+export function ioFrom(world: World, from: Host, gate: Gate): EtcdIo {
+  const find = (url: string): Host => {
+    const host = world.reach(from, url)
+    if (host) return host
+    const other = world.at(url)
+    // An Error would spend most of a history's time on its stack trace.
+    throw other?.isUntrusted && other.responds && other.side === from.side ? 'certificate has expired' : 'connection refused'
+  }
+  return {
+    member: (url) => memberAt(world, url, () => find(url), gate),
+    members: (urls) => membersAt(world, from, urls, gate),
+    async saveSnapshot(file, member) {
+      const state = (member as unknown as { state(): State }).state()
+      world.snapshots.set(file, state)
+      return infoOf(state)
+    },
+  }
+}
+
+function membersAt(world: World, from: Host, urls: readonly string[], gate: Gate): EtcdMembers {
+  const leader = (): Host => {
+    const host = urls.map((url) => world.reach(from, url)).find((each) => each?.hasLeader)
+    if (!host) throw new Error('etcdserver: no leader')
+    return host
+  }
+  const isUp = (state: State, { id }: EtcdMember): boolean =>
+    world.hosts.some(({ hasLeader, disk }) => hasLeader && disk.state === state && disk.memberId === id)
+  const change = async (name: string, next: (state: State) => readonly EtcdMember[]): Promise<void> => {
+    await gate(name)
+    world.commit(leader(), (state) => ({ members: next(state) }))
+  }
+  return {
+    list: async () => [...leader().disk.state.members],
+    async addLearner(peerUrl) {
+      const added = { id: world.nextId(), name: '', peerUrls: [peerUrl], clientUrls: [], isLearner: true }
+      await change('add', ({ members }) => [...members, added])
+      return added
+    },
+    promote: (id) => change('promote', ({ members }) => members.map((each) => (each.id === id ? { ...each, isLearner: false } : each))),
+    remove: (id) =>
+      change(`remove ${leader().disk.state.members.find((each) => each.id === id)?.name}`, (state) => {
+        const rest = state.members.filter((each) => each.id !== id)
+        const voters = rest.filter(({ isLearner }) => !isLearner)
+        // This is etcd's strict reconfiguration check.
+        if (voters.filter((each) => isUp(state, each)).length <= voters.length / 2) throw new Error('etcdserver: unhealthy cluster')
+        return rest
+      }),
+    close: () => undefined,
+  }
+}

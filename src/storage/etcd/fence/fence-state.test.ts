@@ -1,0 +1,103 @@
+import { expect, it } from 'vitest'
+import { FenceState } from './fence-state.js'
+import { cluster, urlOf } from './testdata/views.js'
+
+const old = cluster('1', 'ab', { lists: 'abc' })
+const successor = cluster('2', 'c', { recovered: { at: 9 } })
+
+/** The hosts in `stale` responded long ago. */
+function stateOf(endpoints, views, stale = '') {
+  const known = { views }
+  const at = (url) => known.views.find((view) => view.url === url)
+  const responded = (url, withinMs) => at(url) !== undefined && (withinMs === undefined || ![...stale].map(urlOf).includes(url))
+  const state = new FenceState([...endpoints].map(urlOf), { at, all: () => known.views, responded })
+  state.evaluate()
+  state.choose()
+  const records = () => state.evaluate().records.map(({ url, key, record }) => [new URL(url).hostname, key.split('/')[1], record])
+  return { state, known, records }
+}
+
+const fence = { clusterId: '1', successorId: '2', endpoint: urlOf('c') }
+
+it.each([
+  ['a majority confirms the member list', [...old, ...successor], '', true, [['a', 'replacement', fence]]],
+  ['only a minority responds', [old[0], ...successor], '', true, []],
+  ['the second member responded long ago', [...old, ...successor], 'b', true, []],
+  ['no own member has responded lately', [...old, ...successor], 'ab', true, []],
+  ['a member no longer lists the host', [old[0], ...cluster('1', 'b', { lists: 'abd' }), ...successor], '', false, []],
+  ['a member that no longer responds never listed it', [old[0], ...cluster('1', 'b', { lists: 'abd' }), ...successor], 'b', true, []],
+  [
+    'a new cluster has the same ID',
+    [...cluster('1', 'ab', { lists: 'abcd' }), ...cluster('1', 'd', { uid: 'other' }), ...successor],
+    '',
+    true,
+    [],
+  ],
+  [
+    "one of the successor's members is on a listed host",
+    [...old, ...cluster('2', 'dc', { recovered: { at: 9 } })],
+    '',
+    true,
+    [['a', 'replacement', { ...fence, endpoint: urlOf('d') }]],
+  ],
+])('if %s, it is fenced and stores that as expected', (_, views, stale, isFenced, expected) => {
+  const { state, records } = stateOf('a', views, stale)
+  expect([state.replacement !== undefined, records()]).toEqual([isFenced, expected])
+})
+
+it('takes a successor among its endpoints for a witness, although no member lists it', () => {
+  const views = [...cluster('1', 'ab'), ...cluster('2', 'c', { recovered: { at: 9, replaced: ['1'], voters: 2 } })]
+  expect(stateOf('ac', views).records()).toEqual([['a', 'replacement', fence]])
+  expect(stateOf('a', views).records()).toEqual([])
+})
+
+it('stays fenced after its endpoint has turned into an unusable cluster', () => {
+  const { state, known } = stateOf('a', [...old, ...successor])
+  known.views = cluster('3', 'a', { uid: null })
+  expect(state.evaluate().needsCheck).toBe(true)
+  expect([state.clusterId, state.replacement]).toEqual(['1', fence])
+})
+
+it('asks for a check only when a fence starts or ends', () => {
+  const { state, known } = stateOf('a', old)
+  const checks = [old, [...old, ...successor], [...old, ...successor], cluster('1', 'ab', { reinstated: { round: 1, over: ['2'] } })].map(
+    (views) => {
+      known.views = views
+      return state.evaluate().needsCheck
+    },
+  )
+  expect(checks).toEqual([false, true, false, true])
+})
+
+it.each([
+  ['as many voters as before', 'ade', { voters: 3 }, true],
+  ['as many voters as a record of 0.5.0 has former members', 'ade', {}, true],
+  ['fewer voters than before', 'ade', { voters: 5 }, false],
+  ['fewer voters than former members', 'ad', {}, false],
+  ['the mark', 'ade', { wasWhole: true }, false],
+  ["only its snapshot's record", 'ade', { of: '7' }, false],
+])('marks a recovered cluster with %s as whole, if that is due', (_, hosts, fields, isMarked) => {
+  const views = cluster('1', hosts, { recovered: { at: 9, former: 'abc', ...fields } })
+  expect(stateOf('a', views).records()).toEqual(isMarked ? [['a', 'recovery', { ...views[0].recovery, wasWhole: true }]] : [])
+})
+
+it('counts no learner and no unstarted member toward a whole cluster', () => {
+  const [view] = cluster('1', 'ad', { unstarted: 'e', recovered: { at: 9, former: 'abc', voters: 2 } })
+  const members = view.members.map((member) => ({ ...member, isLearner: member.name === 'd' }))
+  expect(stateOf('a', [{ ...view, members }]).records()).toEqual([])
+})
+
+it.each([
+  ['a rejected cluster that returns', successor, '', true],
+  ['a rejected cluster that responded long ago', successor, 'c', false],
+  ['a rejected cluster that has stored it', cluster('2', 'c', { fencedBy: { id: '1', host: 'a', round: 1 } }), '', false],
+  ['another cluster with the rejected ID', cluster('2', 'c', { uid: 'other' }), '', false],
+  ['a cluster that was not rejected', cluster('3', 'd', { recovered: { at: 9, of: '7' } }), '', false],
+  ['a rejected cluster that was chosen again', cluster('2', 'c', { reinstated: { round: 2, over: ['1'] } }), '', false],
+])('delivers the fence to %s, if that is due', (_, other, stale, isDelivered) => {
+  const chosen = cluster('1', 'ab', { lists: 'abc', reinstated: { round: 1, over: ['2'] } })
+  const delivered = stateOf('a', [...chosen, ...other], stale)
+    .records()
+    .filter(([host]) => host !== 'a')
+  expect(delivered).toEqual(isDelivered ? [['c', 'replacement', { clusterId: '2', successorId: '1', endpoint: urlOf('a'), round: 1 }]] : [])
+})
