@@ -56,6 +56,7 @@ const recoveryTests = [
   'test/system/dashboard/failover.test.ts',
   'test/system/drill.test.ts',
   'test/system/endpoint.test.ts',
+  'test/system/etcd-programs.test.ts',
   'test/system/etcd-recovery.test.ts',
   'test/system/explore/explore.test.ts',
   'test/system/external-etcd.test.ts',

@@ -132,6 +132,8 @@ export interface LocalStore {
   readonly endpoints?: readonly StoreEndpoint[]
   /** Returns the access for maintenance from this machine. Throws QuorateError if there is none. */
   access(): SurveyOptions
+  /** Returns the path of the cluster's own etcd on this machine, if it has one. */
+  ownEtcd?(): string | undefined
   save(file: string): Promise<SavedSnapshot>
   /** Verifies a snapshot, replaces the cluster's data with it, and starts the cluster again. */
   restore(options: RestoreOptions, progress: Progress): Promise<void>

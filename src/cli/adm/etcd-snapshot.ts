@@ -12,6 +12,7 @@ import { localContext } from '../local/context.js'
 import { outputOption } from '../local/output.js'
 import { type AccessFlags, bytesText, fencedOption, usesEmbeddedStore, surveyOf, withAccess } from './etcd-options.js'
 import { addRestore } from './etcd-recovery.js'
+import { addSnapshotTest } from './etcd-snapshot-test.js'
 
 export function addSnapshot(snapshot: Command): void {
   const save = withAccess(snapshot.command('save').description('Save a snapshot of the current etcd cluster to a file'))
@@ -31,6 +32,7 @@ export function addSnapshot(snapshot: Command): void {
     .option('-c, --cluster <name>', 'Name of a local cluster created by "quorate up". Also checks that the snapshot matches its store type')
     .action(showSnapshot)
   withExamples(status, [['quorate etcd snapshot status /var/backups/etcd.db', 'Verify a backup']])
+  addSnapshotTest(snapshot)
   addRestore(snapshot)
 }
 

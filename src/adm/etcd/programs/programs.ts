@@ -41,6 +41,15 @@ export function findMemberPrograms(files: Pick<NodeFiles, 'read'>): EtcdPrograms
   return { etcd: isSameVersion ? found.path : undefined, restoreTool: chooseTool(minor, found?.path) }
 }
 
+/** Returns the path of an etcd, with the default of `findEtcdPrograms`. Throws QuorateError EtcdMissing if there is none. */
+export function requireEtcd(etcd: string = defaultEtcd()): string {
+  const path = findProgram(etcd)
+  if (path !== undefined) return path
+  throw new QuorateError('EtcdMissing', `cannot find the etcd binary "${etcd}"`, {
+    remedy: `Install etcd${installHint(thisSystemFamily(), 'etcd')}, or set QUORATE_ETCD to its path. To use the etcd of a local cluster, pass -c NAME.`,
+  })
+}
+
 function defaultEtcd(): string {
   return process.env.QUORATE_ETCD || 'etcd'
 }

@@ -52,9 +52,14 @@ export async function unpackSnapshot(options: UnpackOptions): Promise<void> {
       if (status.revision < revision) throw new Error(`it starts at revision ${status.revision} instead of ${revision}`)
     })
   } catch (error) {
-    const problem = `${programs.etcd} cannot start the data that ${programs.restoreTool} restored`
-    throw restoreFailed(problem, messageOf(error), 'Use the etcd version that the snapshot was taken from, and its etcdutl.')
+    throw cannotStart(programs, error)
   }
+}
+
+/** Returns the error for restored data that etcd does not start or serve. */
+export function cannotStart({ etcd, restoreTool }: EtcdPrograms, error: unknown): QuorateError {
+  const advice = 'Use the etcd version that the snapshot was taken from, with its restore tool, or use another snapshot.'
+  return restoreFailed(`${etcd} cannot start the data that ${restoreTool} restored`, messageOf(error), advice)
 }
 
 /** Builds the data without trying it. */

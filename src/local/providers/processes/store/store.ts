@@ -17,6 +17,7 @@ import { clusterAlive } from '../../provider.js'
 import type { ProcessCluster } from '../process-cluster.js'
 import { storeProcess, storeSocketOnNodes } from '../process-specs.js'
 import { up } from '../up.js'
+import { ownEtcd } from './cluster-etcd.js'
 import { memberDirectories, recoverStore } from './recover.js'
 import { membersOf, restoreStore } from './restore.js'
 import { maintenanceUrl } from './store-access.js'
@@ -30,6 +31,7 @@ export function processStore(context: LocalContext, cluster: ProcessCluster): Lo
       return endpointsOf(context, cluster)
     },
     access: () => accessTo(context, cluster),
+    ownEtcd: () => ownEtcd(context, cluster.state),
     save: (file) => save(context, cluster, file),
     restore: (options, progress) => restore(context, cluster, options, progress),
     recover: (options, progress) => recover(context, cluster, options, progress),
