@@ -20,11 +20,15 @@ export interface PrivateEtcdOptions {
   /** The etcd binary. */
   readonly program: string
   readonly clock: Clock
+  /** Drops the other members, and waits longer for etcd to apply a log. It also repairs a member list, so it can hide a faulty restore. */
+  readonly forceNewCluster?: boolean
   /** Aborting it kills etcd. */
   readonly signal?: AbortSignal | undefined
 }
 
-const startTimeoutMs = 240_000
+/** A restored member gets the same time for its real start. */
+const startTimeoutMs = 120_000
+const replayTimeoutMs = 240_000
 const pollMs = 100
 
 /** Calls `use` once etcd serves, and kills etcd afterward. Throws QuorateError EtcdEnded or EtcdDown if it does not start. */
@@ -42,7 +46,8 @@ export async function withPrivateEtcd<T>(
   try {
     // etcd serves clients only after it has applied its log.
     const serves = (): Promise<boolean> => client.status().then(Boolean, etcd.assertRunning)
-    if (!(await pollUntil({ clock, timeoutMs: startTimeoutMs, intervalMs: pollMs }, serves)))
+    const timeoutMs = options.forceNewCluster ? replayTimeoutMs : startTimeoutMs
+    if (!(await pollUntil({ clock, timeoutMs, intervalMs: pollMs }, serves)))
       throw new QuorateError('EtcdDown', 'etcd did not open a copy of the data in time', { remedy: slowMachineHint })
     return await use(client, tls)
   } finally {
@@ -70,7 +75,10 @@ async function freePort(): Promise<number> {
   return port
 }
 
-function startEtcd({ workDir, program }: PrivateEtcdOptions, url: string): { assertRunning(): false; kill(): Promise<void> } {
+function startEtcd(
+  { workDir, program, forceNewCluster }: PrivateEtcdOptions,
+  url: string,
+): { assertRunning(): false; kill(): Promise<void> } {
   const tlsFlags = ['--', '--peer-'].flatMap((prefix) => [
     `${prefix}trusted-ca-file=${join(workDir, 'ca.pem')}`,
     `${prefix}cert-file=${join(workDir, 'cert.pem')}`,
@@ -78,7 +86,7 @@ function startEtcd({ workDir, program }: PrivateEtcdOptions, url: string): { ass
     `${prefix}client-cert-auth=true`,
   ])
   const args = [
-    '--force-new-cluster',
+    ...(forceNewCluster ? ['--force-new-cluster'] : []),
     `--data-dir=${join(workDir, 'data')}`,
     `--listen-client-urls=${url}`,
     `--advertise-client-urls=${url}`,

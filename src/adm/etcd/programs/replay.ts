@@ -23,7 +23,7 @@ export async function withReplay<T>(options: ReplayOptions, use: (client: Member
   const { dataDir, workDir } = options
   try {
     await copyMember(join(dataDir, 'member'), join(workDir, 'data/member'))
-    return await withPrivateEtcd(options, use)
+    return await withPrivateEtcd({ ...options, forceNewCluster: true }, use)
   } finally {
     remove(workDir)
   }

@@ -8,8 +8,9 @@ import { messageOf, QuorateError } from '../../../base/errors.js'
 import { spawnBound } from '../../../base/node/bound-child.js'
 import { makeDirectory, remove } from '../../../base/node/files.js'
 import { copyWithRevision } from '../../../storage/etcd/snapshot/raise-revision.js'
+import { copyMember } from './copy-member.js'
+import { withPrivateEtcd } from './private-etcd.js'
 import type { EtcdPrograms } from './programs.js'
-import { withReplay } from './replay.js'
 
 export interface NewMember {
   readonly name: string
@@ -39,21 +40,30 @@ export interface UnpackOptions extends Omit<BuildOptions, 'signal'> {
 
 /** Throws QuorateError RestoreFailed if the data cannot be built or started. The caller removes the members' directories. */
 export async function unpackSnapshot(options: UnpackOptions): Promise<void> {
-  const { programs, members, revision, workDir, clock, warn } = options
+  const { programs, revision, clock, warn } = options
   await buildData(options)
   if (programs.etcd === undefined)
     return warn("the restored data could not be tried, because this host has no etcd binary of the member's version")
-  // The members' data differs only in their IDs. A start changes the data, so etcd gets a copy.
-  const { dataDir } = members[0] as NewMember
+  const workDir = join(options.workDir, 'trial')
   try {
-    await withReplay({ dataDir, workDir: join(workDir, 'trial'), program: programs.etcd, clock }, async (client) => {
+    await createTrialData(options, join(workDir, 'data'))
+    await withPrivateEtcd({ workDir, program: programs.etcd, clock }, async (client) => {
       await client.prove()
       const status = await client.status()
       if (status.revision < revision) throw new Error(`it starts at revision ${status.revision} instead of ${revision}`)
     })
   } catch (error) {
     throw cannotStart(programs, error)
+  } finally {
+    remove(workDir)
   }
+}
+
+/** A start changes the data, so etcd gets a copy. One member of several cannot serve alone, so the same tool builds a cluster of one. */
+function createTrialData(options: BuildOptions, dataDir: string): Promise<void> {
+  const [first, ...others] = options.members as [NewMember, ...NewMember[]]
+  if (others.length > 0) return buildData({ ...options, members: [{ ...first, dataDir }] })
+  return copyMember(join(first.dataDir, 'member'), join(dataDir, 'member'))
 }
 
 /** Returns the error for restored data that etcd does not start or serve. */
