@@ -24,7 +24,7 @@ async function beforeFirstByte(hook: () => void): Promise<void> {
   await file.close()
   const prototype = Object.getPrototypeOf(file)
   const { read } = prototype
-  vi.spyOn(prototype, 'read').mockImplementation(async function (this: FileHandle, ...args: unknown[]) {
+  vi.spyOn(prototype, 'read').mockImplementation(function (this: FileHandle, ...args: unknown[]) {
     if (args[2] === 1 && args[3] === 0) hook()
     return read.apply(this, args)
   })

@@ -41,7 +41,7 @@ export async function withPrivateEtcd<T>(
   const url = `https://127.0.0.1:${await freePort()}`
   signal?.throwIfAborted()
   const etcd = startEtcd(options, url)
-  signal?.addEventListener('abort', etcd.kill)
+  signal?.addEventListener('abort', () => void etcd.kill())
   const client = new MemberClient({ url, tls, clock })
   try {
     // etcd serves clients only after it has applied its log.

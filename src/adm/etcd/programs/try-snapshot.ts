@@ -81,6 +81,10 @@ function tryEmbedded({ file, clock, signal }: TrialOptions, info: SnapshotInfo):
   })
 }
 
-function readAndClose(store: Store, signal: AbortSignal): Promise<StoreContents> {
-  return untilAborted(readContents(store), signal).finally(() => store.close())
+async function readAndClose(store: Store, signal: AbortSignal): Promise<StoreContents> {
+  try {
+    return await untilAborted(readContents(store), signal)
+  } finally {
+    await store.close()
+  }
 }
