@@ -53,6 +53,15 @@ describe.skipIf(isWindows)('testing a snapshot of etcd', () => {
     await expect(trySnapshot({ ...setUp().options, ...changes })).rejects.toMatchObject({ code })
   })
 
+  it.each([
+    [32, 'EtcdMissing'],
+    [33, 'SnapshotUnusable'],
+  ])('without its last %i bytes and the checksum test, gets as far as %s', async (bytes, code) => {
+    const { options } = setUp()
+    truncateSync(options.file, statSync(options.file).size - bytes)
+    await expect(trySnapshot({ ...options, checkDigest: false, etcd: '/missing/etcd' })).rejects.toMatchObject({ code })
+  })
+
   it('stops etcd and cleans up when it is interrupted', async () => {
     const { options, started, interrupt, left } = setUp()
     const outcome = trySnapshot(options).catch(({ code }) => code)

@@ -10,6 +10,7 @@ import { untilAborted } from '../../../base/until-aborted.js'
 import { openEmbeddedStore } from '../../../storage/embedded/embedded.js'
 import { restoreDirectory, verifySnapshot } from '../../../storage/embedded/restore.js'
 import { openEtcdStore } from '../../../storage/etcd/etcd.js'
+import { BoltFile } from '../../../storage/etcd/snapshot/bolt-file.js'
 import { restoredRevision } from '../../../storage/etcd/snapshot/restored-revision.js'
 import { assertSnapshotOf, readSnapshot, type SnapshotInfo } from '../../../storage/etcd/snapshot/snapshot-file.js'
 import type { Store } from '../../../storage/store.js'
@@ -58,6 +59,7 @@ export async function trySnapshot(options: TrialOptions): Promise<TriedSnapshot>
 }
 
 async function tryEtcd({ file, etcd, clock, signal }: TrialOptions, info: SnapshotInfo): Promise<StoreContents & { etcdVersion: string }> {
+  assertComplete(file)
   const program = requireEtcd(etcd)
   const programs = findEtcdPrograms(program)
   return withScratchDirectory(2 * info.sizeBytes + etcdLogBytes, async (workDir) => {
@@ -72,6 +74,16 @@ async function tryEtcd({ file, etcd, clock, signal }: TrialOptions, info: Snapsh
       throw cannotStart(programs, error)
     })
   })
+}
+
+/** Without a checksum, a restore accepts a file that has lost only free pages. A backup that was cut short still fails its test. */
+function assertComplete(file: string): void {
+  const database = new BoltFile(file)
+  try {
+    database.assertComplete()
+  } finally {
+    database.close()
+  }
 }
 
 function tryEmbedded({ file, clock, signal }: TrialOptions, info: SnapshotInfo): Promise<StoreContents> {

@@ -71,6 +71,12 @@ export class BoltFile {
     return this.#read(this.#metaPage * this.#pageBytes, this.#pageBytes)
   }
 
+  /** Throws QuorateError SnapshotUnusable if the file ends before the last page that the database has allocated. */
+  assertComplete(): void {
+    const pages = Number(this.metaPage().readBigUInt64LE(pageHeaderBytes + 40))
+    if (fstatSync(this.#file).size < pages * this.#pageBytes) throw this.#invalidDatabase('it is truncated')
+  }
+
   close(): void {
     closeSync(this.#file)
   }
