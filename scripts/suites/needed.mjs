@@ -1,5 +1,7 @@
 // Turns the guards of changed files into the commands that `make suites-needed` prints.
-import { basename } from 'node:path'
+import { existsSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { isCritical } from '../../test/stress/mutation/critical-files.mjs'
 import { minutesOf, minutesOfFiles } from './durations.mjs'
 import { suitesGuarding, testFilesOf } from './table.mjs'
 
@@ -23,6 +25,17 @@ function runsOf(suite, guards) {
   return totalMinutes(runs) < whole.minutes ? runs : [whole]
 }
 
+/**
+ * Returns the run that mutates the critical files among these. A file takes about a minute, and a deleted one has no mutants.
+ * @param {readonly string[]} files
+ * @returns {NeededRun[]}
+ */
+function mutationRuns(files) {
+  const critical = files.filter((file) => isCritical(file) && existsSync(join(import.meta.dirname, '../..', file)))
+  if (critical.length === 0) return []
+  return [{ command: commandOf('mutation', { MUTATE: critical.join() }), minutes: critical.length, isMeasured: false }]
+}
+
 /** @type {(runs: readonly NeededRun[]) => number} */
 export const totalMinutes = (runs) => runs.reduce((sum, { minutes }) => sum + minutes, 0)
 
@@ -32,5 +45,5 @@ export const totalMinutes = (runs) => runs.reduce((sum, { minutes }) => sum + mi
  * @returns {NeededRun[]}
  */
 export function neededRuns(files) {
-  return suitesGuarding(files).flatMap((suite) => runsOf(suite, suite.guards))
+  return [...suitesGuarding(files).flatMap((suite) => runsOf(suite, suite.guards)), ...mutationRuns(files)]
 }

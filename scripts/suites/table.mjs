@@ -357,7 +357,7 @@ const longSuites = [
   {
     name: 'mutation',
     summary: 'The share of planted one-line bugs that the unit tests catch',
-    minutes: 35,
+    minutes: 120,
     options: { MUTATE: 'src/pki', BASE: 'main', JOBS: '2' },
     targets: ['setup', 'test/stress/mutation/stryker/node_modules/.installed'],
     steps: [{ program: 'test/stress/mutation/run.mjs' }],

@@ -1,5 +1,7 @@
-// The files in which one wrong condition has the consequence that names their group. Each holds decisions, and little else.
-export const criticalFiles = {
+// The code in which one wrong condition has the consequence that names its group.
+
+/** A folder ends with a slash, and includes its subfolders. Prefer a folder, because it also covers the files that are added later. */
+export const criticalPaths = {
   "Deletes or overwrites a user's files": [
     'src/adm/machine/backup.ts',
     'src/adm/provider/ssh/kubeconfig-output.ts',
@@ -15,16 +17,24 @@ export const criticalFiles = {
     'src/rehearse/fixes/write.ts',
   ],
   'Loses writes or splits a cluster': [
-    'src/adm/etcd/survivors.ts',
+    'src/adm/etcd/',
+    'src/apiserver/lifecycle/fenced.ts',
     'src/client/leader-election/leader-election.ts',
-    'src/lb/virtual-ip/rules.ts',
+    'src/components/virtual-ip/',
+    'src/lb/virtual-ip/',
+    'src/local/providers/hosts/fenced.ts',
     'src/storage/embedded/format/log-file.ts',
     'src/storage/embedded/format/replay.ts',
     'src/storage/embedded/write-ahead-log.ts',
-    'src/storage/etcd/fence/choose-cluster.ts',
-    'src/storage/etcd/fence/fence.ts',
-    'src/storage/etcd/fence/succession.ts',
+    'src/storage/etcd/fence/',
     'src/storage/etcd/snapshot/restored-revision.ts',
+  ],
+  'Damages a saved cluster, or trusts a harmful one': [
+    'src/cli/local/save.ts',
+    'src/cli/local/up-restore.ts',
+    'src/local/providers/hosts/saved/',
+    'src/local/providers/processes/saved/',
+    'src/local/saved/',
   ],
   'Admits the wrong client': [
     'src/apiserver/authz/abac/abac.ts',
@@ -40,9 +50,24 @@ export const criticalFiles = {
   'Passes an outage or a harmful fix': [
     'src/rehearse/fixes/harms.ts',
     'src/rehearse/fixes/safety.ts',
+    'src/rehearse/forecast/',
     'src/rehearse/gate/accept.ts',
     'src/rehearse/gate/evaluate.ts',
     'src/rehearse/gate/risks.ts',
     'src/rehearse/upgrade/pools.ts',
   ],
+}
+
+/**
+ * Returns whether the file is source code that can be mutated, as opposed to a test, its data, or generated or browser code.
+ * @param {string} file
+ */
+export function isSource(file) {
+  return /^src\/.*\.ts$/.test(file) && !/\.(test|contract|d)\.ts$|\/testdata\/|^src\/(api\/types|dashboard\/web)\//.test(file)
+}
+
+/** @param {string} file */
+export function isCritical(file) {
+  const paths = Object.values(criticalPaths).flat()
+  return isSource(file) && paths.some((path) => (path.endsWith('/') ? file.startsWith(path) : file === path))
 }

@@ -1,14 +1,38 @@
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { criticalFiles } from './critical-files.mjs'
+import { criticalPaths, isCritical } from './critical-files.mjs'
 import { scoreOf, survivorLines } from './score.mjs'
 import { selectFiles } from './selection.mjs'
 import { testFolderOf } from './unit-tests.mjs'
 
-it('lists only files that exist and have unit tests in their folder', () => {
-  const files = Object.values(criticalFiles).flat()
-  expect(files.filter((file) => !existsSync(file) || testFolderOf(file) !== file.replace(/\/[^/]+$/, ''))).toEqual([])
-  expect(selectFiles({})).toEqual(files)
+it('lists only paths that exist, and ends each folder with a slash', () => {
+  const paths = Object.values(criticalPaths).flat()
+  expect(paths.filter((path) => !existsSync(path) || statSync(path).isDirectory() !== path.endsWith('/'))).toEqual([])
+})
+
+it.each([
+  ['src/adm/etcd/new.ts', true],
+  ['src/adm/etcd/new-folder/new.ts', true],
+  ['src/storage/etcd/fence/new.ts', true],
+  ['src/lb/virtual-ip/new.ts', true],
+  ['src/local/saved/new.ts', true],
+  ['src/local/providers/hosts/saved/new.ts', true],
+  ['src/local/providers/processes/saved/new.ts', true],
+  ['src/rehearse/forecast/new.ts', true],
+  ['src/apiserver/authz/union.ts', true],
+  ['src/apiserver/authz/new.ts', false],
+  ['src/adm/etcd-new.ts', false],
+  ['src/adm/etcd/new.test.ts', false],
+  ['src/adm/etcd/testdata/new.ts', false],
+  ['src/adm/etcd/new.json', false],
+])('decides whether %s is critical', (file, expected) => {
+  expect(isCritical(file)).toBe(expected)
+})
+
+it.skipIf(!existsSync('.git'))('selects the critical files by default, and each has unit tests (needs a git clone)', () => {
+  const files = selectFiles({})
+  expect(files).toEqual(expect.arrayContaining(['src/adm/etcd/health/health.ts', 'src/apiserver/authz/union.ts']))
+  expect(files.filter((file) => !isCritical(file) || !testFolderOf(file))).toEqual([])
 })
 
 it.skipIf(!existsSync('.git'))('selects source files by parts of their paths (needs a git clone)', () => {

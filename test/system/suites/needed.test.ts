@@ -35,3 +35,18 @@ it.each([
 ])('selects %s', (_title, files, runs) => {
   expect(neededRuns(files).map(({ command }) => command)).toEqual(runs.map((run) => `make suite NAME=${run}`))
 })
+
+it.each([
+  ['a file in a critical folder', ['src/adm/etcd/health/health.ts'], ['src/adm/etcd/health/health.ts']],
+  [
+    'only the critical files, in one run',
+    ['src/lb/virtual-ip/rules.ts', 'src/lb/balancer.ts', 'src/apiserver/authz/union.ts'],
+    ['src/lb/virtual-ip/rules.ts,src/apiserver/authz/union.ts'],
+  ],
+  ['no deleted file', ['src/adm/etcd/deleted.ts'], []],
+  ['no test', ['src/lb/virtual-ip/rules.test.ts'], []],
+])('mutates %s', (_title, files, lists) => {
+  const runs = neededRuns(files).filter(({ command }) => command.includes('NAME=mutation'))
+
+  expect(runs.map(({ command }) => command)).toEqual(lists.map((list) => `make suite NAME=mutation MUTATE=${list}`))
+})
