@@ -1,6 +1,7 @@
 /**
  * Sends calls to one member of an etcd cluster. If that member fails or hangs and there is another, its connection and all calls in flight
  * are dropped, and the next member takes over. Reads are retried for a bounded time. A write that may have been applied is never retried.
+ * A member that is only slow completes its calls in flight, while new calls and all streams move to a faster one.
  */
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
@@ -10,7 +11,9 @@ import type { Logger } from '../../base/logger.js'
 import { Channel, type ChannelTls, RpcError, type Stream, type StreamHandlers } from '../../base/node/grpc/channel.js'
 import { grpcCode } from '../../base/node/grpc/status.js'
 import { scaled } from '../../base/timeout-scale.js'
+import { MemberOrder } from './member-order.js'
 import { headerResponse, methods, rangeRequest } from './rpc.js'
+import { type Probe, SlowMemberDetector } from './slow-member.js'
 
 export interface EndpointsOptions {
   readonly endpoints: readonly string[]
@@ -19,6 +22,8 @@ export interface EndpointsOptions {
   readonly logger: Logger
   /** Restricts the calls to the members of one cluster. Any other member counts as failed. */
   readonly fence?: ClusterFence | undefined
+  /** Whether to leave a member that is much slower than its peers. That takes seconds, so it suits only long-lived clients. */
+  readonly leavesSlowMember?: boolean
 }
 
 /** Each method returns why a member must not be used, or undefined. See fence/fence.ts. */
@@ -64,18 +69,30 @@ export class Endpoints {
   readonly #fence: ClusterFence | undefined
   readonly #channels: readonly Channel[]
   readonly #loggedAtMs = new Map<Channel, number>()
-  #current = 0
+  readonly #order: MemberOrder<Channel>
+  readonly #slowMembers: SlowMemberDetector<Channel> | undefined
+  readonly #streams = new Set<Stream>()
   readonly #probing = new Set<Channel>()
   #leaderCheck: Promise<void> | undefined
   /** False while the leader check is running. A running check moves to the next member automatically. */
   #isLeaderConfirmed = false
   #lastResponseAtMs = 0
 
-  constructor({ endpoints, tls, clock, logger, fence }: EndpointsOptions) {
+  constructor({ endpoints, tls, clock, logger, fence, leavesSlowMember }: EndpointsOptions) {
     this.#fence = fence
     this.#clock = clock
     this.#logger = logger
-    this.#channels = endpoints.map((url) => new Channel({ url, clock, ...(tls ? { tls } : {}) }))
+    const channelTo = (url: string) => new Channel({ url, clock, ...(tls ? { tls } : {}) })
+    this.#channels = endpoints.map(channelTo)
+    this.#order = new MemberOrder(this.#channels, clock)
+    if (leavesSlowMember && endpoints.length > 1)
+      this.#slowMembers = new SlowMemberDetector({
+        members: this.#channels,
+        clock,
+        current: () => this.#order.current,
+        connect: ({ url }) => probeOf(channelTo(url), fence),
+        onSlow: (faster) => this.#switchTo(faster),
+      })
   }
 
   /** The monotonic time of the last response from any member. */
@@ -106,6 +123,7 @@ export class Endpoints {
         // The member can have changed its cluster since the last check, so each response is verified too.
         if (this.#fence) throwObjection(await this.#fence.objectionToResponse(clusterIdOf(answer)), { sent: true })
         this.recordResponse()
+        this.#slowMembers?.recordCall(this.#lastResponseAtMs - startedAtMs, answer.length)
         return answer
       } catch (error) {
         if (!(error instanceof RpcError) || !isMemberFailure(error)) throw error
@@ -124,13 +142,14 @@ export class Endpoints {
     }
   }
 
-  /** Opens a stream to the current member. The stream ends on failover. Rejects with RpcError if the member is unreachable. */
+  /** Opens a stream to the current member. The stream ends when the member changes. Rejects with RpcError if the member is unreachable. */
   async stream(path: string, metadata: Readonly<Record<string, string>>, handlers: StreamHandlers): Promise<Stream> {
     const channel = this.#channel()
     let clusterId: string | undefined
+    let own: Stream
     try {
       throwObjection(this.#fence?.objectionToRequest(channel.url), { sent: false })
-      return await channel.stream(path, metadata, {
+      const stream = await channel.stream(path, metadata, {
         message: (bytes) => {
           // The channel ends a stream whose handler throws.
           throwObjection(this.#fence?.objectionTo((clusterId ??= clusterIdOf(bytes))), { sent: true })
@@ -138,17 +157,31 @@ export class Endpoints {
           handlers.message(bytes)
         },
         end: (error) => {
-          if (error && isMemberFailure(error)) this.#failOver(channel, error)
+          // A stream that this side closed also ends with an error. A failover would then drop the writes in flight.
+          const wasOpen = this.#streams.delete(own)
+          if (wasOpen && error && isMemberFailure(error)) this.#failOver(channel, error)
           handlers.end(error)
         },
       })
+      own = {
+        ...stream,
+        close: () => {
+          this.#streams.delete(own)
+          stream.close()
+        },
+      }
     } catch (error) {
       this.#failOver(channel, error)
       throw error
     }
+    this.#streams.add(own)
+    // The member can have changed while the stream was connecting.
+    if (channel !== this.#channel()) own.close()
+    return own
   }
 
   close(): void {
+    this.#slowMembers?.close()
     for (const channel of this.#channels) channel.close()
   }
 
@@ -182,12 +215,19 @@ export class Endpoints {
   }
 
   #channel(): Channel {
-    return this.#channels[this.#current] as Channel
+    return this.#order.current
+  }
+
+  /** The comparison has just proved that the faster member reaches a leader, so writes need no new check. */
+  #switchTo(faster: Channel): void {
+    this.#logger.warn('The etcd member is much slower than its peers', { endpoint: this.#channel().url, next: faster.url })
+    this.#order.leaveSlowFor(faster)
+    for (const stream of this.#streams) stream.close()
   }
 
   #failOver(channel: Channel, error: unknown): void {
     if (this.#channel() === channel) {
-      this.#current = (this.#current + 1) % this.#channels.length
+      this.#order.failOver()
       if (this.#isLeaderConfirmed) this.#leaderCheck = undefined
       this.#isLeaderConfirmed = false
       const nowMs = this.#clock.monotonic()
@@ -204,6 +244,19 @@ export class Endpoints {
     // The connection to the only member stays open, and its pings detect a dead peer. Dropping it would fail the other calls to a slow
     // member, and each of those failures would drop the next connection.
     if (this.#channels.length > 1) channel.reset()
+  }
+}
+
+/** A member to which the fence objects counts as failed. */
+function probeOf(channel: Channel, fence: ClusterFence | undefined): Probe {
+  return {
+    async read(timeoutMs) {
+      if (fence?.objectionToRequest(channel.url) !== undefined) return undefined
+      const response = channel.unary(methods.range, healthRequest, timeoutMs, { metadata: requireLeader })
+      const header = await response.then((bytes) => headerResponse.decode(bytes).header).catch(() => undefined)
+      return header && fence?.objectionTo(header.clusterId) === undefined ? header : undefined
+    },
+    close: () => channel.close(),
   }
 }
 

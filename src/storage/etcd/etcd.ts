@@ -79,7 +79,7 @@ class EtcdStore implements Store {
 
   constructor(options: EtcdOptions) {
     this.#clock = options.clock
-    this.#endpoints = new Endpoints(options)
+    this.#endpoints = new Endpoints({ ...options, leavesSlowMember: true })
     this.#unanswered = new UnansweredWrites({
       clock: options.clock,
       read: async (key) => {

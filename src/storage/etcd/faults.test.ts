@@ -1,6 +1,7 @@
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { realClock } from '../../base/real-clock.js'
 import { silentLogger } from '../../base/logger.js'
+import { TcpProxy } from '../../base/testdata/tcp-proxy.js'
 import { type CommitResult, type Store, StoreUnavailableError } from '../store.js'
 import { openEtcdStore } from './etcd.js'
 import { MemberClient } from './member-client.js'
@@ -82,6 +83,46 @@ describe.skipIf(etcdMissing)(`etcd that loses members${etcdMissing ? ` (${etcdMi
     },
     60_000,
   )
+
+  it('leaves an endpoint that stalls, without failing a write or missing a watch event', async () => {
+    // Two routes to one member cannot cause an election, which would be another reason to switch.
+    cluster = await startEtcd(1)
+    const [direct = ''] = cluster.endpoints
+    store = openEtcdStore({ endpoints: [direct], clock, logger: silentLogger })
+    await store.ping()
+    await store.close()
+    const proxy = await TcpProxy.start(Number(new URL(direct).port))
+    const ended = new AbortController()
+    onTestFinished(() => {
+      ended.abort()
+      return proxy.close()
+    })
+    const warn = vi.fn()
+    store = openEtcdStore({ endpoints: [proxy.url, direct], clock, logger: { ...silentLogger, warn } })
+    const seen: string[] = []
+    const watching = (async () => {
+      for await (const { events } of store.watch('/s/', { from: 1, signal: ended.signal })) seen.push(...events.map(({ key }) => key))
+    })()
+    const written: string[] = []
+    const write = async () => {
+      const key = `/s/${written.length}`
+      written.push(key)
+      // An unconditional write is never resent, so it fails if its connection is dropped.
+      expect(await store.commit({ key, expect: 'any', value: value(key) })).toMatchObject({ ok: true, version: 1 })
+    }
+
+    while (warn.mock.calls.length === 0) {
+      proxy.freeze()
+      await Promise.all([write(), clock.sleep(700).then(() => proxy.heal())])
+    }
+    proxy.freeze()
+    await write()
+
+    await expect.poll(() => seen).toEqual(written)
+    expect(warn.mock.calls).toEqual([['The etcd member is much slower than its peers', { endpoint: proxy.url, next: direct }]])
+    ended.abort()
+    await watching
+  }, 90_000)
 
   it('reports a lost quorum in time, recovers, and keeps all acknowledged writes', async () => {
     await start()
