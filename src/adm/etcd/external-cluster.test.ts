@@ -1,8 +1,9 @@
 import { X509Certificate } from 'node:crypto'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
+import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import { validateAll } from '../config/load.js'
 import { nodeFiles } from '../machine/node-files.js'
 import { createExternalCluster, installMember } from './external-cluster.js'
@@ -110,4 +111,94 @@ it.each([
   installMember('/out/etcd-2', { files, version })
 
   expect(files.read(`${directory}/.${file}.before-quorate.1`)).toBe('mine')
+})
+
+it('each directory has only its own certificates, and the API servers get a configuration for them', async () => {
+  const files = nodeFiles(root)
+
+  await createExternalCluster(members.slice(0, 1), { files, directory: '/out', nowMs })
+
+  const pairs = (...names) => names.flatMap((name) => [`${name}.crt`, `${name}.key`])
+  expect(files.list('/out/etcd-1/pki').sort()).toEqual(['etcd'])
+  expect(files.list('/out/etcd-1/pki/etcd').sort()).toEqual(['ca.crt', ...pairs('healthcheck-client', 'peer', 'server')])
+  expect(files.list('/out/control-planes/pki').sort()).toEqual([...pairs('apiserver-etcd-client'), 'etcd'])
+  expect(files.list('/out/control-planes/pki/etcd')).toEqual(['ca.crt'])
+  expect(parseYamlFile(files.read('/out/control-planes/kubeadm.yaml'), 'kubeadm.yaml').etcd.external).toEqual({
+    endpoints: ['https://10.0.0.21:2379'],
+    caFile: '/etc/kubernetes/pki/etcd/ca.crt',
+    certFile: '/etc/kubernetes/pki/apiserver-etcd-client.crt',
+    keyFile: '/etc/kubernetes/pki/apiserver-etcd-client.key',
+  })
+})
+
+it.each([
+  ['the first run', undefined, []],
+  ['a repeated run', { external: { endpoints: ['https://10.0.0.21:2379', 'https://10.0.0.22:2379'] } }, []],
+  ['a run with one new member', { external: { endpoints: ['https://10.0.0.21:2379'] } }, ['https://10.0.0.21:2379']],
+  ['a run whose configuration has no external etcd', {}, []],
+])('%s returns the endpoints of the cluster that its members must join', async (_, etcd, endpoints) => {
+  const files = nodeFiles(root)
+  const configuration = { apiVersion: 'kubeadm.k8s.io/v1beta4', kind: 'ClusterConfiguration', etcd }
+  if (etcd) files.write('/out/control-planes/kubeadm.yaml', JSON.stringify(configuration))
+
+  expect(await createExternalCluster(members.slice(0, 2), { files, directory: '/out', nowMs })).toEqual(endpoints)
+})
+
+/** Writes the directory of a member whose name looks like a number. */
+function memberDirectory() {
+  const files = nodeFiles(root)
+  files.write('/in/member.yaml', 'name: 01\naddress: 10.0.0.21\ninitialCluster: []\n')
+  for (const file of ['peer.crt', 'peer.key']) files.write(`/in/pki/etcd/${file}`, 'new')
+  return files
+}
+
+it('an installed member has its name, URLs and paths in its flags', () => {
+  const files = memberDirectory()
+
+  installMember('/in', { files, version })
+
+  const expected = {
+    name: '01',
+    'listen-client-urls': 'https://127.0.0.1:2379,https://10.0.0.21:2379',
+    'listen-peer-urls': 'https://10.0.0.21:2380',
+    'trusted-ca-file': '/etc/kubernetes/pki/etcd/ca.crt',
+    'data-dir': '/var/lib/etcd',
+  }
+  expect(Object.keys(expected).map((name) => ownMember(files).flag(name))).toEqual(Object.values(expected))
+})
+
+it.skipIf(process.platform === 'win32')('only the certificates are readable by other users (needs file modes)', async () => {
+  const files = nodeFiles(root)
+
+  await createExternalCluster(members.slice(0, 1), { files, directory: '/out', nowMs })
+  installMember('/out/etcd-1', { files, version })
+
+  const paths = ['/out/etcd-1/pki/etcd/ca.crt', '/etc/kubernetes/pki/etcd/peer.crt', '/etc/kubernetes/pki/etcd/peer.key']
+  expect(paths.map((path) => statSync(files.locate(path)).mode & 0o777)).toEqual([0o644, 0o644, 0o600])
+})
+
+it.each([
+  ['with its data renews it, and leaves no copy of the old key', true, ['peer.crt', 'peer.key']],
+  ['without its data sets it up again', false, ['.peer.key.before-quorate.1', 'peer.crt', 'peer.key']],
+])('installing the same member on a host %s', (_, renewed, names) => {
+  const files = memberDirectory()
+  files.write('/etc/etcd/etcd.env', 'ETCD_ARGS="--name=01 --initial-cluster-state=existing"')
+  files.write('/etc/kubernetes/pki/etcd/peer.key', 'old')
+  if (renewed) files.write('/var/lib/etcd/member/wal/0.wal', '')
+
+  expect(installMember('/in', { files, version })).toMatchObject({ renewed })
+
+  expect(files.list('/etc/kubernetes/pki/etcd').sort()).toEqual(names)
+  expect(ownMember(files).flag('initial-cluster-state')).toBe(renewed ? 'existing' : undefined)
+})
+
+it.each([
+  ['data without a member', '/in', 'DataPresent'],
+  ["a directory that is not a member's", '/in/pki', 'BadUsage'],
+])('installing rejects %s, and changes nothing', (_, directory, code) => {
+  const files = memberDirectory()
+  files.write('/var/lib/etcd/member/wal/0.wal', '')
+
+  expect(() => installMember(directory, { files, version })).toThrow(expect.objectContaining({ code }))
+  expect(files.exists('/etc')).toBe(false)
 })

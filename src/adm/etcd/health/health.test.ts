@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { alone, listed, responding, silent } from '../../testdata/etcd-reports.js'
-import { etcdHealthOf } from './health.js'
+import { activeAlarms, etcdHealthOf } from './health.js'
 import type { EtcdReport } from './report.js'
 
 function summaryOf(...args: Parameters<typeof etcdHealthOf>): string {
@@ -47,4 +47,73 @@ it('reports each alarm of the current cluster once', () => {
   const full = [1, 2].map((host) => responding(host, { alarms: [{ memberId: '2', alarm: 'NOSPACE' }] }))
   expect(etcdHealthOf(full).alarms).toEqual([{ member: 'cp-2', alarm: 'NOSPACE' }])
   expect(etcdHealthOf([...full, alone(3)]).alarms).toEqual([])
+})
+
+it('keeps the alarms of different members and kinds apart', () => {
+  const alarms = [
+    { memberId: '1', alarm: 'NOSPACE' },
+    { memberId: '2', alarm: 'NOSPACE' },
+    { memberId: '2', alarm: 'CORRUPT' },
+  ]
+  expect(activeAlarms([silent(3), responding(1, { alarms }), responding(2, { alarms })])).toEqual(alarms)
+})
+
+const unlisting = { members: [] }
+const withLearner = { members: [listed(1), listed(2, { isLearner: true })] }
+
+it.each([
+  ['all respond', [...two, responding(3)], 'cp-1 leader, cp-2 follower, cp-3 follower', 'cp-1'],
+  ['one is silent', [...two, silent(3)], 'cp-1 leader, cp-2 follower, cp-3 unknown (down)', 'cp-1'],
+  ['one runs another cluster', [...two, alone(3, {})], 'cp-1 leader, cp-2 follower, cp-3 unknown (down)', 'cp-1'],
+  ['the leader was not queried', [responding(2)], 'cp-1 unknown (down), cp-2 follower, cp-3 unknown (down)', 'cp-1'],
+  ['the leader is cut off', [responding(1, leaderless), responding(2)], 'cp-1 follower (down), cp-2 follower, cp-3 unknown (down)', 'cp-1'],
+  ['none has a leader', [responding(1, { ...pair, ...leaderless })], 'cp-1 follower (down), cp-2 unknown (down)', undefined],
+  ['one is a learner', [responding(1, withLearner), responding(2, unlisting)], 'cp-1 leader, cp-2 learner', 'cp-1'],
+  ['a host has another name', [{ ...responding(1, pair), node: 'host' }], 'host leader, cp-2 unknown (down)', 'host'],
+  [
+    'a member responds at an unlisted place',
+    [responding(1, pair), { ...responding(2, pair), node: 'moved', url: 'https://moved:2379' }],
+    'cp-1 leader, moved follower',
+    'cp-1',
+  ],
+  ['a member responds at the place of another', [responding(2, { ...pair, memberId: '1' })], 'cp-2 leader, cp-2 unknown (down)', 'cp-2'],
+  ['one has never started', [responding(1, { members: [listed(1), listed(26, { name: '' })] })], 'cp-1 leader, 1a unknown (down)', 'cp-1'],
+  ['none returns the list', [silent(2), responding(1, unlisting)], 'cp-2 unknown (down), cp-1 leader', 'cp-1'],
+  ['the leader is in no list', [responding(2, { ...unlisting, leaderId: '26' })], 'cp-2 follower', '1a'],
+  ['no host is known', [{ url: 'https://a:2379' }], 'https://a:2379 unknown (down)', undefined],
+])('names the members and the leader if %s', (_, reports, roles, leader) => {
+  const health = etcdHealthOf(reports)
+
+  expect(health.members.map(({ name, role, healthy }) => `${name} ${role}${healthy ? '' : ' (down)'}`).join(', ')).toBe(roles)
+  expect(health.leader).toBe(leader)
+})
+
+it.each([
+  ['a member responds', [responding(1, { clusterId: '255' })], undefined, 'ff'],
+  ['no member responds', [silent(1)], undefined, undefined],
+  ['only a replaced cluster responds', [responding(1, {}, fenced)], undefined, undefined],
+  ['one member of the selected cluster responds', [responding(1), responding(2), alone(3)], [listed(2), listed(5)], '7'],
+  ['no member of the selected cluster responds', [alone(3)], [listed(1)], undefined],
+])('reports the ID of the current cluster if %s', (_, reports, selected, clusterId) => {
+  expect(etcdHealthOf(reports, selected).clusterId).toBe(clusterId)
+})
+
+it('names the member of an alarm by its ID if it is in no list', () => {
+  const reports = [responding(1, { alarms: [{ memberId: '26', alarm: 'CORRUPT' }] })]
+  expect(etcdHealthOf(reports).alarms).toEqual([{ member: '1a', alarm: 'CORRUPT' }])
+})
+
+it('counts the failures that the cluster can still tolerate', () => {
+  expect(etcdHealthOf([...two, responding(3)]).quorum).toMatchObject({ needed: 2, margin: 1 })
+  expect(etcdHealthOf([responding(1)]).quorum).toMatchObject({ needed: 2, margin: -1 })
+})
+
+it.each([
+  ['one of its members has a leader', [responding(2, leaderless), responding(1)], true],
+  ['it has no leader', [responding(2, leaderless), responding(1, leaderless)], false],
+])('describes the replaced side of a split if %s', (_, old, hasLeader) => {
+  expect(etcdHealthOf([...old, alone(3)]).split).toMatchObject([
+    { clusterId: '8', nodes: ['cp-3'], hasLeader: true, isReplaced: false },
+    { clusterId: '7', nodes: ['cp-1', 'cp-2'], hasLeader, isReplaced: true },
+  ])
 })
