@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import { validateAll } from '../config/load.js'
 import { nodeFiles } from '../machine/node-files.js'
@@ -201,4 +201,14 @@ it.each([
 
   expect(() => installMember(directory, { files, version })).toThrow(expect.objectContaining({ code }))
   expect(files.exists('/etc')).toBe(false)
+})
+
+it('the temporary copies of the CA key are private too', async () => {
+  const files = nodeFiles(root)
+  const write = vi.spyOn(files, 'write')
+
+  await createExternalCluster(members.slice(0, 1), { files, directory: '/out', nowMs })
+
+  const modes = write.mock.calls.filter(([path]) => path.endsWith('ca.key')).map(([, , mode = 0o600]) => mode)
+  expect(new Set(modes)).toEqual(new Set([0o600]))
 })
