@@ -1,8 +1,11 @@
-import { existsSync, statSync } from 'node:fs'
-import { expect, it } from 'vitest'
+import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
 import { criticalPaths, isCritical } from './critical-files.mjs'
 import { scoreOf, survivorLines } from './score.mjs'
 import { selectFiles } from './selection.mjs'
+import { DurationRecorder, QuickestFirst } from './sequencer.mjs'
 import { testFolderOf } from './unit-tests.mjs'
 
 it('lists only paths that exist, and ends each folder with a slash', () => {
@@ -52,4 +55,18 @@ it.each([
 ])('counts a mutant with the status %s', (status, passed, lines) => {
   expect(scoreOf([...mutants('Killed', 8), ...mutants('Survived', 1), ...mutants(status, 1)]).passed).toBe(passed)
   expect(survivorLines(mutants(status, 1))).toEqual(lines)
+})
+
+it('runs the quickest files first, by their durations in the first run', async () => {
+  const vitest = { config: { root: mkdtempSync(join(tmpdir(), 'quorate-durations-')) } }
+  onTestFinished(() => rmSync(vitest.config.root, { recursive: true }))
+  const run = (durations) => Object.entries(durations).map(([moduleId, duration]) => ({ moduleId, diagnostic: () => ({ duration }) }))
+  const recorder = new DurationRecorder()
+  recorder.onInit(vitest)
+  const files = run({ scenarios: 9_000, tables: 10 })
+
+  recorder.onTestRunEnd(files)
+  recorder.onTestRunEnd(run({ scenarios: 1, tables: 10 }))
+
+  expect(await new QuickestFirst(vitest).sort(files)).toEqual(files.toReversed())
 })

@@ -1,16 +1,35 @@
 // The first failure ends a mutant's run, so the tables must come before the scenarios, which take seconds.
-import { relative } from 'node:path'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { BaseSequencer } from 'vitest/node'
 
-/** Holds the first known duration of each file. Later runs select only some tests, and end early. */
-const durations = new Map()
+/** @type {(vitest: import('vitest/node').Vitest) => string} The workers of a run share Stryker's copy of the project. */
+const durationsPath = ({ config }) => join(config.root, 'test-durations.json')
+
+/** Records the durations of Stryker's first run. Vitest's own cache holds those of the last mutant, whose tests ended early. */
+export class DurationRecorder {
+  /** @type {import('vitest/node').Vitest} */
+  #vitest
+
+  /** @param {import('vitest/node').Vitest} vitest */
+  onInit(vitest) {
+    this.#vitest = vitest
+  }
+
+  /** @param {readonly import('vitest/node').TestModule[]} files */
+  onTestRunEnd(files) {
+    const path = durationsPath(this.#vitest)
+    if (existsSync(path)) return
+    writeFileSync(path, JSON.stringify(Object.fromEntries(files.map((file) => [file.moduleId, file.diagnostic().duration]))))
+  }
+}
 
 export class QuickestFirst extends BaseSequencer {
   /** @type {BaseSequencer['sort']} */
   async sort(files) {
-    const { cache, config } = this.ctx
-    const keyOf = ({ project, moduleId }) => `${project.name}:${relative(config.root, moduleId)}`
-    for (const key of files.map(keyOf)) durations.set(key, durations.get(key) ?? cache.getFileTestResults(key)?.duration)
-    return files.toSorted((a, b) => (durations.get(keyOf(a)) ?? 0) - (durations.get(keyOf(b)) ?? 0))
+    const path = durationsPath(this.ctx)
+    if (!existsSync(path)) return files
+    const durations = JSON.parse(readFileSync(path, 'utf8'))
+    return files.toSorted((a, b) => durations[a.moduleId] - durations[b.moduleId])
   }
 }

@@ -1,7 +1,7 @@
 // The Vitest settings under Stryker: the unit tests of the one folder that run.mjs names.
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
-import { QuickestFirst } from './sequencer.mjs'
+import { DurationRecorder, QuickestFirst } from './sequencer.mjs'
 import { unitSettings } from './unit-tests.mjs'
 
 export default defineConfig({
@@ -15,6 +15,9 @@ export default defineConfig({
     server: { deps: { external: [/\/\.vitest\/bundle-/] } },
     isolate: false,
     sequence: { sequencer: QuickestFirst },
+    // Stryker reads the results itself, so formatting each failure would only take time.
+    reporters: [new DurationRecorder()],
+    cache: false,
     testTimeout: 30_000,
   },
 })
