@@ -23,6 +23,7 @@ it('an external cluster has a directory for each host, and none of them contains
   await createExternalCluster(members, { files, directory: '/out', nowMs })
   const read = (path: string) => files.read(`/out/${path}`) ?? ''
   const authority = new X509Certificate(read('authority/pki/etcd/ca.crt'))
+  expect(authority.publicKey.asymmetricKeyType).toBe('ec')
   for (const { name, address } of members) {
     const certificate = new X509Certificate(read(`${name}/pki/etcd/server.crt`))
     expect(certificate.checkIssued(authority) && certificate.checkIP(address)).toBe(address)

@@ -51,7 +51,10 @@ it('keeps its member when the caller closes a stream', async () => {
     await engine.close()
   })
 
-  await new Promise((end, reject) => endpoints.stream(methods.watch, {}, { message() {}, end }).then((stream) => stream.close(), reject))
+  const end = vi.fn()
+  const stream = await endpoints.stream(methods.watch, {}, { message() {}, end })
+  stream.close()
+  await vi.waitUntil(() => end.mock.calls.length > 0, { timeout: 15_000 })
 
   expect(logger.warn).not.toHaveBeenCalled()
 })

@@ -18,7 +18,7 @@ it.each([
   ['prefers a member that has recovered to a slow one', 'abc', ['c', 'a', 'fail', 30_000, 'fail'], 'caba'],
 ])('%s', async (_, members, steps, expected) => {
   const clock = new VirtualClock()
-  const order = new MemberOrder([...members], clock)
+  const order = new MemberOrder(members.split(''), clock)
   let used = ''
   for (const step of steps) {
     if (typeof step === 'number') await clock.advance(scaled(step))
