@@ -1,5 +1,9 @@
-import { expect, it } from 'vitest'
-import { clusterDataIn } from './data-directory.js'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { nodeFiles } from '../machine/node-files.js'
+import { clusterDataIn, hasMemberData } from './data-directory.js'
 
 it.each([
   ['/var/lib/etcd', ['default', 'member'], ['/var/lib/etcd/member']],
@@ -7,4 +11,16 @@ it.each([
   ['/data', ['default', 'member'], ['/data/default', '/data/member']],
 ])("omits only the data of the distribution's etcd from %s with %j", (directory, names, paths) => {
   expect(clusterDataIn({ list: () => names }, directory)).toEqual(paths)
+})
+
+it.each([
+  [['member/wal/0.wal', 'member/wal/0.tmp'], true],
+  [['member/wal/0.tmp'], false],
+  [['member/snap/db', '0.wal'], false],
+])('decides whether etcd continues from a directory with %j', (paths, expected) => {
+  const directory = mkdtempSync(join(tmpdir(), 'quorate-data-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  for (const path of paths) nodeFiles(directory).write(path, '')
+
+  expect(hasMemberData(directory)).toBe(expected)
 })
