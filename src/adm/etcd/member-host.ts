@@ -1,12 +1,12 @@
 /** The steps that change a member's host. `restore`, `recover` and `rejoin` only decide which of them to take. */
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
-import { type History, readStoredView, type StoredView } from '../../storage/etcd/fence/history.js'
+import { readStoredView, type StoredView } from '../../storage/etcd/fence/history.js'
 import { readSnapshot, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
 import { type MemberMachine, type MemberSettings, memberSettings, setDataAside, setMemberFlags, stopMember } from './member-machine.js'
 import { commitData, stageData, startWithNewData, unfinishedNote, withStaging } from './replace-data.js'
 import { ownDirectory, type SurvivorDirectory } from './survivor-directory.js'
-import type { SurveyOptions } from './survey.js'
+import type { Member, SurveyOptions } from './survey.js'
 
 export interface MemberHost extends MemberSettings {
   readonly survey: SurveyOptions
@@ -18,8 +18,8 @@ export interface MemberHost extends MemberSettings {
   unfinishedNote(): string | undefined
   /** Calls `use` with an empty directory on the member's disk, and removes it afterward. */
   withStaging<T>(use: (dir: string) => Promise<T>): Promise<T>
-  /** Builds and tries the data of a new one-member cluster, and stores its history there. Call it inside `withStaging`. */
-  stage(snapshot: string, lastRevision: number, history: History): Promise<void>
+  /** Builds and tries the data of a new one-member cluster, and runs `prepare` on it if it can be tried. Call it inside `withStaging`. */
+  stage(snapshot: string, lastRevision: number, prepare: (client: Member) => Promise<void>): Promise<void>
   /** Stops the member, sets its data aside, and puts the staged data and a note in its place. */
   commit(note: string): Promise<void>
   /** Starts the member with the committed data, runs `afterStart`, and removes the note. */
@@ -44,7 +44,7 @@ export function memberHost(untagged: MemberMachine, tag: string): MemberHost {
     },
     unfinishedNote: () => unfinishedNote(machine),
     withStaging: (use) => withStaging(machine, use),
-    stage: (snapshot, lastRevision) => stageData(machine, snapshot, lastRevision),
+    stage: (snapshot, lastRevision, prepare) => stageData(machine, snapshot, lastRevision, prepare),
     commit: (note) => commitData(machine, note),
     start: (afterStart) => startWithNewData(machine, afterStart),
     async discardData() {

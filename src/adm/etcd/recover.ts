@@ -12,7 +12,15 @@ import type { MemberHost } from './member-host.js'
 import { noteText, parseNote, type Recovery } from './note.js'
 import { saveNewest } from './survivor-snapshot.js'
 import { responds } from './survey.js'
-import { announceFence, assertNotRetired, fencedUrls, historyToRecord, separateOwnCluster, startNewCluster } from './takeover.js'
+import {
+  announceFence,
+  assertNotRetired,
+  fencedUrls,
+  historyToRecord,
+  separateOwnCluster,
+  stageNewCluster,
+  startNewCluster,
+} from './takeover.js'
 import { fencedAtEndpoints, respondsAt } from './verdict.js'
 
 export type { Recovery }
@@ -47,7 +55,7 @@ async function replaceWithNewest(host: MemberHost, { dryRun }: RecoverOptions): 
     const survivors = { survey, directories: [directory], running: found.cluster?.reports ?? [], fencedError: alreadyRecovered }
     const { member, revision } = await saveNewest(file, survivors, print)
     const plan = { recovery: { member, revision, toRejoin: fencedUrls(history, host), resumed: false }, history }
-    await host.stage(file, revision, history)
+    await stageNewCluster(host, file, revision, history)
     if (dryRun) return plan
     // Those steps take time, in which a failed host can return.
     await checkQuorumLost(host)

@@ -12,6 +12,7 @@ import { hasMemberData } from './data-directory.js'
 import { type MemberMachine, memberSettings, setDataAside, setMemberFlags, startMember, stopMember } from './member-machine.js'
 import { findMemberPrograms } from './programs/programs.js'
 import { unpackSnapshot } from './programs/unpack.js'
+import type { Member } from './survey.js'
 
 const stagingDir = 'quorate-restoring'
 const stagedDataDir = `${stagingDir}/data`
@@ -46,10 +47,15 @@ export async function withStaging<T>(machine: MemberMachine, use: (dir: string) 
   }
 }
 
-/** Builds the new data from a verified snapshot. It starts above `lastRevision` and has no history, so every watcher lists again. */
-export async function stageData(machine: MemberMachine, snapshot: string, lastRevision: number): Promise<void> {
+/** Builds the new data from a verified snapshot, above `lastRevision`. If etcd can try that data, `prepare` runs on it. */
+export async function stageData(
+  machine: MemberMachine,
+  snapshot: string,
+  lastRevision: number,
+  prepare: (client: Member) => Promise<void>,
+): Promise<void> {
   const { member, files, clock, print } = machine
-  const { name, peerUrl } = memberSettings(member)
+  const { name, peerUrl, clientUrl } = memberSettings(member)
   await unpackSnapshot({
     programs: findMemberPrograms(files),
     snapshot,
@@ -58,6 +64,7 @@ export async function stageData(machine: MemberMachine, snapshot: string, lastRe
     workDir: files.locate(inDataDir(machine, stagingDir)),
     clock,
     warn: (message) => print(`WARNING: ${message}`),
+    firstStart: { clientUrl, run: prepare },
   })
 }
 

@@ -11,7 +11,7 @@ import { surveyCluster } from './cluster-state.js'
 import { memberHost } from './member-host.js'
 import { restoreCluster } from './restore.js'
 import { saveSnapshot } from './save.js'
-import type { SurveyOptions } from './survey.js'
+import { type SurveyOptions, withMember } from './survey.js'
 import { memberMachine, restoreToolsMissing as missing } from './testdata/member-machine.js'
 
 const clock = realClock()
@@ -57,6 +57,8 @@ describe.skipIf(missing !== undefined)(`restoring a snapshot${missing ? ` (${mis
     await expect(restoreCluster(host, { file, force: false, checkDigest: true })).rejects.toMatchObject({ code: 'ClusterAlive' })
     const state = await surveyCluster(machine.survey)
     expect(state).toMatchObject({ leader: 'm0', quorum: { voters: 1, healthy: 1 } })
+    const { recovery } = await withMember(cluster.endpoints[0], survey, (member) => member.view())
+    expect([recovery.voters, recovery.formerEndpoints.toSorted()]).toEqual([3, cluster.endpoints.toSorted()])
     const store = openEtcdStore({ endpoints: cluster.endpoints.slice(0, 1), clock, logger: silentLogger })
     expect((await store.range('/r/')).revision).toBeGreaterThan(1_000_000_000)
     expect((await store.range('/r/')).entries.map(({ key }) => key)).toEqual(['/r/before', '/r/meanwhile'])

@@ -263,13 +263,23 @@ it('continues a run of Quorate 0.5.0, and records the members of its snapshot', 
   })
 })
 
+it('fences the old cluster after an interruption, even from the host of a former member', async () => {
+  const s = await situation()
+  await s.recoverOnC()
+  await s.interrupt('a', 'start', (shell) => shell.restore('backup', force))
+  s.boot('a')
+  expect(s.serving()).toBe('a')
+})
+
 it('only warns if it cannot store its record', async () => {
   const s = await situation()
   s.off('ab')
-  const shell = s.patch(s.on('c'), 'c', (client) => ({
-    view: async () => ({ ...(await client.view()), recovery: undefined }),
+  const shell = s.patch(s.on('c'), 'c', () => ({
     store: () => Promise.reject(new Error('database space exceeded')),
   }))
+  const { stage } = shell.memberHost
+  shell.memberHost.stage = (file, revision, prepare) =>
+    stage(file, revision, () => prepare({ view: () => Promise.reject(new Error('full')) }))
   await shell.restore('backup')
   expect([shell.printed.at(-1), shell.changes.at(-1)]).toEqual([expect.stringMatching(/^WARNING.*space exceeded/), 'wait'])
 })

@@ -20,6 +20,7 @@ import {
   historyToRecord,
   originalOf,
   separateOwnCluster,
+  stageNewCluster,
   startNewCluster,
 } from './takeover.js'
 
@@ -84,7 +85,7 @@ async function replaceData(host: MemberHost, snapshot: Snapshot, options: Restor
   announceFence(host, first.history, first.found)
   return host.withStaging(async () => {
     host.print(`Restoring revision ${info.revision} to ${host.dataDir}`)
-    await host.stage(options.file, info.revision, first.history)
+    await stageNewCluster(host, options.file, info.revision, first.history)
     // Unpacking takes time, in which the cluster can regain quorum.
     const { found, history } = await check(first.history)
     if (!isSameHistory(history, first.history)) announceFence(host, history, found)

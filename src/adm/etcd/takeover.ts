@@ -7,7 +7,7 @@ import { type Finding, type FoundCluster, hostsOf, seenText } from './current-cl
 import { viewsOf } from './health/report.js'
 import type { MemberHost } from './member-host.js'
 import { parseNote } from './note.js'
-import { withMember } from './survey.js'
+import { type Member, withMember } from './survey.js'
 import { isServing, respondsAt, sharesMembers } from './verdict.js'
 
 /** Returns the cluster that this host's member serves, if that is not the current one and is not fenced. */
@@ -81,11 +81,18 @@ export function announceFence(host: MemberHost, history: History, found: Finding
   host.print(names.length > 0 ? `These hosts will be fenced until they rejoin: ${names.join(', ')}` : 'No other host will be fenced')
 }
 
-/** Starts the member with the committed data, stores its history, and runs `afterStart`. It is safe to repeat. */
+/** The history is stored before the swap, so that the new cluster fences the old one even if this command is interrupted. */
+export function stageNewCluster(host: MemberHost, snapshot: string, lastRevision: number, history: History): Promise<void> {
+  // `startNewCluster` tries again, and warns.
+  return host.stage(snapshot, lastRevision, (client) => storeHistory(client, history, host).catch(() => undefined))
+}
+
+/** Starts the member with the committed data, and runs `afterStart`. It is safe to repeat. */
 export function startNewCluster(host: MemberHost, history: History, afterStart: (() => Promise<void>) | undefined): Promise<void> {
   return host.start(async () => {
-    // The new member list already fences the old cluster in the usual case, so a failure is only a warning.
-    await storeHistory(host, history).catch((error: unknown) =>
+    // The data lacks the history if it could not be tried, and the last check can have changed it.
+    await withMember(host.clientUrl, host.survey, (client) => storeHistory(client, history, host)).catch((error: unknown) =>
+      // The new member list already fences the old cluster in the usual case.
       host.print(
         `WARNING: cannot record which cluster was replaced: ${messageOf(error)}. Start the old members one at a time, and let each rejoin`,
       ),
@@ -94,12 +101,9 @@ export function startNewCluster(host: MemberHost, history: History, afterStart: 
   })
 }
 
-/** The data lacks the record if it could not be tried, and the last check can have found more members. */
-function storeHistory({ clientUrl, survey }: MemberHost, history: History): Promise<void> {
-  return withMember(clientUrl, survey, async (client) => {
-    const view = await client.view()
-    const stored = recoveryOf([view])
-    if (stored && isSameHistory(stored, history)) return
-    await client.store({ key: recoveryKey, record: { clusterId: view.clusterId, timeMs: survey.clock.now(), ...history } })
-  })
+async function storeHistory(client: Member, history: History, { survey }: MemberHost): Promise<void> {
+  const view = await client.view()
+  const stored = recoveryOf([view])
+  if (stored && isSameHistory(stored, history)) return
+  await client.store({ key: recoveryKey, record: { clusterId: view.clusterId, timeMs: survey.clock.now(), ...history } })
 }

@@ -60,7 +60,7 @@ it.each([
     [responding(1), unrelated(3, listing(3, 4)), unread(unrelated(4, listing(3, 4)))],
     '1 rival, 3+4 stray',
   ],
-  ['an empty member has left a replaced cluster', [responding(1, {}, fenced), alone(3, {})], '3 rival, 1 replaced'],
+  ['an empty member has left a replaced cluster', [responding(1, {}, fenced), alone(3, {})], '1 replaced, 3 stray'],
   ['each cluster lists a host of the other', [responding(1), responding(2), unrelated(3, listing(1, 3))], '1+2 rival, 3 rival'],
   [
     'a stray member runs beside an unrelated cluster',

@@ -22,6 +22,8 @@ export interface PrivateEtcdOptions {
   readonly clock: Clock
   /** Drops the other members, and waits longer for etcd to apply a log. It also repairs a member list, so it can hide a faulty restore. */
   readonly forceNewCluster?: boolean
+  /** Runs this member's own data instead. etcd stores the name and the client URL in it, but does not listen there. */
+  readonly member?: { readonly name: string; readonly dataDir: string; readonly clientUrl: string } | undefined
   /** Aborting it kills etcd. */
   readonly signal?: AbortSignal | undefined
 }
@@ -76,7 +78,7 @@ async function freePort(): Promise<number> {
 }
 
 function startEtcd(
-  { workDir, program, forceNewCluster }: PrivateEtcdOptions,
+  { workDir, program, forceNewCluster, member }: PrivateEtcdOptions,
   url: string,
 ): { assertRunning(): false; kill(): Promise<void> } {
   const tlsFlags = ['--', '--peer-'].flatMap((prefix) => [
@@ -87,9 +89,10 @@ function startEtcd(
   ])
   const args = [
     ...(forceNewCluster ? ['--force-new-cluster'] : []),
-    `--data-dir=${join(workDir, 'data')}`,
+    ...(member ? [`--name=${member.name}`] : []),
+    `--data-dir=${member?.dataDir ?? join(workDir, 'data')}`,
     `--listen-client-urls=${url}`,
-    `--advertise-client-urls=${url}`,
+    `--advertise-client-urls=${member?.clientUrl ?? url}`,
     '--listen-peer-urls=https://127.0.0.1:0',
     '--quota-backend-bytes=-1',
     '--heartbeat-interval=20',

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { scratchDirectory } from '../../../base/testdata/scratch.js'
 import { isWindows } from '../../../base/testdata/windows.js'
 import { clock, etcdSnapshot, flagsOf, script, standIns, storeWith } from './testdata/stand-ins.js'
@@ -40,6 +40,15 @@ describe.skipIf(isWindows)('unpacking a snapshot', () => {
       })),
     )
     expect([left(), warnings]).toEqual([names, []])
+  })
+
+  it("starts the member's own data for a first write, under its name and URL", async () => {
+    const { options, serve, left } = setUp('a')
+    const run = vi.fn((client) => client.prove())
+    const firstStart = { clientUrl: 'https://a:2379', run }
+    const [{ flags }] = await Promise.all([serve(await storeWith({ '/a': '1' })), unpackSnapshot({ ...options, firstStart })])
+    expect(flags).toMatchObject({ name: 'a', 'data-dir': options.members[0].dataDir, 'advertise-client-urls': 'https://a:2379' })
+    expect([run.mock.calls.length, flags['listen-client-urls'], left()]).toEqual([1, expect.stringContaining('127.0.0.1'), ['a']])
   })
 
   it('warns if there is no etcd to try, and never repeats a cluster token', async () => {

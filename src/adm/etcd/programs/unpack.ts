@@ -7,6 +7,7 @@ import type { Clock } from '../../../base/clock.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { spawnBound } from '../../../base/node/bound-child.js'
 import { makeDirectory, remove } from '../../../base/node/files.js'
+import type { MemberClient } from '../../../storage/etcd/member-client.js'
 import { copyWithRevision } from '../../../storage/etcd/snapshot/raise-revision.js'
 import { copyMember } from './copy-member.js'
 import { withPrivateEtcd } from './private-etcd.js'
@@ -36,21 +37,26 @@ export interface UnpackOptions extends Omit<BuildOptions, 'signal'> {
   readonly clock: Clock
   /** Takes a message without a "warning" prefix. */
   warn(message: string): void
+  /** For a cluster of one: tries the member's data itself instead of a copy, and lets `run` write to it before any client can. */
+  readonly firstStart?: { readonly clientUrl: string; run(client: MemberClient): Promise<void> }
 }
 
 /** Throws QuorateError RestoreFailed if the data cannot be built or started. The caller removes the members' directories. */
 export async function unpackSnapshot(options: UnpackOptions): Promise<void> {
-  const { programs, revision, clock, warn } = options
+  const { programs, revision, members, clock, warn, firstStart } = options
   await buildData(options)
   if (programs.etcd === undefined)
     return warn("the restored data could not be tried, because this host has no etcd binary of the member's version")
   const workDir = join(options.workDir, 'trial')
   try {
-    await createTrialData(options, join(workDir, 'data'))
-    await withPrivateEtcd({ workDir, program: programs.etcd, clock }, async (client) => {
+    const member = firstStart && { ...(members[0] as NewMember), clientUrl: firstStart.clientUrl }
+    makeDirectory(workDir)
+    if (!member) await createTrialData(options, join(workDir, 'data'))
+    await withPrivateEtcd({ workDir, program: programs.etcd, clock, member }, async (client) => {
       await client.prove()
       const status = await client.status()
       if (status.revision < revision) throw new Error(`it starts at revision ${status.revision} instead of ${revision}`)
+      await firstStart?.run(client)
     })
   } catch (error) {
     throw cannotStart(programs, error)

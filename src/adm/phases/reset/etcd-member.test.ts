@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { quorumOf } from '../../../base/quorum.js'
 import type { MemberState } from '../../etcd/cluster-state.js'
-import { removalBlockerOf } from './etcd-member.js'
+import { peerUrlOf } from '../../etcd/testdata/model/world.js'
+import { situation } from '../../etcd/testdata/model/situations.js'
+import { leaveCluster, removalBlockerOf } from './etcd-member.js'
 
 /** Builds a cluster from a string such as "a b- c", where "-" marks an unhealthy member. */
 function cluster(text: string): Parameters<typeof removalBlockerOf>[0] {
@@ -27,5 +29,27 @@ describe('removing an etcd member', () => {
 
   it('is allowed if that member is the unhealthy one', () => {
     expect(removalBlockerOf(cluster('a- b c'), 'a')).toBeUndefined()
+  })
+})
+
+describe('leaving the current cluster', () => {
+  it.each([
+    ['a running member', () => undefined, 'a', { others: 2 }, ['remove a']],
+    ['a stopped member', (s) => s.off('a'), 'a', { others: 2 }, ['remove a']],
+    ['a member that the others need', (s) => s.off('b'), 'a', { blocker: expect.stringContaining('would lose quorum') }, []],
+    ['the only member', (s) => s.recoverOnC(), 'c', { others: 0 }, []],
+    ['a fenced member', (s) => s.recoverOnC(), 'a', { others: 1 }, []],
+    [
+      'a fenced member with the only reachable data',
+      (s) => s.recoverOnC().then(() => s.off('c')),
+      'a',
+      { blocker: expect.stringMatching(/^.*fenced.*$/) },
+      [],
+    ],
+  ])('as %s', async (_, prepare, host, outcome, changes) => {
+    const s = await situation()
+    await prepare(s)
+    const shell = s.on(host)
+    expect([await leaveCluster(peerUrlOf(host), shell.survey), shell.changes]).toEqual([outcome, changes])
   })
 })

@@ -24,9 +24,13 @@ export function viewOfMember({ url, disk }: Pick<Host, 'url' | 'disk'>): MemberV
   return views.get(disk).view
 }
 
-export function storeRecord(world: World, host: Host, { key, record }: KeyedRecord): void {
+export function withRecord({ records, revision }: State, { key, record }: KeyedRecord): Partial<State> {
+  return { records: { ...records, [key.slice(recordsPrefix.length)]: record }, revision: revision + 1 }
+}
+
+export function storeRecord(world: World, host: Host, record: KeyedRecord): void {
   if (host.disk.state.alarms.length > 0) throw new Error('database space exceeded')
-  world.commit(host, ({ records, revision }) => ({ records: { ...records, [key.slice(recordsPrefix.length)]: record }, revision: revision + 1 }))
+  world.commit(host, (state) => withRecord(state, record))
 }
 
 export function infoOf({ revision, members }: State): SnapshotInfo {

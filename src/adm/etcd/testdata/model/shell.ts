@@ -1,6 +1,7 @@
 /** Runs the real commands on a modeled host. */
 import type { Clock } from '../../../../base/clock.js'
 import { membersOf } from '../../../../storage/etcd/fence/cluster-views.js'
+import type { KeyedRecord } from '../../../../storage/etcd/fence/records.js'
 import { restoredRevision } from '../../../../storage/etcd/snapshot/restored-revision.js'
 import type { MemberHost } from '../../member-host.js'
 import { recoverCluster } from '../../recover.js'
@@ -9,7 +10,7 @@ import { restoreCluster } from '../../restore.js'
 import { saveSnapshot } from '../../save.js'
 import type { SurveyOptions } from '../../survey.js'
 import { liftFence } from '../../unfence.js'
-import { type Gate, infoOf, ioFrom, memberAt, storedViewOf } from './members.js'
+import { type Gate, infoOf, ioFrom, memberAt, storedViewOf, withRecord } from './members.js'
 import { clientUrlOf, type Disk, type Host, peerUrlOf, type World } from './world.js'
 
 export interface ShellOptions {
@@ -127,13 +128,14 @@ export class Shell {
       },
       unfinishedNote: () => (host.disk && host.disk.state.members.length < 2 ? host.disk.note : undefined),
       withStaging: (use) => use(`/staging/${host.name}`),
-      stage: async (file, lastRevision, history) => {
+      stage: async (file, lastRevision, prepare) => {
         await gate('stage')
         const memberId = world.nextId()
-        const [raft, timeMs, snapshot] = [world.newRaft(), this.survey.clock.now(), world.snapshots.get(file)]
-        const records = { ...snapshot.records, recovery: { ...history, clusterId: raft.id, timeMs } }
-        const own = { members: [world.newMember(host.name, memberId)], revision: restoredRevision(lastRevision, timeMs) }
-        staged = { memberId, state: { ...snapshot, ...own, raft, records, index: 1, alarms: [] } }
+        const own = { members: [world.newMember(host.name, memberId)], revision: restoredRevision(lastRevision, this.survey.clock.now()) }
+        const disk = { memberId, state: { ...world.snapshots.get(file), ...own, raft: world.newRaft(), index: 1, alarms: [] } }
+        const store = async (record: KeyedRecord) => void (disk.state = { ...disk.state, ...withRecord(disk.state, record) })
+        await prepare({ ...memberAt(world, host.url, () => ({ url: host.url, disk, hasLeader: true }), gate), store })
+        staged = disk
       },
       async commit(note) {
         await setAside('swap')
