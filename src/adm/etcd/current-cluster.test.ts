@@ -230,6 +230,18 @@ it('says which member fails the TLS handshake, and still lets commands use the o
   expect(hostsOf(clusterToUse(found, survey))).toEqual(['a'])
 })
 
+it.each([
+  ['its running member', (s) => s.off('bc'), 'no-quorum a'],
+  ['its data', (s) => s.off('abc'), 'no-quorum -'],
+])('ignores an untrusted host that %s does not name', async (_, prepare, expected) => {
+  const s = await situation()
+  s.reinstall('e')
+  s.world.host('e').isUntrusted = true
+  prepare(s)
+  expect(summaryOf(await findCurrentCluster(s.on('a').survey, urls('e')))).toBe(expected)
+  expect(summaryOf(await findCurrentCluster(s.on('d', { endpoints: 'e' }).survey))).toBe('untrusted -')
+})
+
 it('uses a fenced cluster only on request, and only at the endpoints', async () => {
   const s = await situation()
   await s.recoverOnC()

@@ -153,6 +153,7 @@ it.each([
   [new Error('no space left on device'), 'FileUnwritable'],
   [new QuorateError('FileUnwritable', 'read-only'), 'FileUnwritable'],
   [new QuorateError('EtcdRuns', 'it keeps writing'), 'EtcdRuns'],
+  [new QuorateError('EtcdDown', 'it is slow'), 'EtcdDown'],
   [new QuorateError('EtcdEnded', 'it is damaged'), undefined],
 ])('after "%s" from its own data, fails with %s instead of using another', async (error, code) => {
   const shell = (await unevenSurvivors()).on('a')

@@ -62,7 +62,7 @@ it('uses a running survivor if its own data is unreadable', async () => {
   const s = await situation()
   s.damage('c')
   s.off('b')
-  expect(await s.on('c').save('now')).toMatchObject({ member: 'a', hasQuorum: false })
+  expect(await s.on('c').save('now')).toMatchObject({ member: 'a', hasQuorum: false, skipped: ['c: it has no usable data'] })
 })
 
 it.each([

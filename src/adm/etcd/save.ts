@@ -15,6 +15,8 @@ export interface SavedSnapshot extends SnapshotInfo {
   readonly member: string
   /** False if the snapshot was taken without quorum, so that it may lack the latest writes. */
   readonly hasQuorum: boolean
+  /** Without quorum, the survivors that could not be used, each with the reason. They may have more recent writes. */
+  readonly skipped?: readonly string[]
 }
 
 /** Atomically saves and verifies a snapshot. Without a quorum, it saves the most recent survivor, which can be one of `directories`. */
@@ -50,8 +52,8 @@ function wasRemoved({ scope: { stored, ownUrl } }: Finding): boolean {
 }
 
 async function saveSurvivor(file: string, survivors: Survivors): Promise<SavedSnapshot> {
-  const { info, member } = await saveNewest(file, survivors, () => undefined)
-  return { ...info, member, hasQuorum: false }
+  const { info, member, skipped } = await saveNewest(file, survivors, () => undefined)
+  return { ...info, member, hasQuorum: false, skipped }
 }
 
 /** Among the up-to-date members, it prefers a follower to avoid loading the leader. */

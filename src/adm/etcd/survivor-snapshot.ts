@@ -26,6 +26,8 @@ export interface NewestSurvivor {
   readonly member: string
   readonly revision: number
   readonly info: SnapshotInfo
+  /** The survivors that could not be used, each with the reason. */
+  readonly skipped: readonly string[]
 }
 
 interface Candidate {
@@ -35,7 +37,7 @@ interface Candidate {
 
 const compactionTimeoutMs = 60_000
 /** After these errors, another survivor could be the wrong one. */
-const fatalCodes = ['EtcdRuns', 'FileUnwritable', 'ClusterAlive', 'NodeFenced']
+const fatalCodes = ['EtcdRuns', 'EtcdDown', 'FileUnwritable', 'ClusterAlive', 'NodeFenced']
 
 /** Writes a snapshot of the most recent survivor, and reports each one that it examines. Throws QuorateError SnapshotFailed if none is usable. */
 export async function saveNewest(file: string, survivors: Survivors, report: (line: string) => void): Promise<NewestSurvivor> {
@@ -61,7 +63,7 @@ export async function saveNewest(file: string, survivors: Survivors, report: (li
     }
     if (best && !isNewer({ revision, view }, best)) return
     const info = await ioOf(survey).saveSnapshot(file, client)
-    best = { member, revision, info, view }
+    best = { member, revision, info, view, skipped: errors }
   }
   for (const { name, open } of directories)
     await open(file, async (copy, members) => {

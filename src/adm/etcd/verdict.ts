@@ -4,7 +4,7 @@
  */
 import { quorumOf } from '../../base/quorum.js'
 import { clientUrlsOf, votersOf } from '../../storage/etcd/fence/cluster-views.js'
-import type { StoredView } from '../../storage/etcd/fence/history.js'
+import { historyOf, type StoredView } from '../../storage/etcd/fence/history.js'
 import type { Replacement } from '../../storage/etcd/fence/records.js'
 import { urlsNamedBy } from './contacts.js'
 import { type EtcdCluster, etcdClustersOf } from './health/clusters.js'
@@ -63,7 +63,8 @@ export function verdictOf<R extends Report>(reports: readonly R[], scope: Scope)
   if (!cluster && fenced.length > 0) return { ...seen, kind: 'unclear', cluster: fenced[0], doubt: 'fenced' }
   if (cluster && runningVoters(cluster) >= quorumOf(votersOf(cluster).length))
     return { ...seen, kind: 'unclear', cluster, doubt: 'electing' }
-  if (seen.silent.some(isUntrusted)) return { ...seen, kind: 'unclear', cluster, doubt: 'untrusted' }
+  if (seen.silent.some((report) => isUntrusted(report) && mayBeMember(report, related, scope)))
+    return { ...seen, kind: 'unclear', cluster, doubt: 'untrusted' }
   return { ...seen, kind: 'no-quorum', cluster }
 }
 
@@ -112,6 +113,12 @@ function relatedReports<R extends Report>(reports: readonly R[], scope: Scope): 
     for (const other of reports) if (named.includes(other.url)) related.add(other)
   }
   return reports.filter((report) => related.has(report))
+}
+
+/** A host that only an old snapshot or old flags name can belong to anyone by now. It counts only if this host has no better source. */
+function mayBeMember({ url }: EtcdReport, related: readonly EtcdReport[], { endpoints, stored }: Scope): boolean {
+  const known = stored && historyOf(stored).formerEndpoints
+  return known?.length === 0 || [...endpoints, ...related.flatMap(urlsNamedBy), ...(known ?? [])].includes(url)
 }
 
 /** Excludes a separate cluster that merely runs on the host of a former member. */

@@ -5,6 +5,7 @@ import { type SavedSnapshot, saveSnapshot } from '../../adm/etcd/save.js'
 import { ownDirectory } from '../../adm/etcd/survivor-directory.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { table } from '../../base/table.js'
+import { escapeLine } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { openCluster } from '../../local/clusters.js'
 import { assertSnapshotOf, readSnapshot } from '../../storage/etcd/snapshot/snapshot-file.js'
@@ -41,6 +42,7 @@ async function runSave(file: string, { output, ...access }: AccessFlags & { outp
     ? saveOnHost(file, access)
     : openCluster(localContext(), access.cluster).store.save(file))
   if (!saved.hasQuorum) console.error('warning: etcd has no quorum, so the snapshot may be missing the most recent writes')
+  for (const line of saved.skipped ?? []) console.error(escapeLine(`warning: skipped ${line}`))
   if (output === 'json') return console.log(JSON.stringify({ file, ...saved }))
   console.log(`Saved a snapshot of ${saved.member} to ${file}: revision ${saved.revision}, ${bytesText(saved.sizeBytes)}`)
 }

@@ -14,7 +14,7 @@ import { startEtcd } from '../../../src/storage/etcd/testdata/etcd-process.js'
 
 const soon = { timeout: 60_000, interval: 100 }
 const alive = { code: 'ClusterAlive' }
-const recover = (machine: MemberMachine, { dryRun = false, afterStart = undefined } = {}) =>
+const recover = (machine: MemberMachine, { dryRun = false, afterStart } = {}) =>
   recoverCluster(memberHost(machine, 'recover'), { dryRun }, afterStart)
 
 interface Answer {

@@ -46,8 +46,8 @@ async function save(lab: Lab, file: string): Promise<SavedSnapshot> {
   const host = (await currentFirst(lab))[0]
   try {
     return await withTemporaryFile(host, async (path) => {
-      const { member, hasQuorum } = JSON.parse(await runEtcd(host, 'snapshot', 'save', path, '--output=json')) as SavedSnapshot
-      return { ...(await download(host, path, file)), member, hasQuorum }
+      const { member, hasQuorum, skipped } = JSON.parse(await runEtcd(host, 'snapshot', 'save', path, '--output=json')) as SavedSnapshot
+      return { ...(await download(host, path, file)), member, hasQuorum, skipped }
     })
   } catch (error) {
     if (error instanceof QuorateError && error.code === 'FileUnwritable') throw error

@@ -117,7 +117,7 @@ class History {
   }
 
   /** Runs a command, which can be interrupted before any of its changes. Returns its result, or undefined if it has none. */
-  async #run<T>(name: string, host: Host | undefined, run: (shell: Shell) => Promise<T>, { endpoints = undefined, gate = undefined } = {}) {
+  async #run<T>(name: string, host: Host | undefined, run: (shell: Shell) => Promise<T>, { endpoints, gate } = {}) {
     if (!host) return undefined
     this.log.push(`${name} on ${host.name}${endpoints ? ` at ${endpoints}` : ''}`)
     const assertKept = this.judge.beforeCommand()
@@ -146,7 +146,7 @@ class History {
   async #takeOver(name: string, host: Host | undefined, isForced: boolean, run: (shell: Shell) => Promise<unknown>, file?: string): Promise<void> {
     if (!host) return
     const before = host.disk?.state.raft
-    let created = undefined
+    let created
     const gate = async (change: string): Promise<void> => {
       // A failed host can return while the data is unpacked.
       if (change === 'stage' && this.#chance(0.1)) this.#bootAll()
