@@ -101,3 +101,16 @@ it.each([
     .filter(([host]) => host !== 'a')
   expect(delivered).toEqual(isDelivered ? [['c', 'replacement', { clusterId: '2', successorId: '1', endpoint: urlOf('a'), round: 1 }]] : [])
 })
+
+it('chooses a successor among its endpoints that has stopped responding, instead of the old cluster', () => {
+  expect(stateOf('abc', [...old, ...successor], 'c').state.clusterId).toBe('2')
+})
+
+it('leaves a cluster whose known successor is not among its endpoints, for one with the same data', () => {
+  expect(stateOf('abd', [...old, ...successor, ...cluster('3', 'd')]).state.clusterId).toBe('3')
+})
+
+it('does not take the member list of a new cluster with the same ID for its own', () => {
+  const views = [...cluster('1', 'abe', { lists: 'abcde' }), ...cluster('1', 'd', { uid: 'other' }), ...successor]
+  expect(stateOf('a', views).records()).toEqual([['a', 'replacement', fence]])
+})

@@ -72,6 +72,21 @@ it.each([
     cluster('1', 'ab', { lists: 'abc', reinstated: { round: 1, over: ['2'], of: '7' } }),
     cluster('2', 'c', { recovered: { at: 9 } }),
   ],
+  [
+    'a whole cluster, although only one host of the later restore was its member',
+    cluster('1', 'af', { recovered: { at: 50, former: 'abc', voters: 3 } }),
+    whole('cd'),
+  ],
+  [
+    'a whole cluster, although one of its members has not heard of that yet',
+    onRetiredHost,
+    [...whole('cd', { lists: 'cd', recovered: { at: 9, former: 'abc', voters: 3, wasWhole: true } }), ...whole('e', { lists: 'ce' })],
+  ],
+  [
+    'a recovery with a slow clock and the same members, which knew the first',
+    cluster('1', 'a', { lists: 'abc', recovered: { at: 50 } }),
+    cluster('2', 'c', { lists: 'abc', recovered: { at: 9, replaced: ['1'] } }),
+  ],
   ['an unreachable successor', cluster('1', 'ab', { fencedBy: { id: '2', host: 'c' } }), []],
 ])('lets %s replace the old cluster, and never the reverse', (_, old, next) => {
   expect(successors([...old, ...next])).toEqual(['2', undefined])
@@ -100,6 +115,11 @@ it.each([
   ],
   ['a later recovery that has never heard of its host', independent('1', 'd', 9), independent('2', 'a', 50)],
   ['a copy on a retired host', cluster('1', 'a', { recovered: { at: 50, former: 'a', replaced: ['2'] } }), whole('cd')],
+  [
+    'two recoveries that each claim to know the other',
+    ...['1', '2'].map((id) => independent(id, 'ac'[id - 1], 9, { recovered: { at: id, replaced: ['1', '2'] } })),
+  ],
+  ['a later recovery that lists no member', independent('1', 'c', 9), independent('2', 'a', 50, { lists: '' })],
   ['a later time, while the shared host is down', restoredBefore, cluster('2', 'd', { lists: 'cd', recovered: { at: 99 } })],
 ])('fences neither side for %s', (_, one, other) => {
   expect(successors([...one, ...other])).toEqual([undefined, undefined])
@@ -107,6 +127,7 @@ it.each([
 
 it.each([
   ['only a minority says that the host is retired', whole('c')],
+  ['a majority is only by an outdated list', [...whole('c'), ...whole('d', { lists: 'cdefg' })]],
   ['it is not whole yet', whole('cd', { lists: 'cd' })],
   ['the host has rejoined', whole('cd', { lists: 'acd' })],
   ['it has stored that fence', whole('cd', { fencedBy: { id: '1', host: 'a' } })],
@@ -134,6 +155,11 @@ it.each([
 it('follows no successor to a cluster that the operator has rejected', () => {
   const chosen = cluster('1', 'ab', { lists: 'abc', reinstated: { round: 1, over: ['3'] } })
   expect(replacementOf('1', [...chosen, ...cluster('2', 'c', { recovered: { at: 9 }, fencedBy: { id: '3', host: 'd' } })])).toBeUndefined()
+})
+
+it('lets a stored fence keep a recovery from replacing its successor', () => {
+  const rejected = cluster('2', 'c', { recovered: { at: 9 }, fencedBy: { id: '1', host: 'a' } })
+  expect(replacementOf('1', original, rejected)).toBeUndefined()
 })
 
 it('never names a cluster as its own successor', () => {
@@ -186,6 +212,27 @@ it.each([
     '',
     '2',
   ],
+  [
+    "one of two fenced clusters' successors, although it has other data",
+    [
+      ...cluster('1', 'a', { fencedBy: { id: '2', host: 'c' } }),
+      ...cluster('4', 'b', { fencedBy: { id: '5', host: 'e' } }),
+      ...cluster('2', 'c', { uid: 'other' }),
+    ],
+    '',
+    '2',
+  ],
+  [
+    'a cluster with the data of one of two fenced clusters',
+    [
+      ...cluster('1', 'a', { fencedBy: { id: '3', host: 'd' } }),
+      ...cluster('4', 'b', { uid: 'other', fencedBy: { id: '5', host: 'e' } }),
+      ...cluster('2', 'c'),
+    ],
+    '',
+    '2',
+  ],
+  ['its cluster among three equals', [...cluster('2', 'a'), ...cluster('3', 'c'), ...cluster('1', 'b'), ...cluster('4', 'd')], '', '1'],
   ['the cluster with objects', [...cluster('1', 'ab', { uid: null }), ...cluster('2', 'c')], '', '2'],
   ['its cluster among equals', [...cluster('2', 'a'), ...cluster('1', 'b')], '', '1'],
   ['its cluster among equals in any order', [...cluster('1', 'a'), ...cluster('2', 'b')], '', '1'],
