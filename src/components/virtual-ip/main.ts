@@ -1,9 +1,11 @@
 /** `quorate virtual-ip` keeps the API servers' virtual IP on one control plane node at a time. It runs as root in the host network. */
+import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { parseIp } from '../../api/ip.js'
 import { followApiServers } from '../../lb/api-servers/follow.js'
 import type { Backend } from '../../lb/balancer.js'
 import { linkAddress, linkFor } from '../../lb/virtual-ip/address.js'
+import { type ArpHost, sendDatagrams } from '../../lb/virtual-ip/arp.js'
 import { holdVirtualIp } from '../../lb/virtual-ip/virtual-ip.js'
 import { localHost } from '../../network/host/local-host.js'
 import {
@@ -20,7 +22,7 @@ import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { readFlagPath } from '../../component-base/flags/flag-files.js'
 import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js'
 import { scaledElection } from '../candidate.js'
-import { healthChecks } from './checks.js'
+import { apiServerChecks } from './checks.js'
 
 const name = 'virtual-ip'
 
@@ -41,7 +43,7 @@ const definitions: readonly FlagDefinition[] = [
     name: 'ca-file',
     type: 'string',
     section: 'virtual IP',
-    help: 'Path to the CA certificate that verifies the API servers during /readyz checks. Required.',
+    help: 'Path to the CA certificate that verifies the API servers when this node checks that they accept new clients. Required.',
   },
   { name: 'hostname-override', type: 'string', section: 'virtual IP', help: 'Name of this node. Defaults to the host name.' },
   {
@@ -107,22 +109,26 @@ export const virtualIp: ComponentMain = {
 
 async function start(address: string, flags: Flags, deps: HostedDeps): Promise<{ stop(how?: { crash?: boolean }): Promise<void> }> {
   const { clock, random, logger, resolvePath } = deps
-  const machine = localHost({ clock })
-  const link = await linkFor(address, machine.run)
+  const host: ArpHost = { run: localHost({ clock }).run, read: (path) => readFileSync(path, 'latin1'), resolve: sendDatagrams }
+  const link = await linkFor(address, host)
   const connect = () => connectKubeconfig(flags.string('kubeconfig'), deps, { userAgent: 'quorate-virtual-ip' })
   const client = connect()
   const ending = new AbortController()
   let servers: readonly Backend[] = []
   void followApiServers({ connect, clock, logger, signal: ending.signal, onServers: (found) => (servers = found) })
-  const ca = readFlagPath('ca-file', resolvePath(flags.string('ca-file'))).toString()
-  const checks = healthChecks({ address, ca, kubeconfig: flags.string('kubeconfig'), servers: () => servers }, deps)
+  const readCa = () => readFlagPath('ca-file', resolvePath(flags.string('ca-file'))).toString()
+  const { checks, newClientChecks, close } = apiServerChecks(
+    { address, readCa, kubeconfig: flags.string('kubeconfig'), servers: () => servers },
+    deps,
+  )
   const held = holdVirtualIp({
     clock,
     random,
     logger,
     client,
-    address: linkAddress(address, link, machine.run, clock),
+    address: linkAddress(address, link, host, deps),
     checks,
+    newClientChecks,
     identity: flags.string('hostname-override') || (deps.hostname ?? hostname()).toLowerCase(),
     ...scaledElection({
       leaseDurationMs: flags.durationMs('leader-elect-lease-duration'),
@@ -135,7 +141,7 @@ async function start(address: string, flags: Flags, deps: HostedDeps): Promise<{
     async stop(how) {
       ending.abort(new Error('stopped'))
       await held.stop(how)
-      await Promise.all([client.close(), checks.close()])
+      await Promise.all([client.close(), close()])
     },
   }
 }

@@ -3,13 +3,10 @@
  * never share it for long.
  */
 import { type Cidr, contains, parseCidr, parseIp } from '../../api/ip.js'
-import type { Clock } from '../../base/clock.js'
+import type { ComponentDeps } from '../../base/component.js'
 import { QuorateError } from '../../base/errors.js'
 import { scaled } from '../../base/timeout-scale.js'
-import { announcementTargets, arpEntry, triggerArpRequests } from './arp.js'
-
-/** Runs a program and returns its standard output. Rejects if the program fails. */
-export type RunProgram = (program: string, argv: readonly string[]) => Promise<string>
+import { type ArpHost, announcementTargets, arpEntry, choosesSenderByTarget } from './arp.js'
 
 export interface LinkAddress {
   /** The MAC address of this host's interface. */
@@ -31,7 +28,8 @@ export interface LinkAddress {
 interface LinkEntry {
   readonly ifname: string
   readonly address?: string
-  readonly addr_info?: readonly { readonly local?: string; readonly prefixlen?: number }[]
+  /** The `address` of an assignment is its peer. */
+  readonly addr_info?: readonly { readonly local?: string; readonly address?: string; readonly prefixlen?: number }[]
 }
 
 export interface Link {
@@ -40,14 +38,20 @@ export interface Link {
   readonly subnet: Cidr
 }
 
+/**
+ * With arp_announce=2, an ARP request comes from the interface's first address whose subnet contains the target, which for any neighbor is
+ * the host's own. So the virtual IP is assigned a second time, with this peer as its subnet, and announced by requests for that peer. No
+ * host has this address (RFC 7600).
+ */
+const dummyPeer = '192.0.0.8'
 const arpResponseMs = 100
 /** For this long after a search without a result, the next search counts a late response or an announcement. */
 const lateResponseMs = 2_000
 
 /** Returns the interface whose subnet contains the address. Throws QuorateError LinkUnknown if there is none. */
-export async function linkFor(address: string, run: RunProgram): Promise<Link> {
+export async function linkFor(address: string, host: Pick<ArpHost, 'run'>): Promise<Link> {
   const ip = parseIp(address)
-  const links = JSON.parse((await run('ip', ['-j', 'address', 'show'])) || '[]') as LinkEntry[]
+  const links = parseLinks(await host.run('ip', ['-j', 'address', 'show']))
   for (const { ifname, address: mac = '', addr_info: addresses = [] } of links)
     for (const { local = '', prefixlen = 32 } of addresses) {
       const subnet = parseCidr(`${local}/${prefixlen}`)
@@ -58,44 +62,67 @@ export async function linkFor(address: string, run: RunProgram): Promise<Link> {
   })
 }
 
-export function linkAddress(address: string, { device, mac, subnet }: Link, run: RunProgram, clock: Clock): LinkAddress {
-  const whole = `${address}/32`
-  const isAssigned = async () => (await run('ip', ['-j', 'address', 'show', 'dev', device, 'to', whole])).includes(`"${address}"`)
-  const forget = () => run('ip', ['neighbor', 'flush', 'to', whole, 'dev', device])
-  // The kernel completes this entry from any ARP request that another host sends from the address. IP firewalls do not filter those.
-  const listen = async () => void (await run('ip', ['neighbor', 'replace', address, 'dev', device, 'nud', 'incomplete']))
-  const search = async () => {
-    await forget()
-    if (!(await triggerArpRequests('0.0.0.0', [address]))) return 'unknown'
-    await clock.sleep(arpResponseMs)
-    return arpEntry(address, device)?.mac
+export function linkAddress(
+  address: string,
+  { device, mac, subnet }: Link,
+  host: ArpHost,
+  { clock, random }: Pick<ComponentDeps, 'clock' | 'random'>,
+): LinkAddress {
+  const ip = (...argv: string[]) => host.run('ip', argv)
+  const plain = [`${address}/32`, 'dev', device]
+  const withPeer = [address, 'peer', `${dummyPeer}/32`, 'dev', device]
+  const assignments = async () => {
+    const links = parseLinks(await ip('-j', 'address', 'show', 'to', ...plain))
+    return links.flatMap(({ addr_info = [] }) => addr_info).filter(({ local }) => local === address)
   }
+  const forget = (neighbor: string) => ip('neighbor', 'flush', 'to', `${neighbor}/32`, 'dev', device)
+  const entry = () => arpEntry(host, address, device)
+  // The kernel completes this entry from any ARP request that another host sends from the address. IP firewalls do not filter those.
+  const listen = async () => void (await ip('neighbor', 'replace', address, 'dev', device, 'nud', 'incomplete'))
+  const search = async () => {
+    await forget(address)
+    if (!(await host.resolve('0.0.0.0', [address]))) return 'unknown'
+    await clock.sleep(arpResponseMs)
+    return entry()?.mac
+  }
+  let hasPeer: boolean | undefined
   let vacantAtMs = Number.NEGATIVE_INFINITY
   return {
     mac,
-    isAssigned,
     listen,
+    isAssigned: async () => (await assignments()).length > 0,
     async hold(lifetimeSeconds) {
-      const lifetime = String(lifetimeSeconds)
-      await run('ip', ['address', 'replace', whole, 'dev', device, 'valid_lft', lifetime, 'preferred_lft', lifetime])
+      const lifetime = ['valid_lft', String(lifetimeSeconds), 'preferred_lft', String(lifetimeSeconds)]
+      await ip('address', 'replace', ...plain, ...lifetime)
+      // The setting can change at any time, for example when kube-proxy starts.
+      hasPeer = choosesSenderByTarget(host, device)
+      if (hasPeer) await ip('address', 'replace', ...withPeer, ...lifetime)
     },
     async drop() {
-      if (await isAssigned()) await run('ip', ['address', 'del', whole, 'dev', device])
+      for (const { address: peer } of await assignments()) await ip('address', 'del', ...(peer === dummyPeer ? withPeer : plain))
       // The kernel never tries to resolve the entry that `listen` adds.
-      await forget()
+      await forget(address)
     },
-    announce: async () => void (await triggerArpRequests(address, announcementTargets(subnet))),
+    async announce() {
+      // A pending entry, or one from a router with proxy ARP, would suppress the request.
+      if (hasPeer) await forget(dummyPeer)
+      await host.resolve(address, hasPeer ? [dummyPeer] : announcementTargets(subnet, random))
+    },
     async heard() {
-      const entry = arpEntry(address, device)
-      if (!entry || entry.mac) await listen()
+      const found = entry()
+      if (!found || found.mac) await listen()
       // A bridge in hairpin mode returns this host's own broadcasts.
-      return entry?.mac === mac ? undefined : entry?.mac
+      return found?.mac === mac ? undefined : found?.mac
     },
     async findOccupant() {
-      const late = clock.monotonic() - vacantAtMs < scaled(lateResponseMs) ? arpEntry(address, device)?.mac : undefined
+      const late = clock.monotonic() - vacantAtMs < scaled(lateResponseMs) ? entry()?.mac : undefined
       const found = late ?? (await search())
       vacantAtMs = found === undefined ? clock.monotonic() : Number.NEGATIVE_INFINITY
       return found
     },
   }
+}
+
+function parseLinks(json: string): readonly LinkEntry[] {
+  return JSON.parse(json || '[]') as LinkEntry[]
 }

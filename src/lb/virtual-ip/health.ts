@@ -32,7 +32,10 @@ export interface ReadinessOptions {
   readonly timeoutMs: number
 }
 
-/** Checks one server anonymously, so that an expired client certificate does not matter. It authenticates only if the server requires it. */
+/**
+ * Checks one server anonymously, so that an expired client certificate does not matter. It authenticates only if the server requires it. A
+ * server that responds, but hides its readiness from this node, counts as unready.
+ */
 export class Readiness {
   readonly #options: ReadinessOptions
   #as: 'anonymous' | 'user' = 'anonymous'
@@ -45,12 +48,17 @@ export class Readiness {
   async check(): Promise<Health> {
     const limit = new AbortController()
     const cancel = this.#options.clock.timer(this.#options.timeoutMs, () => limit.abort(new Error('the health check timed out')))
+    let hasResponded = false
     try {
-      return (await this.#request(limit.signal)) ?? (await this.#request(limit.signal)) ?? 'down'
+      const health = await this.#request(limit.signal)
+      hasResponded = true
+      return health ?? (await this.#request(limit.signal)) ?? 'unready'
     } catch {
       // The connection may lead to a previous holder.
       await this.close()
-      return limit.signal.aborted ? 'silent' : 'down'
+      this.#as = 'anonymous'
+      if (limit.signal.aborted) return 'silent'
+      return hasResponded ? 'unready' : 'down'
     } finally {
       cancel()
     }

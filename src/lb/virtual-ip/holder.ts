@@ -1,4 +1,4 @@
-/** The role of the node that holds the virtual IP. While it renews the Lease, it needs no other check of its API server. */
+/** The role of the node that holds the virtual IP. A renewal of the Lease shows that its API server is ready and accepts new clients. */
 import { type ElectionNode, steadiness } from './node.js'
 import { type HolderView, mayAnnounce, reasonToYield, type Rival } from './rules.js'
 import { type Times, timesOf } from './times.js'
@@ -19,6 +19,7 @@ export class Holder {
   readonly #sinceMs: number
   #renewedAtMs = 0
   #lifetimeMs = 0
+  #wasRejected = false
   #lateAtMs = Number.NEGATIVE_INFINITY
   #heard: { readonly firstAtMs: number; readonly lastAtMs: number } | undefined
 
@@ -79,13 +80,16 @@ export class Holder {
 
   async #observe(times: Times): Promise<HolderView> {
     const { clock, lease } = this.#node
-    await lease.claim(times)
+    const rejectsClients = this.#rejectsClients(times)
+    // Without renewals, the standbys compare this API server with their own. Only they can tell, because this node's clock may be wrong.
+    await (rejectsClients ? lease.read(times) : lease.claim(times))
     const hasLease = lease.isOwn(times)
     const own = hasLease ? 'ready' : await this.#node.own.health(times)
     const peers = own === 'ready' ? 'silent' : await this.#node.peers.health(times)
     const hasExpired = clock.monotonic() - this.#renewedAtMs >= this.#lifetimeMs
     return {
       own,
+      rejectsClients,
       peers,
       hasLease,
       hasExpired,
@@ -93,6 +97,15 @@ export class Holder {
       rival: await this.#rival(),
       otherLeaseMs: lease.otherForMs(times),
     }
+  }
+
+  #rejectsClients(times: Times): boolean {
+    const { newClient, logger } = this.#node
+    newClient.own.refresh(times)
+    const isRejected = newClient.own.verdict(times) === 'rejected'
+    if (isRejected && !this.#wasRejected) logger.warn("This node's API server rejects a new client. Check its clock and certificates")
+    this.#wasRejected = isRejected
+    return isRejected
   }
 
   async #rival(): Promise<Rival | undefined> {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { type HolderView, mayAnnounce, reasonToYield, shouldTake, type StandbyView } from './rules.js'
-import { defaultTimes } from './testdata/simulated-link.js'
+import { defaultTimes } from './testdata/default-times.js'
 import { timesOf } from './times.js'
 
 const times = timesOf(defaultTimes)
@@ -23,9 +23,15 @@ it.each<[Partial<StandbyView>, boolean]>([
   [{ isVacant: true, own: 'unready', steadyMs: 2_999 }, false],
   [{ isVacant: true, own: 'unready', quietMs: 2_999 }, false],
   [{ own: 'unready' }, false],
+  [{ rejectsClients: true, quietMs: 4_500, steadyMs: 2_000 }, true],
+  [{ rejectsClients: true, quietMs: 4_499 }, false],
+  [{ rejectsClients: true, quietMs: 4_500, steadyMs: 1_999 }, false],
+  [{ rejectsClients: true, isVacant: true, steadyMs: 1_500 }, true],
+  [{ rejectsClients: true, isVacant: true, steadyMs: 1_499 }, false],
+  [{ rejectsClients: true, isVacant: true, quietMs: 2_999 }, false],
 ])('a standby with %j takes the address: %s', (view, takes) => {
   const usual = { own: 'ready', holder: 'silent', isVacant: false, quietMs: 3_000, steadyMs: 3_000, trustsSuccessor: false } as const
-  expect(shouldTake({ ...usual, ...view }, times)).toBe(takes)
+  expect(shouldTake({ ...usual, rejectsClients: false, ...view }, times)).toBe(takes)
 })
 
 const rival = { forMs: 8_000, winsTie: true, wasDisplaced: false }
@@ -47,6 +53,11 @@ it.each<[Partial<HolderView>, boolean]>([
   [{ hasLease: true, rival: { ...rival, wasDisplaced: true } }, false],
   [{ own: 'unready', peers: 'ready', steadyMs: 60_000 }, false],
   [{ own: 'unready', rival: { ...rival, forMs: 0, winsTie: false } }, true],
+  [{ rejectsClients: true, peers: 'ready', steadyMs: 60_000 }, false],
+  [{ rejectsClients: true, rival: { ...rival, forMs: 0 } }, true],
+  [{ rejectsClients: true, rival: { ...rival, forMs: 0, winsTie: false } }, false],
+  [{ rejectsClients: true, rival: { ...rival, forMs: 1, winsTie: false } }, true],
+  [{ rejectsClients: true, rival: { ...rival, forMs: 1, wasDisplaced: true } }, false],
   [{ own: 'down' }, false],
   [{ own: 'down', peers: 'ready' }, true],
   [{ own: 'down', peers: 'unready' }, true],
@@ -55,6 +66,7 @@ it.each<[Partial<HolderView>, boolean]>([
 ])('a holder with %j yields: %s', (view, yields) => {
   const usual = {
     own: 'ready',
+    rejectsClients: false,
     peers: 'silent',
     steadyMs: 0,
     rival: undefined,

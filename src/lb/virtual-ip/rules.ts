@@ -6,6 +6,8 @@ import type { Times } from './times.js'
 export interface StandbyView {
   /** The health of this node's API server. */
   readonly own: Health
+  /** Whether this node's API server rejects new clients. */
+  readonly rejectsClients: boolean
   /** How long `own` and `isVacant` have been unchanged. */
   readonly steadyMs: number
   /** Whether no host responds to ARP requests for the address. A kernel responds however busy its host is. */
@@ -18,16 +20,19 @@ export interface StandbyView {
   readonly trustsSuccessor: boolean
 }
 
-export function shouldTake({ own, steadyMs, isVacant, holder, quietMs, trustsSuccessor }: StandbyView, times: Times): boolean {
+export function shouldTake(view: StandbyView, times: Times): boolean {
+  const { own, steadyMs, isVacant, holder, quietMs, trustsSuccessor } = view
   // A node that is not ready may be the one that is cut off, so it displaces no holder, and lets ready nodes go first.
   if (own === 'unready') return isVacant && Math.min(steadyMs, quietMs) >= times.leaseDurationMs
   if (own !== 'ready') return false
-  if (isVacant) return quietMs >= times.freshMs
+  // A node that rejects new clients lets the others go first. It still takes over, because they may all have the same problem.
+  const delayMs = view.rejectsClients ? times.freshMs : 0
+  if (isVacant) return quietMs >= times.freshMs + delayMs && steadyMs >= delayMs
   if (trustsSuccessor && holder === 'silent') return false
   // A busy holder can be silent or unready for a moment, but does not refuse connections.
   const patienceMs = holder === 'down' ? times.freshMs : times.leaseDurationMs
   // When etcd regains its quorum, the API servers recover at slightly different moments. That is no reason to move the address.
-  return quietMs >= patienceMs && steadyMs >= times.retryPeriodMs
+  return quietMs >= patienceMs + delayMs && steadyMs >= times.retryPeriodMs + delayMs
 }
 
 /** Another host that has just announced the address. */
@@ -43,6 +48,7 @@ export interface Rival {
 /** The observations of the node that holds the address. */
 export interface HolderView {
   readonly own: Health
+  readonly rejectsClients: boolean
   /** The best health among the other API servers. It is only checked while `own` is not ready. */
   readonly peers: Health
   /** How long `own` has been unchanged. */
@@ -62,10 +68,17 @@ export function reasonToYield(view: HolderView, times: Times): string | undefine
   if (own === 'fenced') return 'this node belongs to an etcd cluster that was replaced'
   if (view.hasExpired && (rival || otherLeaseMs !== undefined)) return 'another node took over while this one was stalled'
   if (otherLeaseMs !== undefined && (rival || otherLeaseMs >= times.leaseDurationMs)) return 'another node holds the Lease'
+  if (rival && view.rejectsClients && givesWay(rival))
+    return "another host holds the address, and this node's API server rejects new clients"
   if (own === 'ready') return rival && losesTie(rival, view, times) ? 'another host also holds the address' : undefined
   if (rival) return "another host holds the address, and this node's API server is not ready"
   const isOut = own === 'down' || (own === 'silent' && steadyMs >= times.lifetimeMs)
   return isOut && (peers === 'ready' || peers === 'unready') ? "another API server responds, and this node's does not" : undefined
+}
+
+/** The rival may reject new clients too. The winner of the tie then waits for a second announcement, so that only one of them yields. */
+function givesWay({ forMs, winsTie, wasDisplaced }: Rival): boolean {
+  return !wasDisplaced && (winsTie || forMs > 0)
 }
 
 /** The waits let a rival that has a better reason to yield go first. Otherwise, both would yield. */

@@ -15,6 +15,8 @@ export interface Times extends ElectionTimes {
   readonly responseMs: number
   /** The time between renewals and announcements of the address (2 s). */
   readonly refreshMs: number
+  /** The time between two new connections to an API server that accepted the last one (4 s). */
+  readonly reconnectMs: number
   /** How long the kernel keeps the address of a holder that has crashed or hangs (8 s). */
   readonly lifetimeMs: number
   /** How long a node trusts the successor that it yielded to, if it cannot reach that successor (60 s). */
@@ -29,6 +31,7 @@ export function timesOf({ leaseDurationMs, renewDeadlineMs, retryPeriodMs }: Ele
     freshMs: Math.max(leaseDurationMs / 2, 2 * retryPeriodMs) * factor,
     responseMs: (retryPeriodMs / 2) * factor,
     refreshMs: 4 * retryPeriodMs * factor,
+    reconnectMs: 8 * retryPeriodMs * factor,
     lifetimeMs: (2 * leaseDurationMs + 4 * retryPeriodMs) * factor,
     trustMs: 20 * leaseDurationMs * factor,
   }

@@ -5,7 +5,8 @@ import { VirtualClock } from '../../base/virtual-clock.js'
 import { electLeader } from '../../client/leader-election/leader-election.js'
 import { type TestApiServer, testApiServer } from '../../client/testdata/api-server.js'
 import { virtualIpLease } from './lease.js'
-import { defaultTimes, type SimulatedHost, SimulatedLink } from './testdata/simulated-link.js'
+import { defaultTimes } from './testdata/default-times.js'
+import { type SimulatedHost, SimulatedLink } from './testdata/simulated-link.js'
 
 let clock: VirtualClock
 let api: TestApiServer
@@ -167,6 +168,69 @@ describe.each(cases)('with $writes writes, the virtual IP of host $name', ({ wri
     await stays()
   })
 
+  it.each(['clock', 'server'] as const)('moves once when its %s fails new clients, and does not return', async (broken) => {
+    first.broken = broken
+    expect(await leaves(first)).toBeLessThanOrEqual(10_000 + slackMs)
+    await clock.advance(3_000)
+    await stays()
+    first.broken = undefined
+    await stays()
+    expect(link.reached()).not.toBe(first)
+  })
+
+  it('moves to the only node that accepts new clients', async () => {
+    for (const host of [first, second]) host.broken = 'server'
+    await leaves(first)
+    await clock.advance(3_000)
+    await stays(third)
+  })
+
+  it('passes over a node that rejects new clients when the host dies', async () => {
+    second.broken = 'clock'
+    await stays(first, 5_000)
+    await link.kill(first)
+    await leaves(first)
+    await stays(third)
+  })
+
+  it.each(['clock', 'server', 'client'] as const)('stays when every %s fails, and still fails over', async (broken) => {
+    for (const host of link.hosts) host.broken = broken
+    await stays(first)
+    await link.kill(first)
+    expect(await leaves(first)).toBeLessThanOrEqual(4_000 + slackMs)
+    await settles()
+    await stays()
+  })
+
+  it("stays when only the holder's client certificate has expired, or only the standbys' clocks are wrong", async () => {
+    first.broken = 'client'
+    await stays(first)
+    for (const host of [second, third]) host.broken = 'clock'
+    await stays(first)
+  })
+
+  it('stays when the only node that accepts new clients has no quorum', async () => {
+    first.broken = 'clock'
+    for (const host of link.hosts) host.health = 'unready'
+    await stays(first)
+  })
+
+  it('settles when each node accepts only its own certificate', async () => {
+    for (const host of link.hosts) host.hasOwnCa = true
+    await clock.advance(40_000)
+    await stays(writes === 'working' ? first : link.reached(), 70_000)
+  })
+
+  it('ends up on one node after a partition, even if all reject new clients', async () => {
+    for (const host of link.hosts) Object.assign(host, { cut: 'arp', broken: 'client' })
+    await until(() => link.holders().length > 1)
+    await clock.advance(10_000)
+    for (const host of link.hosts) host.cut = undefined
+    await until(() => link.holders().length < 2)
+    await settles()
+    await stays()
+  })
+
   it('never moves to a fenced node', async () => {
     await link.kill(first)
     for (const host of [second, third]) host.health = 'fenced'
@@ -198,6 +262,13 @@ it('the address lasts longer on the only node, and moves as fast as ever once an
   await stays(first, 5_000)
   await link.freeze(first)
   expect(await leaves(first)).toBeLessThanOrEqual(4_000)
+})
+
+it('the only node keeps the address when it rejects new clients', async () => {
+  const only = link.start(link.add('a'))
+  await settles()
+  only.broken = 'clock'
+  await stays(only, 90_000)
 })
 
 describe('with a node of an earlier release, which follows only the Lease,', () => {

@@ -10,14 +10,17 @@ import type { LinkAddress } from './address.js'
 import { type HealthCheck, Probe } from './health.js'
 import { Holder } from './holder.js'
 import { HolderLease, type HolderLeaseOptions } from './lease.js'
+import { type NewClientCheck, NewClientProbe } from './new-client.js'
 import type { ElectionNode } from './node.js'
-import { Standby } from './standby.js'
+import { type LastTerm, Standby, type Takeover } from './standby.js'
 import { type ElectionTimes, timesOf } from './times.js'
 
 export interface VirtualIpOptions extends HolderLeaseOptions, ElectionTimes {
   readonly address: LinkAddress
   /** Checks this node's API server, the one at the virtual IP, and the best one of the other nodes. */
   readonly checks: Readonly<Record<'own' | 'holder' | 'peers', HealthCheck>>
+  /** Connects as a new client to this node's API server, and to the one at the virtual IP. */
+  readonly newClientChecks: Readonly<Record<'own' | 'holder', NewClientCheck>>
   /** Returns true while the cluster has only one API server. */
   readonly isAlone: () => boolean
 }
@@ -28,7 +31,7 @@ export interface VirtualIp {
 }
 
 export function holdVirtualIp(options: VirtualIpOptions): VirtualIp {
-  const { clock, random, logger, address, checks, isAlone } = options
+  const { clock, random, logger, address, checks, newClientChecks, isAlone } = options
   const stopping = new AbortController()
   const node: ElectionNode = {
     clock,
@@ -40,6 +43,7 @@ export function holdVirtualIp(options: VirtualIpOptions): VirtualIp {
     own: new Probe(checks.own, clock),
     holder: new Probe(checks.holder, clock),
     peers: new Probe(checks.peers, clock),
+    newClient: { own: new NewClientProbe(newClientChecks.own, clock), holder: new NewClientProbe(newClientChecks.holder, clock) },
     times: timesOf(options),
     signal: stopping.signal,
   }
@@ -59,16 +63,18 @@ export function holdVirtualIp(options: VirtualIpOptions): VirtualIp {
 
 async function alternateRoles(node: ElectionNode): Promise<void> {
   const { address, clock, logger, signal, times } = node
-  let hasSuccessor = false
+  let lastTerm: LastTerm = { hasSuccessor: false, wasOverruled: false }
   while (!signal.aborted)
     try {
       // Clients keep their connections if this process crashes and restarts before the address expires.
       const inherited = await address.isAssigned()
-      const displaced: string | undefined = inherited ? undefined : await new Standby(node, { hasSuccessor }).untilNeeded()
-      const yielded = await new Holder(node, displaced).untilYielded({ inherited })
-      hasSuccessor = yielded.hasSuccessor
+      const takeover: Takeover | undefined = inherited ? undefined : await new Standby(node, lastTerm).untilNeeded()
+      if (takeover?.isForRejection) logger.warn("The holder of the virtual IP rejects a new client that this node's API server accepts")
+      const sinceMs = clock.monotonic()
+      const { reason, hasSuccessor } = await new Holder(node, takeover?.displaced).untilYielded({ inherited })
+      lastTerm = { hasSuccessor, wasOverruled: takeover?.isForRejection === true && clock.monotonic() - sinceMs < times.trustMs }
       await address.drop()
-      logger.info('Released the virtual IP', { reason: yielded.reason })
+      logger.info('Released the virtual IP', { reason })
     } catch (error) {
       if (signal.aborted) return
       logger.error('Failed to update the virtual IP on this host', { error: messageOf(error) })

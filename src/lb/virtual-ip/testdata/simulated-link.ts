@@ -7,15 +7,19 @@ import { restClient } from '../../../client/rest-client.js'
 import { answer } from '../../../client/testdata/faulty-transport.js'
 import type { LinkAddress } from '../address.js'
 import { bestHealth, type Health } from '../health.js'
+import type { Verdict } from '../new-client.js'
 import { holdVirtualIp, type VirtualIp } from '../virtual-ip.js'
-
-export const defaultTimes = { leaseDurationMs: 3_000, renewDeadlineMs: 2_000, retryPeriodMs: 500 }
+import { defaultTimes } from './default-times.js'
 
 export interface SimulatedHost {
   readonly name: string
   health: Health
   /** Whether the host exchanges no IP packets with its peers, or not even ARP requests. Clients still reach it. */
   cut?: 'ip' | 'arp' | undefined
+  /** A wrong clock fails new connections in both directions, the server's certificates only incoming ones, and the client's outgoing ones. */
+  broken?: 'clock' | 'server' | 'client' | undefined
+  /** Whether only this host accepts its own client certificate, and accepts no other. */
+  hasOwnCa?: boolean
   expiresAtMs: number
   heard?: string | undefined
   process?: VirtualIp
@@ -66,6 +70,10 @@ export class SimulatedLink {
       identity: host.name,
       isAlone: () => this.hosts.length === 1,
       address: this.addressOf(host),
+      newClientChecks: {
+        own: () => this.#connect(host, () => host),
+        holder: () => this.#connect(host, () => this.#occupant(host)),
+      },
       checks: {
         own: () => this.#check(host, () => host),
         holder: () => this.#check(host, () => this.#occupant(host)),
@@ -131,6 +139,19 @@ export class SimulatedLink {
   #occupant(host: SimulatedHost): SimulatedHost | undefined {
     const holders = this.#neighbors(host).filter((peer) => this.holders().includes(peer))
     return holders.find((peer) => peer === this.announced) ?? holders[0]
+  }
+
+  async #connect(from: SimulatedHost, target: () => SimulatedHost | undefined): Promise<Verdict> {
+    const to = target()
+    if (!to || to.health === 'silent' || (from !== to && (from.cut || to.cut))) {
+      await this.#clock.sleep(4_000)
+      return 'unknown'
+    }
+    await this.#clock.sleep(this.latencyMs)
+    const clientFails = from.broken === 'clock' || from.broken === 'client'
+    const serverFails = to.broken === 'clock' || to.broken === 'server' || to.health === 'down'
+    const isForeign = from !== to && (from.hasOwnCa || to.hasOwnCa)
+    return clientFails || serverFails || isForeign ? 'rejected' : 'accepted'
   }
 
   /** Like TCP, a check without a response tries again after growing delays. */
