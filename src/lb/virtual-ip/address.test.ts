@@ -111,14 +111,14 @@ it.each([
 })
 
 it.each([
-  { entry: undefined, heard: undefined, listens: true },
-  { entry: '', heard: undefined, listens: false },
-  { entry: 'rival', heard: 'rival', listens: true },
-  { entry: 'own', heard: undefined, listens: true },
-])('the ARP entry $entry shows the rival $heard', async ({ entry, heard, listens }) => {
+  { entry: undefined, rival: undefined, listens: true },
+  { entry: '', rival: undefined, listens: false },
+  { entry: 'rival', rival: 'rival', listens: true },
+  { entry: 'own', rival: undefined, listens: true },
+])('the ARP entry $entry shows the rival $rival', async ({ entry, rival, listens }) => {
   const { state, actions, address } = scriptedHost()
   state.entry = entry
-  expect(await address.heard()).toBe(heard)
+  expect(await address.heard()).toBe(rival)
   expect(actions).toEqual(listens ? ['ip neighbor replace 10.0.0.5 dev eth1 nud incomplete'] : [])
 })
 

@@ -161,6 +161,18 @@ describe('a holder whose API server rejects new clients', () => {
   })
 })
 
+it.each([
+  { own: 'ready', atMs: 3_499, warnings: 0 },
+  { own: 'ready', atMs: 3_500, warnings: 1 },
+  { own: 'down', atMs: 10_000, warnings: 0 },
+] as const)('a server that is $own and rejects new clients has caused $warnings warnings at $atMs', async ({ own, atMs, warnings }) => {
+  node.rejectWrites()
+  Object.assign(node.health, { own, peers: 'down' })
+  node.verdicts.own = 'rejected'
+  await runTo(atMs)
+  expect(node.warnings).toHaveLength(warnings)
+})
+
 it.each(['unknown', 'hangs'] as const)('a holder renews the Lease on time while its check of new clients %s', async (verdict) => {
   node.verdicts.own = verdict
   await runTo(10_000)

@@ -16,10 +16,11 @@ export class Holder {
   readonly #node: ElectionNode
   readonly #displaced: string | undefined
   readonly #steadyMs: (value: string) => number
+  readonly #steadyRejectionMs: (value: boolean) => number
   readonly #sinceMs: number
   #renewedAtMs = 0
   #lifetimeMs = 0
-  #wasRejected = false
+  #hasReported = false
   #lateAtMs = Number.NEGATIVE_INFINITY
   #heard: { readonly firstAtMs: number; readonly lastAtMs: number } | undefined
 
@@ -28,6 +29,7 @@ export class Holder {
     this.#node = node
     this.#displaced = displaced
     this.#steadyMs = steadiness(node)
+    this.#steadyRejectionMs = steadiness(node)
     this.#sinceMs = node.clock.monotonic()
   }
 
@@ -79,13 +81,15 @@ export class Holder {
   }
 
   async #observe(times: Times): Promise<HolderView> {
-    const { clock, lease } = this.#node
-    const rejectsClients = this.#rejectsClients(times)
+    const { clock, lease, newClient } = this.#node
+    newClient.own.refresh(times)
+    const rejectsClients = newClient.own.verdict(times) === 'rejected'
     // Without renewals, the standbys compare this API server with their own. Only they can tell, because this node's clock may be wrong.
     await (rejectsClients ? lease.read(times) : lease.claim(times))
     const hasLease = lease.isOwn(times)
     const own = hasLease ? 'ready' : await this.#node.own.health(times)
     const peers = own === 'ready' ? 'silent' : await this.#node.peers.health(times)
+    this.#reportRejection(rejectsClients && own === 'ready')
     const hasExpired = clock.monotonic() - this.#renewedAtMs >= this.#lifetimeMs
     return {
       own,
@@ -99,13 +103,12 @@ export class Holder {
     }
   }
 
-  #rejectsClients(times: Times): boolean {
-    const { newClient, logger } = this.#node
-    newClient.own.refresh(times)
-    const isRejected = newClient.own.verdict(times) === 'rejected'
-    if (isRejected && !this.#wasRejected) logger.warn("This node's API server rejects a new client. Check its clock and certificates")
-    this.#wasRejected = isRejected
-    return isRejected
+  /** A server that is down or has just started fails the check too, so only a lasting rejection by a ready one is logged. */
+  #reportRejection(isRejecting: boolean): void {
+    const { logger, times } = this.#node
+    const isLasting = this.#steadyRejectionMs(isRejecting) >= times.leaseDurationMs && isRejecting
+    if (isLasting && !this.#hasReported) logger.warn("This node's API server rejects a new client. Check the host's clock and certificates")
+    this.#hasReported = isLasting
   }
 
   async #rival(): Promise<Rival | undefined> {

@@ -53,6 +53,16 @@ it('a ready node takes a vacant address immediately when it starts', async () =>
   expect(node.warnings).toEqual([])
 })
 
+it('a node takes a vacant address as soon as its API server has started', async () => {
+  node.health.own = 'down'
+  node.verdicts.own = 'rejected'
+  node.start()
+  await node.advanceTo(50)
+  node.health.own = 'ready'
+  node.verdicts.own = 'accepted'
+  expect(await takesAfter()).toBe(50)
+})
+
 it('a node that starts gives an occupant time to show that it works', async () => {
   node.occupant = 'h'
   node.start()
@@ -195,7 +205,7 @@ describe('if the holder rejects new clients', () => {
     startRejecting()
     expect(await takesAfter()).toBe(afterMs)
     expect(node.warnings).toHaveLength(afterMs ? 1 : 0)
-    expect(node.timesOf('connect holder').length > 0).toBe(verdict === 'accepted')
+    expect(node.timesOf('connect holder').length > 0).toBe(own === 'ready' && verdict === 'accepted')
   })
 
   it.each([

@@ -70,6 +70,8 @@ export class Standby {
       this.#node.own.health(times),
       this.#acceptsMore(),
     ])
+    // A server that is still starting would fail the check, and that result would delay the start of a cluster.
+    if (own === 'ready') this.#node.newClient.own.refresh(times)
     if (this.#hasProvedBetter(own === 'ready' && acceptsMore && !this.#isOverruled)) return { displaced: undefined, isForRejection: true }
     return (await this.#hasFailed(holder, own)) ? { displaced: this.#occupant, isForRejection: false } : undefined
   }
@@ -80,7 +82,6 @@ export class Standby {
     const { own, holder } = newClient
     const isOnlyOwn = () => own.verdict(times) === 'accepted' && holder.verdict(times) === 'rejected'
     if (isOnlyOwn()) await Promise.all([own.repeat(times), holder.repeat(times)])
-    own.refresh(times)
     if (own.verdict(times) === 'accepted') holder.refresh(times)
     if (holder.verdict(times) === 'accepted') this.#isOverruled = false
     return isOnlyOwn()
