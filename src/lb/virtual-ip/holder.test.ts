@@ -25,6 +25,12 @@ it('a holder renews and announces the address, more often at first, and checks o
   expect(node.stored.holder).toBe('this')
 })
 
+it('the frequent announcements count from the takeover', async () => {
+  await node.advanceTo(60_000)
+  await runTo(61_000)
+  expect(node.timesOf('announce')).toEqual([60_000, 60_500, 61_000])
+})
+
 it('a holder that inherits the address does not announce it while its API server is down', async () => {
   node.rejectWrites()
   Object.assign(node.health, { own: 'down', peers: 'down' })

@@ -105,6 +105,22 @@ it('a released Lease ends the wait for a sign of life', async () => {
   expect(await takesAfter()).toBe(500)
 })
 
+it('a release also ends the wait after a successful health check', async () => {
+  await behindHolder('rejected')
+  failHolder({ holder: 'silent', occupant: undefined })
+  node.stored.setHolder('')
+  expect(await takesAfter()).toBe(1_000)
+})
+
+it('an unready node waits for the ready ones from the moment that the address is vacant', async () => {
+  await behindHolder('working')
+  node.health.own = 'unready'
+  failHolder({ holder: 'silent' })
+  await node.clock.advance(5_000)
+  node.occupant = undefined
+  expect(await takesAfter()).toBe(3_500)
+})
+
 it('a holder that is ready after a release counts as alive', async () => {
   await behindHolder('working')
   failHolder({ holder: 'ready' })
@@ -222,6 +238,22 @@ describe('if the holder rejects new clients', () => {
     expect(await takesAfter()).toBeUndefined()
   })
 
+  it('a standby that loses its etcd member during the wait does not take over', async () => {
+    await behindHolder('working')
+    startRejecting()
+    await node.clock.advance(3_500)
+    node.health.own = 'unready'
+    expect(await takesAfter()).toBeUndefined()
+  })
+
+  it('a node that starts later takes over', async () => {
+    node.occupant = 'h'
+    node.health.holder = 'ready'
+    startRejecting()
+    node.start()
+    expect(await takesAfter()).toBeDefined()
+  })
+
   it('a renewal of the Lease restarts the wait', async () => {
     await behindHolder('working')
     startRejecting()
@@ -263,12 +295,12 @@ describe('if the holder rejects new clients', () => {
 
   it('a node that briefly held the address for another reason takes over', async () => {
     node.rejectWrites()
+    startRejecting()
     node.start()
     await node.until('held')
     Object.assign(node, { rival: 'z', occupant: 'z' })
     node.health.holder = 'ready'
     await node.until('dropped')
-    startRejecting()
     expect(await takesAfter()).toBeDefined()
   })
 })
