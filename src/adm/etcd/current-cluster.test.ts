@@ -154,7 +154,7 @@ it.each([
   ['its read fails, and it stops responding', false, ['9'], 'current a'],
   ['its read passes', true, ['9', '0'], 'current a'],
   ['it has no leader', true, ['0', '9'], 'no-quorum a'],
-])('judges a lone member if %s', async (_, hasQuorum, leaders, expected) => {
+])('evaluates a lone member if %s', async (_, hasQuorum, leaders, expected) => {
   const s = await situation()
   s.off('bc')
   const shell = s.patch(s.on('a'), 'a', (client) => ({

@@ -1,5 +1,5 @@
 /**
- * Plays seeded histories of failures and mistakes with the real commands and the real fence, on modeled hosts. testdata/model/judge.ts has
+ * Plays seeded histories of failures and mistakes with the real commands and the real fence, on modeled hosts. testdata/model/guarantees.ts has
  * the guarantees. SEED and COUNT select other histories.
  */
 import { expect, it } from 'vitest'
@@ -22,7 +22,11 @@ it(`finds no violation in ${count} histories`, { timeout: 900_000 }, async () =>
   const commands = ['restore', 'recover', 'rejoin', 'unfence']
   const expected = [
     ...commands.flatMap((command) => [`${command} done`, `${command} interrupted`]),
-    ...['restore ClusterAlive', 'restore ClustersDiffer', 'recover ClusterAlive', 'save NodeFenced', 'unfence ClusterAlive'],
+    'restore ClusterAlive',
+    'restore ClustersDiffer',
+    'recover ClusterAlive',
+    'save NodeFenced',
+    'unfence ClusterAlive',
   ]
   expect([...outcomes.keys()]).toEqual(expect.arrayContaining(expected))
 })

@@ -8,7 +8,7 @@ import { hostSurvey } from './host-survey.js'
 import { memberServicePath } from './own-member.js'
 
 const own = '--advertise-client-urls=http://a:12379,http://127.0.0.1:12379 --data-dir=/data'
-const surveyOf = (flags, contents = {}, given = {}, defaults = undefined) =>
+const surveyOf = (flags, contents = {}, given = {}, defaults) =>
   hostSurvey(given, nodeFiles(scratchDirectory({ [memberServicePath]: flags, ...contents })), 'clock', defaults)
 
 it.each([

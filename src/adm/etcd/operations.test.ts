@@ -30,9 +30,9 @@ it.each([
   const { survey, calls } = recording(s, s.patch(s.on('a'), 'b', withStatus({ revision: 1 })), ['compact', 'defragment'])
   const done = vi.fn()
   expect(await defragment(survey, done, options)).toBe(0)
-  expect(done.mock.calls).toEqual([...'bca'].map((name) => [name, { beforeBytes: 2, afterBytes: 2 }]))
+  expect(done.mock.calls).toEqual('bca'.split('').map((name) => [name, { beforeBytes: 2, afterBytes: 2 }]))
   expect(calls).toEqual(
-    [...'bca'].flatMap((name, at) => [...(revisions[at] ? [[name, 'compact', revisions[at]]] : []), [name, 'defragment']]),
+    'bca'.split('').flatMap((name, at) => [...(revisions[at] ? [[name, 'compact', revisions[at]]] : []), [name, 'defragment']]),
   )
 })
 

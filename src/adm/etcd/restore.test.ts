@@ -134,7 +134,7 @@ it('rejects a removed member, although its data lists the running ones', async (
   await expect(s.on('a').restore('backup', force)).rejects.toThrow('no longer a member of the etcd cluster on b, c')
 })
 
-it('accepts a host that only a lagging member has never heard of', async () => {
+it('accepts a host that only a lagging member does not list', async () => {
   const s = await situation()
   s.partition('a')
   await s.rejoin('d', 'b')

@@ -141,7 +141,7 @@ describe.skipIf(why !== undefined)(`old members of a restored lab (skipped: ${wh
     const entry = join(await buildRelease(firstFencingRelease, lab.home), 'bin/quorate.js')
     const options = { env: { QUORATE_HOME: lab.home, KUBECONFIG: lab.kubeconfig, HOME: lab.home }, timeoutMs: 600_000 }
     const earlier = (...words: string[]) => must(process.execPath, [entry, ...words], options)
-    await earlier('up', 'fence', '--api-port=0', '--driver=namespaces', '--offline', '--workers=0', '--control-plane=compact')
+    await earlier('up', 'fence', '--api-port=0', '--driver=namespaces', '--offline', '--workers=0')
     for (const node of old) await earlier('kill', node)
     await earlier('ssh', 'cp-3', '--', 'quorate etcd recover')
     await create(lab, 'after-recovery')

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { quorumOf } from '../../../base/quorum.js'
 import type { MemberState } from '../../etcd/cluster-state.js'
-import { peerUrlOf } from '../../etcd/testdata/model/world.js'
+import { peerUrlOf } from '../../etcd/testdata/model/host.js'
 import { situation } from '../../etcd/testdata/model/situations.js'
 import { leaveCluster, removalBlockerOf } from './etcd-member.js'
 

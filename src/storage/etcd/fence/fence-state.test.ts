@@ -9,8 +9,8 @@ const successor = cluster('2', 'c', { recovered: { at: 9 } })
 function stateOf(endpoints, views, stale = '') {
   const known = { views }
   const at = (url) => known.views.find((view) => view.url === url)
-  const responded = (url, withinMs) => at(url) !== undefined && (withinMs === undefined || ![...stale].map(urlOf).includes(url))
-  const state = new FenceState([...endpoints].map(urlOf), { at, all: () => known.views, responded })
+  const responded = (url, withinMs) => at(url) !== undefined && (withinMs === undefined || !stale.split('').map(urlOf).includes(url))
+  const state = new FenceState(endpoints.split('').map(urlOf), { at, all: () => known.views, responded })
   state.evaluate()
   state.choose()
   const records = () => state.evaluate().records.map(({ url, key, record }) => [new URL(url).hostname, key.split('/')[1], record])

@@ -5,7 +5,7 @@ import { historyOf, isSameHistory, mergeHistories, readStoredView } from './hist
 import { storedDatabase } from './testdata/databases.js'
 import { cluster, urlOf } from './testdata/views.js'
 
-const urls = (hosts) => [...hosts].map(urlOf)
+const urls = (hosts) => hosts.split('').map(urlOf)
 const recovered = { at: 9, replaced: ['7'], former: 'abe', voters: 3 }
 
 it.each([

@@ -68,7 +68,7 @@ function isNewer(next: Cluster, old: Cluster): boolean {
   // A recovery starts a new member list, while the old cluster still lists the recovered host. This needs no record and no clock.
   if (listsAny(old, membersOf(next))) return runsOnHostOf(next, old) && !runsOnHostOf(old, next)
   if (!nextRecovery || !oldRecovery || membersOf(next).length === 0) return false
-  // A recovery that has never heard of the other's hosts did not look for a quorum there, and may be a test of an old backup.
+  // A recovery that does not know the other's hosts did not look for a quorum there, and may be a test of an old backup.
   if (!clientUrlsOf(old).some((url) => nextRecovery.formerEndpoints.includes(url))) return false
   // Both sides compute the same order, even from wrong clocks.
   return isLater([nextRecovery.timeMs, next], [oldRecovery.timeMs, old])

@@ -1,17 +1,22 @@
 /** An API server that is only its fence. A check takes the steps of `Fence`, without timers. */
-import { shuffled } from '../../../../base/random.js'
+import { type Random, shuffled } from '../../../../base/random.js'
 import { FenceState, type KnownViews } from '../../../../storage/etcd/fence/fence-state.js'
 import type { MemberView } from '../../../../storage/etcd/fence/member-view.js'
-import { storeRecord, viewOfMember } from './members.js'
-import type { Host, World } from './world.js'
+import { type Host, type RunningApiServer, type State, viewOfMember, withRecord } from './host.js'
 
-export class ApiServer implements KnownViews {
+interface Network {
+  readonly random: Random
+  reach(from: Host, url: string): Host | undefined
+  commit(host: Host, change: (state: State) => Partial<State>): void
+}
+
+export class ApiServer implements KnownViews, RunningApiServer {
   readonly state: FenceState
   readonly #views = new Map<string, { view?: MemberView; respondedInCheck?: number }>()
   #checks = 0
 
   constructor(
-    readonly world: World,
+    readonly world: Network,
     readonly host: Host,
     readonly endpoints: readonly string[],
   ) {
@@ -31,14 +36,12 @@ export class ApiServer implements KnownViews {
     return withinMs === undefined ? check !== undefined : check === this.#checks
   }
 
-  /** Returns the member through which this server accepts writes, if it does. */
   member(): Host | undefined {
     if (this.state.replacement) return undefined
     const members = this.endpoints.flatMap((url) => this.world.reach(this.host, url) ?? [])
     return members.find(({ hasLeader, disk }) => hasLeader && disk.state.raft.id === this.state.clusterId)
   }
 
-  /** Returns whether a view has changed or a record was stored. */
   check(): boolean {
     const queried = new Set<string>()
     let hasChanged = false
@@ -66,7 +69,7 @@ export class ApiServer implements KnownViews {
     const stored = this.state.evaluate().records.map(({ url: endpoint, ...record }) => {
       const own = this.world.reach(this.host, endpoint)
       if (!own?.hasLeader || own.disk.state.alarms.length > 0) return false
-      storeRecord(this.world, own, record)
+      this.world.commit(own, (state) => withRecord(state, record))
       return true
     })
     return view !== last || stored.includes(true)

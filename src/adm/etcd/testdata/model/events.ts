@@ -1,6 +1,7 @@
 /** The things that happen to hosts without a command of Quorate's. */
+import type { Host } from './host.js'
 import { startMember } from './shell.js'
-import type { Host, World } from './world.js'
+import type { World } from './world.js'
 
 export function powerOff(world: World, host: Host): void {
   Object.assign(host, { isOn: false, serves: false })

@@ -4,10 +4,11 @@ import { reinstatementKey, type Replacement } from '../../../../storage/etcd/fen
 import { leaveCluster } from '../../../phases/reset/etcd-member.js'
 import { changeMembers } from '../../operations.js'
 import { damage, partition, powerOff, powerOn, reinstall, returnDisk, wipe } from './events.js'
-import { Judge, Violation } from './judge.js'
-import { type Gate, viewOfMember } from './members.js'
+import { Guarantees, Violation } from './guarantees.js'
+import { type Host, peerUrlOf, production, viewOfMember } from './host.js'
+import type { Gate } from './members.js'
 import { Shell } from './shell.js'
-import { type Host, peerUrlOf, production, World } from './world.js'
+import { World } from './world.js'
 
 const steps = 9
 const dayMs = 86_400_000
@@ -32,7 +33,7 @@ export async function playHistory(seed: number, options: HistoryOptions = {}): P
 class History {
   readonly log: string[] = []
   readonly world: World
-  readonly judge: Judge
+  readonly guarantees: Guarantees
   readonly #backups: string[] = []
 
   constructor(
@@ -41,7 +42,7 @@ class History {
   ) {
     const members = ['abc', 'abc', 'abc', 'abc', 'ab', 'abcde'][seed % 6]
     this.world = new World({ seed, members, isExternal: seed % 5 === 0 })
-    this.judge = new Judge(this.world)
+    this.guarantees = new Guarantees(this.world)
     this.log.push(`${this.world.isExternal ? 'external' : 'stacked'} on ${members}`)
   }
 
@@ -88,7 +89,7 @@ class History {
 
   #settle(): void {
     this.world.settle()
-    this.judge.afterStep()
+    this.guarantees.afterStep()
     this.world.write()
   }
 
@@ -120,7 +121,7 @@ class History {
   async #run<T>(name: string, host: Host | undefined, run: (shell: Shell) => Promise<T>, { endpoints, gate } = {}) {
     if (!host) return undefined
     this.log.push(`${name} on ${host.name}${endpoints ? ` at ${endpoints}` : ''}`)
-    const assertKept = this.judge.beforeCommand()
+    const assertKept = this.guarantees.beforeCommand()
     let changesLeft = this.#chance(0.15) ? this.#pick([0, 1, 2, 3, 4, 5]) : Number.POSITIVE_INFINITY
     let interrupt: () => void
     const interrupted = new Promise<[string]>((resolve) => (interrupt = () => resolve(['interrupted'])))
@@ -150,7 +151,7 @@ class History {
     const gate = async (change: string): Promise<void> => {
       // A failed host can return while the data is unpacked.
       if (change === 'stage' && this.#chance(0.1)) this.#bootAll()
-      else if (change !== 'stage') created ??= this.judge.beforeTakeover(host, isForced, this.world.snapshots.get(file))
+      else if (change !== 'stage') created ??= this.guarantees.beforeTakeover(host, isForced, this.world.snapshots.get(file))
     }
     await this.#run(name, host, run, { gate })
     if (host.disk && host.disk.state.raft !== before) created(host.disk.state.raft)
@@ -191,8 +192,8 @@ class History {
 
   async #rejoin(host: Host | undefined, endpoints = this.#chance(0.6) ? this.#pick(this.world.serving())?.name : undefined): Promise<void> {
     if (!host) return
-    if (endpoints !== undefined) this.judge.chosen(this.world.host(endpoints).disk.state.raft)
-    const assertServing = endpoints === undefined ? this.judge.beforeHarmlessCommand(host) : undefined
+    if (endpoints !== undefined) this.guarantees.chosen(this.world.host(endpoints).disk.state.raft)
+    const assertServing = endpoints === undefined ? this.guarantees.beforeHarmlessCommand(host) : undefined
     const { outcome } = await this.#run('rejoin', host, (shell) => shell.rejoin(), { endpoints })
     this.#settle()
     if (outcome !== 'interrupted') assertServing?.()
@@ -204,7 +205,7 @@ class History {
     const gate = async (change: string): Promise<void> => {
       const { raft, records } = host.disk.state
       const isSuccessor = ({ side, disk }: Host): boolean => side === host.side && disk.state.raft.id === records.replacement?.successorId
-      this.judge.chosen(raft)
+      this.guarantees.chosen(raft)
       overlaps ||= change === reinstatementKey && !force && this.world.serving().some(isSuccessor)
     }
     const { outcome } = await this.#run(`unfence${force ? ' --force' : ''}`, host, (shell) => shell.unfence({ force }), { gate })

@@ -1,34 +1,16 @@
 /** etcd's API on the modeled members. */
-import type { StoredView } from '../../../../storage/etcd/fence/history.js'
 import type { MemberView } from '../../../../storage/etcd/fence/member-view.js'
-import { type KeyedRecord, recordsPrefix } from '../../../../storage/etcd/fence/records.js'
+import type { KeyedRecord } from '../../../../storage/etcd/fence/records.js'
 import type { EtcdMember, EtcdMembers } from '../../../../storage/etcd/members.js'
 import type { SnapshotInfo } from '../../../../storage/etcd/snapshot/snapshot-file.js'
 import type { EtcdIo, Member } from '../../survey.js'
-import type { Disk, Host, State, World } from './world.js'
+import { type Host, type State, viewOfMember, withRecord } from './host.js'
+import type { World } from './world.js'
 
 /** Runs before each change, and never resolves if the command is interrupted there. */
 export type Gate = (change: string) => Promise<void>
 
-const views = new WeakMap<Disk, { state: State; view: MemberView }>()
-
-export function storedViewOf({ members, kubernetesUid, records }: State): StoredView {
-  return { members, kubernetesUid, ...records }
-}
-
-/** Returns undefined for a learner. The result is the same object until the state changes. */
-export function viewOfMember({ url, disk }: Pick<Host, 'url' | 'disk'>): MemberView | undefined {
-  const { state, memberId } = disk
-  if (state.members.find(({ id }) => id === memberId)?.isLearner) return undefined
-  if (views.get(disk)?.state !== state) views.set(disk, { state, view: { url, clusterId: state.raft.id, memberId, ...storedViewOf(state) } })
-  return views.get(disk).view
-}
-
-export function withRecord({ records, revision }: State, { key, record }: KeyedRecord): Partial<State> {
-  return { records: { ...records, [key.slice(recordsPrefix.length)]: record }, revision: revision + 1 }
-}
-
-export function storeRecord(world: World, host: Host, record: KeyedRecord): void {
+function storeRecord(world: World, host: Host, record: KeyedRecord): void {
   if (host.disk.state.alarms.length > 0) throw new Error('database space exceeded')
   world.commit(host, (state) => withRecord(state, record))
 }

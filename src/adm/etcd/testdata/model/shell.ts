@@ -10,8 +10,9 @@ import { restoreCluster } from '../../restore.js'
 import { saveSnapshot } from '../../save.js'
 import type { SurveyOptions } from '../../survey.js'
 import { liftFence } from '../../unfence.js'
-import { type Gate, infoOf, ioFrom, memberAt, storedViewOf, withRecord } from './members.js'
-import { clientUrlOf, type Disk, type Host, peerUrlOf, type World } from './world.js'
+import { clientUrlOf, type Disk, type Host, peerUrlOf, storedViewOf, withRecord } from './host.js'
+import { type Gate, infoOf, ioFrom, memberAt } from './members.js'
+import type { World } from './world.js'
 
 export interface ShellOptions {
   /** The hosts in --endpoints. */
@@ -43,7 +44,7 @@ export class Shell {
     }
     const own = { clientUrl: host.url, storedView: () => this.#storedView(), otherUrls: async () => this.#otherUrls() }
     this.survey = {
-      access: { endpoints: [...(endpoints ?? host.name)].map(clientUrlOf) },
+      access: { endpoints: (endpoints ?? host.name).split('').map(clientUrlOf) },
       clock: this.#clock(),
       io: ioFrom(world, host, this.#gate),
       isExplicit: endpoints !== undefined,

@@ -61,4 +61,4 @@ export async function situation(options?: WorldOptions) {
 }
 
 export const url = (name: string): string => `https://${name}:2379`
-export const urls = (names: string): string[] => [...names].map(url)
+export const urls = (names: string): string[] => names.split('').map(url)

@@ -4,78 +4,9 @@
  */
 import { quorumOf } from '../../../../base/quorum.js'
 import { type Random, seededRandom, shuffled } from '../../../../base/random.js'
-import type { FenceRecords } from '../../../../storage/etcd/fence/records.js'
-import type { MemberAlarm } from '../../../../storage/etcd/member-client.js'
 import type { EtcdMember } from '../../../../storage/etcd/members.js'
 import { ApiServer } from './api-server.js'
-
-/** One Raft group. Two can have the same ID, because `init` derives it from the first member's address. */
-export interface Raft {
-  readonly id: string
-  /** The order of creation. */
-  readonly age: number
-}
-
-/** The replicated state, which is also the contents of a snapshot. */
-export interface State {
-  readonly raft: Raft
-  readonly index: number
-  readonly revision: number
-  readonly members: readonly EtcdMember[]
-  readonly kubernetesUid: string
-  readonly records: FenceRecords
-  readonly alarms: readonly MemberAlarm[]
-  /** The acknowledged writes. */
-  readonly writes: readonly number[]
-}
-
-export interface Disk {
-  readonly memberId: string
-  state: State
-  note?: string | undefined
-  isDamaged?: boolean
-}
-
-export const production = 'production'
-export const clientUrlOf = (name: string): string => `https://${name}:2379`
-export const peerUrlOf = (name: string): string => `https://${name}:2380`
-
-export class Host {
-  isOn = true
-  /** Hosts reach each other only on the same side. */
-  side = 0
-  clockOffsetMs = 0
-  /** False until the host has a member's flags. */
-  isSetUp = false
-  /** False while the member's service is stopped. */
-  isStarted = true
-  /** A member that starts without a quorum serves no client. */
-  serves = false
-  hasLeader = false
-  /** The others reject its certificate. */
-  isUntrusted = false
-  disk: Disk | undefined
-  setAside: Disk[] = []
-  /** The hosts in --initial-cluster. */
-  initialCluster: string[] = []
-  /** True if the member starts an empty cluster when it has no data. */
-  bootstraps = false
-  api: ApiServer | undefined
-  readonly url: string
-
-  constructor(readonly name: string) {
-    this.url = clientUrlOf(name)
-  }
-
-  get runs(): boolean {
-    const { disk } = this
-    return this.isOn && this.isStarted && disk !== undefined && !disk.isDamaged && disk.state.members.some(({ id }) => id === disk.memberId)
-  }
-
-  get responds(): boolean {
-    return this.runs && this.serves
-  }
-}
+import { clientUrlOf, Host, peerUrlOf, production, type Raft, type RunningApiServer, type State } from './host.js'
 
 export interface WorldOptions {
   readonly seed?: number
@@ -100,8 +31,8 @@ export class World {
   constructor({ seed = 1, members = 'abc', isExternal = false }: WorldOptions = {}) {
     this.random = seededRandom(seed)
     this.isExternal = isExternal
-    this.#firstMembers = [...members]
-    this.hosts = [...'abcde'].map((name) => new Host(name))
+    this.#firstMembers = members.split('')
+    this.hosts = 'abcde'.split('').map((name) => new Host(name))
     this.#byUrl = new Map(this.hosts.map((host) => [host.url, host]))
     this.apiHosts = isExternal ? [new Host('x'), new Host('y')] : this.hosts
     const first = this.#firstMembers.map((name) => this.host(name))
@@ -205,7 +136,7 @@ export class World {
     throw new Error('the API servers never come to rest')
   }
 
-  apiServers(): ApiServer[] {
+  apiServers(): RunningApiServer[] {
     return this.apiHosts.flatMap(({ isOn, api }) => (isOn && api ? api : []))
   }
 

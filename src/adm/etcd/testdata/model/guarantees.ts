@@ -1,20 +1,20 @@
 /** Checks a history against the model's own knowledge of who did what. It uses none of the product's rules. */
-import type { ApiServer } from './api-server.js'
-import { type Host, production, type Raft, type State, type World } from './world.js'
+import { type Host, production, type Raft, type RunningApiServer, type State } from './host.js'
+import type { World } from './world.js'
 
 export class Violation extends Error {}
 
 const stateOf = ({ disk }: Host): State => disk.state
 const lists = ({ members }: State, { url }: Host): boolean => members.some(({ clientUrls }) => clientUrls.includes(url))
 
-export class Judge {
+export class Guarantees {
   /** Each entry "X Y" says that X may stop for Y, because an operator chose that, or could not see X. */
   readonly #excuses = new Set<string>()
   /** The clusters that were restored as a test, on a host that ran another Kubernetes cluster. */
   readonly #copies = new Set<Raft>()
   readonly #known = new Set<Raft>()
   /** The cluster that each API server served after the last step. */
-  #served = new Map<ApiServer, Raft>()
+  #served = new Map<RunningApiServer, Raft>()
 
   constructor(readonly world: World) {
     this.afterStep()
@@ -27,7 +27,7 @@ export class Judge {
 
   /**
    * Call it at the last moment at which a restore or recovery can still stop. The result takes the cluster that it then creates. A cluster
-   * is out of sight if it is cut off, or if neither the host nor the snapshot has ever heard of its hosts.
+   * is out of sight if it is cut off, or if neither the host nor the snapshot names its hosts.
    */
   beforeTakeover(host: Host, isForced: boolean, snapshot: State | undefined): (created: Raft) => void {
     const sources = [snapshot ?? [], host.disk && !host.disk.isDamaged ? stateOf(host) : []].flat()
@@ -43,7 +43,7 @@ export class Judge {
       if (isTest) this.#copies.add(created)
       for (const raft of this.#known) {
         if (!isProtected(raft) || (isForced && (!isTest || raft === own.raft))) this.#excuse(raft, created)
-        // Of two clusters that never saw each other, either can be the one that stops.
+        // If two clusters never saw each other, either can be the one that stops.
         if (!visible.includes(raft)) this.#excuse(created, raft)
       }
     }
