@@ -29,6 +29,19 @@ it('starts despite a brief store outage', async () => {
   await server.stop()
 })
 
+it.each([
+  ['etcdserver: mvcc: database space exceeded', 'the store is full and rejects writes: etcdserver: mvcc: database space exceeded'],
+  ['connect ECONNREFUSED', 'the store cannot be reached: etcd is unavailable: connect ECONNREFUSED'],
+])('describes a write that fails with "%s"', async (reason, message) => {
+  const store = openMemoryStore({ clock: realClock() })
+  const server = serverOn(store)
+  await server.start()
+  store.commit = () => Promise.reject(new StoreUnavailableError(`etcd is unavailable: ${reason}`))
+  const configMaps = restClient(server.transport(admin)).resource(resources.configMaps)
+  await expect(configMaps.create({ metadata: { name: 'apple', namespace: 'default' } })).rejects.toMatchObject({ code: 503, message })
+  await server.stop()
+})
+
 it('leaves no timer that would keep the process alive', async () => {
   const clock = new VirtualClock()
   const store = openMemoryStore({ clock })

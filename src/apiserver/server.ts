@@ -503,6 +503,8 @@ function decisionCounter(metrics: Metrics): (choice: AuthorizerChoice) => (decis
 /** The Status reasons for an unavailable or slow store. */
 const storeReasons = ['ServiceUnavailable', 'Timeout'] as const
 const storeRetryMs = 500
+/** etcd's error for a write while the alarm NOSPACE is active. People and the doctor search for these words. */
+const noSpace = 'etcdserver: mvcc: database space exceeded'
 const unreadableAdvice =
   'Cannot decrypt a stored object. Restore its key, or delete it with the option ignoreStoreReadErrorWithClusterBreakingPotential'
 
@@ -516,9 +518,8 @@ function statusBeforeSync(error: unknown): StatusError {
 /** Converts any error to a StatusError. An unexpected error becomes an InternalError with its message. */
 function statusOf(error: unknown): StatusError {
   if (error instanceof StatusError) return error
-  if (error instanceof StoreUnavailableError)
-    return error.unknownOutcome
-      ? timeout(`the store did not respond: ${error.message}`)
-      : serviceUnavailable(`the store cannot be reached: ${error.message}`)
-  return internalError(messageOf(error))
+  if (!(error instanceof StoreUnavailableError)) return internalError(messageOf(error))
+  if (error.unknownOutcome) return timeout(`the store did not respond: ${error.message}`)
+  if (error.message.includes(noSpace)) return serviceUnavailable(`the store is full and rejects writes: ${noSpace}`)
+  return serviceUnavailable(`the store cannot be reached: ${error.message}`)
 }

@@ -65,7 +65,7 @@ export interface Cause extends Pick<Finding, 'cause' | 'about' | 'remedy'>, Publ
   readonly rollback: readonly string[]
   /** Set if the rollback undoes a whole Helm release. */
   readonly rollbackScope?: 'release'
-  /** The `cause` text of every finding that follows from this one, in causal order. */
+  /** The `cause` text of every finding that follows from this one, in causal order and without repetitions. */
   readonly leadsTo: readonly string[]
 }
 
@@ -259,7 +259,7 @@ function causeOf(finding: Found, effects: readonly Found[], target: KubectlTarge
     advice,
     commands,
     retry: aimed([...retries].slice(0, retriesMax)).filter((command) => !commands.includes(command)),
-    leadsTo: effects.map(({ cause, message }) => headline({ cause, message }).sentence),
+    leadsTo: [...new Set(effects.map(({ cause, message }) => headline({ cause, message }).sentence))],
   }
 }
 

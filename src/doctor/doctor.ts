@@ -156,7 +156,7 @@ async function examineByApi(
   const [examination, young] = await Promise.all([examine(checks, cluster), youngObjects(cluster)])
   const result = await withContext(cluster, { ...examination, young, troubles: troublesOf(cluster) })
   const found = await Promise.all(result.found.map((finding) => sparingOperators(cluster, finding)))
-  const lostLogs = await failingLogs(cluster)
+  const lostLogs = await failingLogs(cluster, access.server)
   const endpointProblems = async (): Promise<readonly Found[]> => {
     if (hosts.fallback && isBalancerDown(hosts)) return (await examine([stoppedEndpoint], access)).found
     return hosts.fallback || (await isLost()) ? (await unreachable()).found : []

@@ -1,6 +1,8 @@
 /** Merges failures that are harmless alone but stop the cluster together, such as two of three etcd members being down. */
 import { type Found, withReason } from './check.js'
+import { type Evidence, evidenceText } from './evidence.js'
 import { headline } from './headline.js'
+import { hostOf } from './subject.js'
 
 /** A root cause with the findings that follow from it. */
 export type Rooted = readonly [root: Found, consequences: readonly Found[]]
@@ -19,10 +21,16 @@ export function joinCauses(roots: readonly Rooted[]): readonly Rooted[] {
     // Leave out the values, which are part of the reason now. Only a summary may reveal a misspelled word to a bundle.
     mentions: findings.flatMap(({ mentions = [] }) => mentions.filter(({ role }) => role !== 'value')),
     about: [joint, ...findings].flatMap(({ about }) => about),
-    evidence: [joint, ...findings].flatMap(({ evidence }) => evidence),
+    evidence: [...joint.evidence, ...findings.flatMap(evidenceWithHost)],
     remedy: [...new Set([...findings, joint].map(({ remedy }) => remedy))].join(' '),
     commands: [...new Set(findings.flatMap(({ commands = [] }) => commands))],
   }
   const effects = new Set(parts.flatMap(([, consequences]) => consequences).filter((finding) => finding !== joint))
   return [[merged, [...effects]], ...roots.filter((root) => !parts.includes(root))]
+}
+
+/** Names the host in each line, because the merged evidence is about several hosts. */
+function evidenceWithHost({ about, evidence }: Found): readonly Evidence[] {
+  const hosts = [...new Set(about.flatMap(hostOf))].join(', ')
+  return evidence.map((each) => (evidenceText(each).includes(hosts) ? each : `${hosts}: ${evidenceText(each)}`))
 }

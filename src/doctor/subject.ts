@@ -101,6 +101,12 @@ export const networkSubject = (
   name: node,
 })
 
+/** Returns the name of the host that a subject stands for or runs on. The list is empty for any other subject. */
+export function hostOf({ kind, name }: Subject): readonly string[] {
+  if (kind === 'Component') return name.split('/').slice(1)
+  return ['Node', 'Machine', 'Certificates', 'EtcdMember'].includes(kind) ? [name] : []
+}
+
 const foundations: ReadonlySet<string> = new Set([
   'PodNetwork',
   'Traffic',

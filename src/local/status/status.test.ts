@@ -28,8 +28,20 @@ describe('the number of additional failures that a cluster tolerates', () => {
   it('is zero without quorum or without an API server, and names the cause', () => {
     expect(survival(etcd(true, false, false), 3)).toMatchObject({ losses: 0, because: expect.stringContaining('cannot accept writes') })
     expect(survival(etcd(true, true, true), 0)).toMatchObject({ losses: 0, because: 'no API server is ready' })
-    expect(survival(etcd(false, false, false), 0).because).toContain('0 of 3 members healthy, 2 needed')
+    expect(survival(etcd(false, false, false), 0).because).toContain('0 of 3 members running, 2 needed')
     expect(survival(embedded(false), 0)).toMatchObject({ losses: 0, because: 'the embedded store is not running' })
+  })
+
+  it.each([
+    ['Running', '2 of 3'],
+    ['Paused', '1 of 3'],
+  ])('counts a silent member whose process is %s: %s are running', (state, count) => {
+    const store = storeStatusOf('stacked', [responding(1, { leaderId: '0' }), silent(2), silent(3)])
+    const components = [
+      { name: 'etcd', node: 'cp-2', state },
+      { name: 'kube-apiserver', node: 'cp-3', state: 'Running' },
+    ]
+    expect(survival(store, 0, components).because).toContain(`${count} members running but without a leader, 2 needed`)
   })
 
   it.each([

@@ -14,7 +14,7 @@ import { scaled } from '../../base/timeout-scale.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import type { ClusterProbes, ComponentStatus, NodeStatus, ProcessStatus } from './probes.js'
-import { type StoreStatus, storeStatusOf, votersOf } from './store-status.js'
+import { runningMembersText, type StoreMember, type StoreStatus, storeStatusOf, votersOf } from './store-status.js'
 
 export interface ClusterStatus {
   readonly name: string
@@ -73,7 +73,7 @@ export async function survey(
     processes: probes.processes,
     leaders,
     store,
-    survives: survival(store, serving.filter(Boolean).length),
+    survives: survival(store, serving.filter(Boolean).length, components.flat()),
     tolerance: toleranceOf({
       apiServers: controlPlanes.map((name, at) => replica(name, serving[at] === true)),
       storeKind: store.kind,
@@ -137,21 +137,18 @@ export function leadersOf(leases: readonly Lease[]): Record<string, string> {
 }
 
 /** Returns the failure tolerance of the store or of the API servers, whichever is lower. */
-export function survival(store: StoreStatus, servers: number): Survival {
+export function survival(store: StoreStatus, servers: number, components: readonly ComponentStatus[] = []): Survival {
   const { kind, quorum, split, alarms } = store
   if (split.length > 0) return { losses: 0, because: splitText(split) }
   const members = votersOf(store)
   const healthy = members.filter((member) => member.healthy).length
   // The store is checked first, because its failure also makes every API server unready.
   const margin = healthy - quorum
-  if (margin < 0)
-    return {
-      losses: 0,
-      because:
-        kind === 'embedded'
-          ? 'the embedded store is not running'
-          : `etcd has lost quorum and cannot accept writes: ${healthy} of ${counted(members.length, 'member')} healthy, ${quorum} needed`,
-    }
+  if (margin < 0 && kind === 'embedded') return { losses: 0, because: 'the embedded store is not running' }
+  if (margin < 0) {
+    const running = members.filter((member) => isRunning(member, components)).length
+    return { losses: 0, because: `etcd has lost quorum and cannot accept writes: ${runningMembersText(running, members.length, quorum)}` }
+  }
   if (alarms.length > 0) return { losses: 0, because: alarmText(alarms) }
   if (servers === 0) return { losses: 0, because: 'no API server is ready' }
   if (kind === 'embedded')
@@ -163,6 +160,12 @@ export function survival(store: StoreStatus, servers: number): Survival {
     losses: Math.min(margin, servers - 1),
     because: `${healthy} of ${counted(members.length, 'etcd member')} healthy, ${quorum} needed for quorum, ${counted(servers, 'API server')} ready`,
   }
+}
+
+/** A member that starts without a quorum does not respond, so its component's state counts too. */
+function isRunning(member: StoreMember, components: readonly ComponentStatus[]): boolean {
+  const responds = member.clusterId !== undefined
+  return responds || components.some(({ name, node, state }) => name === 'etcd' && node === member.name && state === 'Running')
 }
 
 /** Explains why a node is still being waited for. */

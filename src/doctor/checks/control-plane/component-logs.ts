@@ -11,7 +11,7 @@ import { statementOf } from '../../components/statement.js'
 import { logQuote } from '../../evidence.js'
 import type { TimedLine } from '../../reads/logs.js'
 import type { Snapshot } from '../../snapshot.js'
-import { componentSubject, subjectOf } from '../../subject.js'
+import { componentSubject, processSubject, subjectOf } from '../../subject.js'
 import { staticPods } from './components.js'
 import { storeOf } from './static-pods.js'
 
@@ -51,14 +51,17 @@ async function inspect(cluster: Snapshot, pod: Pod, container: string): Promise<
     cause,
     message,
     about: [subjectOf('Pod', pod)],
-    because: [componentSubject(component, node), { kind: 'Component', namespace: '', name: component }, ...storeOf(component, node)],
+    because: [componentSubject(component, node), { kind: 'Component', namespace: '', name: component }, ...storeOf(component, node), ...(isStoreFull(match) ? [processSubject('store')] : [])],
     evidence: [`pod ${pod.metadata.name} is ready, but has logged ${counted(match.lines.length, 'such line')}`, logQuote(match.line.text)],
     remedy: script ? `${remedy} To confirm the cause, run "${script}" as root on ${node}.` : remedy,
     commands: [sh`kubectl logs -n kube-system ${pod.metadata.name} --tail 20`],
     isClusterWide: true,
   }
-  return [stopsWork(component, match, log) ? finding : { ...finding, isObservation: true }]
+  return [isStoreFull(match) || stopsWork(component, match, log) ? finding : { ...finding, isObservation: true }]
 }
+
+/** A full store stops every component that writes, however much else the component logs. */
+const isStoreFull = ({ id }: Match): boolean => id === 'etcdQuota'
 
 function continues({ row, lines }: Match, nowMs: number): boolean {
   const [firstMs, lastMs] = [lines[0]?.ms ?? 0, lines.at(-1)?.ms ?? 0]

@@ -6,7 +6,7 @@ import type { Pod } from '../../../api/types/core-v1.js'
 import type { Found } from '../../check.js'
 import { logCommand } from '../../kubectl.js'
 import type { Snapshot } from '../../snapshot.js'
-import { networkSubject } from '../../subject.js'
+import { endpointSubject, networkSubject } from '../../subject.js'
 import { podsText } from '../../workloads.js'
 import { quoted } from '../conclusion.js'
 import { kubeletReachability, kubeletSubjects } from '../network/addons/kubelet-reachability.js'
@@ -16,8 +16,11 @@ import { nodesText } from './nodes.js'
 const podsMin = 2
 const witnessesMax = 3
 
-/** Reports the Ready nodes on which every log request has failed. Call it after the checks, whose requests it evaluates. */
-export async function failingLogs(cluster: Snapshot): Promise<readonly Found[]> {
+/**
+ * Reports the Ready nodes on which every log request has failed. Call it after the checks, whose requests it evaluates. `server` is the
+ * cluster's endpoint.
+ */
+export async function failingLogs(cluster: Snapshot, server: string): Promise<readonly Found[]> {
   const failed = cluster.failedReads.filter(({ isExcused }) => !isExcused)
   // Blame no kubelet while the API server fails other requests too, or for a timeout, which a slow link can cause.
   if (failed.some(({ source }) => source === 'api')) return []
@@ -43,7 +46,8 @@ export async function failingLogs(cluster: Snapshot): Promise<readonly Found[]> 
       cause: `the API server gets no logs from the kubelet on ${nodesText(nodes)}`,
       message: quoted(errors.get(keyOf(pod))),
       about: names.map((name) => networkSubject('KubeletPort', name)),
-      because: names.flatMap(kubeletSubjects),
+      // A kubelet authorizes each request through the endpoint, so it serves no logs while the endpoint is down.
+      because: [...names.flatMap(kubeletSubjects), endpointSubject(server)],
       evidence: [`the log requests for ${podsText([pod, ...others])} failed`],
       remedy:
         "Check that the API server can reach the kubelet's port, and that each accepts the other's certificate. The logs of both have the error.",

@@ -231,10 +231,11 @@ test('a flag that differs between nodes is a failure only if it breaks something
 test('a lost quorum is one finding that says why each member is down', async () => {
   const leaderless = { members: three, status: { leader: '0' } }
   const off = { node: 'cp-2', isOn: false, components: [], startCommand: 'power-on cp-2' }
-  const broken = controlPlane(3, { down: 'etcd', files: changed(3, 'etcd', 'server.crt', 'server.pem') })
+  const broken = controlPlane(3, { down: 'etcd', log: 'open server.pem: no such file', files: changed(3, 'etcd', 'server.crt', 'server.pem') })
   expect(await causesOn(controlPlane(1, leaderless), off, broken)).toMatchObject([
     {
-      cause: expect.stringMatching(/^etcd has lost quorum, with 1 of 3 members up.*cp-3 sets --cert-file.*cp-2 is powered off$/),
+      cause: expect.stringMatching(/^etcd has lost quorum .1 of 3 members running but without a leader.*cp-3 sets --cert-file.*cp-2 is powered off$/),
+      evidence: ['member cp-1 has no leader', 'cp-3: log: open server.pem: no such file', 'cp-2: its process is not running'],
       advice: expect.stringMatching(/Start the host. Only if too few members can return, run `quorate etcd recover`/),
       commands: [expect.stringContaining('server.crt'), 'power-on cp-2'],
     },

@@ -1,6 +1,7 @@
 /** Reports etcd members that are down, stale, wrongly registered or part of another cluster, and the loss of quorum. */
 import { hexId } from '../../../../adm/etcd/health/report.js'
 import { sh } from '../../../../base/shell-word.js'
+import { runningMembersText } from '../../../../local/status/store-status.js'
 import type { Check, Finding } from '../../../check.js'
 import { componentSubject, etcdMemberSubject, machineSubject, processSubject, type Subject } from '../../../subject.js'
 import type { Hosts } from '../../host.js'
@@ -90,7 +91,7 @@ function quorumLost(hosts: Hosts, voters: readonly MemberState[], failed: readon
     }
   return {
     ...shared,
-    cause: `etcd has lost quorum, with ${up.length} of ${voters.length} members up and ${needed} needed`,
+    cause: `etcd has lost quorum (${runningMembersText(up.length, voters.length, needed)})`,
     because: down.map(({ name }) => etcdMemberSubject(name)),
     remedy: recoveryAdvice(hosts),
     isJoint: true,
