@@ -18,7 +18,7 @@ import { rangeWithDefault } from '../workload/rejection.js'
 import { containerEvents, containerText, isInit } from './containers.js'
 import { blockedReasons, crashCause, type CrashCause, isProbeKill } from './crash-analysis.js'
 import { servicesBlamed, unknownService } from './failed-calls.js'
-import { ownRestarts } from './restarts.js'
+import { ownRestarts, rebootCodes, wasStoppedWithItsNode } from './restarts.js'
 
 /** The kubelet resets the restart back-off of a container that has run this long. */
 const backOffMs = 10 * 60_000
@@ -29,8 +29,6 @@ const recoveredMs = 60_000
 const chronic = { restarts: 10, intervalMs: 6 * 60 * 60_000, rebootsMs: 60 * 60_000 }
 /** After this many restarts, one long run is no sign of a recovery. */
 const habitRestarts = 100
-/** A reboot ends a container with one of these codes, so such restarts count only if they are more frequent than reboots can be. */
-const rebootCodes: ReadonlySet<number> = new Set([0, 143, 255])
 
 interface Crash extends PodContainer {
   readonly name: string
@@ -65,6 +63,9 @@ export function isCrashing(cluster: Snapshot, instance: PodContainer): boolean {
   const { waiting, terminated } = status?.state ?? {}
   // The missing-config check reports the other configuration errors.
   if (waiting?.reason === 'CreateContainerConfigError') return /non-?root|subPath/i.test(waiting.message ?? '')
+  // Maintenance that is repeated within minutes causes a back-off too.
+  const isMaintained = wasStoppedWithItsNode(cluster, instance) && !containerEvents(cluster, instance).some(isProbeKill)
+  if (waiting?.reason === 'CrashLoopBackOff' && isMaintained) return isChronic(cluster, instance)
   if (blockedReasons.has(waiting?.reason ?? '')) return true
   if (terminated && !restartsAfter(pod, container, terminated.exitCode, isInit(instance))) return false
   const { finishedAt = '', reason } = lastRunOf(status) ?? {}
@@ -75,7 +76,7 @@ export function isCrashing(cluster: Snapshot, instance: PodContainer): boolean {
   const events = containerEvents(cluster, instance)
   if (events.some(isProbeKill)) return true
   const isBackedOff = events.some((event) => event.reason === 'BackOff' && event.message?.includes('restarting failed container'))
-  return isChronic(cluster, instance) || (agoMs < backOffMs && isBackedOff && !wasStoppedGracefully(status))
+  return isChronic(cluster, instance) || (agoMs < backOffMs && isBackedOff && !wasStoppedGracefully(status) && !isMaintained)
 }
 
 /** A container that runs for more than ten minutes each time never gets a back-off, so count its restarts or the kills by its probe. */
@@ -84,6 +85,7 @@ function isChronic(cluster: Snapshot, instance: PodContainer): boolean {
   if (containerEvents(cluster, instance).some((event) => isProbeKill(event) && (event.count ?? 1) > restartsMin)) return true
   const { reason, exitCode = 0, startedAt, finishedAt = '' } = lastRunOf(instance.status) ?? {}
   if (reason === 'OOMKilled' && restarts > restartsMin && msSince(Date.parse(finishedAt), startedAt) < oomMs) return true
+  // Restarts that could be reboots count only if they are more frequent than reboots can be.
   const intervalMaxMs = rebootCodes.has(exitCode) ? chronic.rebootsMs : chronic.intervalMs
   return restarts >= chronic.restarts && ageMs(cluster.nowMs, instance.pod) / restarts < intervalMaxMs
 }

@@ -51,7 +51,12 @@ async function inspect(cluster: Snapshot, pod: Pod, container: string): Promise<
     cause,
     message,
     about: [subjectOf('Pod', pod)],
-    because: [componentSubject(component, node), { kind: 'Component', namespace: '', name: component }, ...storeOf(component, node), ...(isStoreFull(match) ? [processSubject('store')] : [])],
+    because: [
+      componentSubject(component, node),
+      { kind: 'Component', namespace: '', name: component },
+      ...storeOf(component, node),
+      ...(isStoreFull(match) ? [processSubject('store')] : []),
+    ],
     evidence: [`pod ${pod.metadata.name} is ready, but has logged ${counted(match.lines.length, 'such line')}`, logQuote(match.line.text)],
     remedy: script ? `${remedy} To confirm the cause, run "${script}" as root on ${node}.` : remedy,
     commands: [sh`kubectl logs -n kube-system ${pod.metadata.name} --tail 20`],
