@@ -231,10 +231,16 @@ test('a flag that differs between nodes is a failure only if it breaks something
 test('a lost quorum is one finding that says why each member is down', async () => {
   const leaderless = { members: three, status: { leader: '0' } }
   const off = { node: 'cp-2', isOn: false, components: [], startCommand: 'power-on cp-2' }
-  const broken = controlPlane(3, { down: 'etcd', log: 'open server.pem: no such file', files: changed(3, 'etcd', 'server.crt', 'server.pem') })
+  const broken = controlPlane(3, {
+    down: 'etcd',
+    log: 'open server.pem: no such file',
+    files: changed(3, 'etcd', 'server.crt', 'server.pem'),
+  })
   expect(await causesOn(controlPlane(1, leaderless), off, broken)).toMatchObject([
     {
-      cause: expect.stringMatching(/^etcd has lost quorum .1 of 3 members running but without a leader.*cp-3 sets --cert-file.*cp-2 is powered off$/),
+      cause: expect.stringMatching(
+        /^etcd has lost quorum .1 of 3 members running but without a leader.*cp-3 sets --cert-file.*cp-2 is powered off$/,
+      ),
       evidence: ['member cp-1 has no leader', 'cp-3: log: open server.pem: no such file', 'cp-2: its process is not running'],
       advice: expect.stringMatching(/Start the host. Only if too few members can return, run `quorate etcd recover`/),
       commands: [expect.stringContaining('server.crt'), 'power-on cp-2'],
@@ -291,6 +297,33 @@ test('a failed join is not taken for a restore', async () => {
     expect.stringContaining('incompatible with current running cluster'),
     expect.stringContaining('has never started'),
   ])
+})
+
+describe('a restored member with a wrong peer URL', () => {
+  const listed = { ...memberOf(1), peerURLs: ['http://localhost:2380'] }
+  const restored = (...others) => controlPlane(1, { members: [listed, ...others], ...stored('a', '1') })
+  const joining = controlPlane(2, { down: 'etcd', log: 'discovery failed: cannot fetch cluster info from peer urls' })
+  const cause = 'etcd member cp-1 is registered with the peer URL http://localhost:2380, but listens at https://10.0.0.1:2380'
+
+  test('is a risk while no host waits to join', async () => {
+    expect(await causesOn(restored())).toMatchObject([{ cause, isRisk: true }])
+  })
+
+  test.each([
+    ['was removed again', [], 'cp-2 cannot join the etcd cluster'],
+    ['is still listed', [{ ID: '5', peerURLs: memberOf(2).peerURLs, isLearner: true }], 'has never started'],
+  ])('is the only cause of a failed join whose learner %s', async (_, learners, effect) => {
+    const causes = await causesOn(restored(...learners), joining)
+    expect(causes).toMatchObject([{ cause, commands: [expect.stringContaining('member update 1 --peer-urls=https://10.0.0.1:2380')] }])
+    expect(causes[0].isRisk).toBeUndefined()
+    expect(causes[0].leadsTo).toContainEqual(expect.stringContaining(effect))
+  })
+
+  test('does not explain a failed join if another member has the right URL', async () => {
+    const members = [listed, memberOf(3)]
+    const causes = await causesOn(controlPlane(1, { members }), joining, controlPlane(3, { members }))
+    expect(causes).toContainEqual(expect.objectContaining({ cause, leadsTo: [] }))
+  })
 })
 
 describe('after a restore on cp-3', () => {

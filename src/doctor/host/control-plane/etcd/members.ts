@@ -7,11 +7,11 @@ import { componentSubject, etcdMemberSubject, machineSubject, processSubject, ty
 import type { Hosts } from '../../host.js'
 import { unlessPartial } from '../../per-host.js'
 import { failedRead } from '../../view.js'
-import { listFlag } from '../instances.js'
 import { etcdCommands, recoveryAdvice } from './advice.js'
 import { memberDown } from './member-down.js'
 import { outsiderFindings } from './outsiders.js'
-import { etcdRoster, type MemberState, requireAnswer } from './roster.js'
+import { hasWrongPeerUrl, wrongPeerUrl } from './peer-url.js'
+import { etcdRoster, type MemberState, requireAnswer, type Roster } from './roster.js'
 import { etcdAnswers } from './survey.js'
 
 export const etcdMembers: Check<Hosts> = {
@@ -42,7 +42,7 @@ export const etcdMembers: Check<Hosts> = {
     const failed = isExplained ? stopped : down
     const findings = await Promise.all(
       states.map((state) =>
-        failed.includes(state) ? memberDown(hosts, state, states, hasQuorum) : memberProblem(hosts, state, hasQuorum),
+        failed.includes(state) ? memberDown(hosts, state, states, hasQuorum) : memberProblem(hosts, roster, state, hasQuorum),
       ),
     )
     const lost = hasQuorum || voters.length < 2 ? [] : [quorumLost(hosts, voters, failed, quorum.needed)]
@@ -98,24 +98,13 @@ function quorumLost(hosts: Hosts, voters: readonly MemberState[], failed: readon
   }
 }
 
-async function memberProblem(hosts: Hosts, state: MemberState, hasQuorum: boolean): Promise<Finding[]> {
-  const { name, member, answer, instance } = state
+async function memberProblem(hosts: Hosts, roster: Roster, state: MemberState, hasQuorum: boolean): Promise<Finding[]> {
+  const { name, member, answer } = state
   if (!answer?.status || state.standing) return []
   const shared = { about: [etcdMemberSubject(name)], because: [componentSubject('etcd', name), ...isolationOf(state)], evidence: [] }
   if (!member || !hasQuorum) return []
   const id = hexId(member.id)
-  const advertised = instance ? listFlag(instance, 'initial-advertise-peer-urls') : []
-  if (advertised.length > 0 && !advertised.some((url) => member.peerUrls.includes(url) || url.includes('$(')))
-    return [
-      {
-        ...shared,
-        cause: `etcd member ${name} is registered with the peer URL ${member.peerUrls.join(',')}, but listens at ${advertised.join(',')}`,
-        remedy: 'Update the peer URL of the member.',
-        commands: await etcdCommands(hosts, { etcdctl: sh`member update ${id} --peer-urls=${advertised.join(',')}`, needsSnapshot: true }),
-        // The only member of a cluster has no peers yet.
-        ...(answer.status.members.length === 1 ? { isRisk: true as const } : {}),
-      },
-    ]
+  if (hasWrongPeerUrl(state)) return [{ ...shared, ...(await wrongPeerUrl(hosts, roster, state, member)) }]
   if (!state.healthy)
     return [
       {

@@ -7,8 +7,9 @@ import { componentSubject, etcdMemberSubject, machineSubject, oldMemberSubject, 
 import type { Hosts } from '../../host.js'
 import { listFlag } from '../instances.js'
 import { addressOf } from '../urls.js'
+import { blocksJoins } from './peer-url.js'
 import { rejoinAdvice, rejoinScript, rejoinUrl } from './rejoin.js'
-import { type MemberState, type Place, type Roster, workingMembers } from './roster.js'
+import { type MemberState, mayHaveData, type Place, type Roster, workingMembers } from './roster.js'
 import { hasKey, kubeadmConfigKey } from './survey.js'
 
 export async function outsiderFindings(hosts: Hosts, roster: Roster): Promise<readonly Finding[]> {
@@ -28,9 +29,6 @@ export async function outsiderFindings(hosts: Hosts, roster: Roster): Promise<re
   ])
   return findings.map((finding) => (split.length > 0 ? { ...finding, isFirst: true } : finding))
 }
-
-/** A host that is visible without etcd's manifest has been reset, or has not joined yet. */
-const mayHaveData = ({ host, instance }: Place): boolean => host !== undefined && (instance !== undefined || !host.view)
 
 /** A host whose member was added but never started has a problem of its own, unless a recovery explains why it left. */
 function isFailedJoin(roster: Roster, place: Place): boolean {
@@ -84,6 +82,8 @@ async function strayMember(hosts: Hosts, { name, answer, instance }: Place): Pro
   }
 }
 
+const repairFirst = 'Repair the current etcd cluster first. Then run the doctor again for the commands that rejoin these hosts.'
+
 async function oldMembers(hosts: Hosts, roster: Roster, old: readonly Place[]): Promise<Finding> {
   const isReplaced = old.some(({ standing }) => standing === 'replaced')
   const problem = isReplaced
@@ -96,12 +96,16 @@ async function oldMembers(hosts: Hosts, roster: Roster, old: readonly Place[]): 
     evidence: clusterEvidence(roster),
     isClusterWide: true as const,
   }
+  if (blocksJoins(roster))
+    return {
+      ...shared,
+      // The host may never have been a member.
+      ...(isReplaced ? {} : { cause: `${namesOf(old)} cannot join the etcd cluster` }),
+      because: old.map(({ name }) => oldMemberSubject(name)),
+      remedy: repairFirst,
+    }
   if (workingMembers(roster).length > 0) return { ...shared, ...(await rejoinSequence(hosts, roster, old)) }
-  return {
-    ...shared,
-    because: [processSubject('store')],
-    remedy: 'Repair the current etcd cluster first. Then run the doctor again for the commands that rejoin these hosts.',
-  }
+  return { ...shared, because: [processSubject('store')], remedy: repairFirst }
 }
 
 /** Returns the member that an interrupted rejoin of this host has added. */

@@ -62,6 +62,9 @@ export const etcdRoster = perRun(async (hosts: Hosts): Promise<Roster> => {
 
 const shouldRunEtcd = ({ role, components }: Host): boolean => role === 'etcd' || components.some(({ name }) => name === 'etcd')
 
+/** A host that is visible without etcd's manifest has been reset, or has not joined yet. */
+export const mayHaveData = ({ host, instance }: Place): boolean => host !== undefined && (instance !== undefined || !host.view)
+
 function aliasesOf(etcd: Instance | undefined): readonly string[] {
   return etcd ? ['name', 'advertise-client-urls', 'initial-advertise-peer-urls'].flatMap((flag) => listFlag(etcd, flag)) : []
 }
