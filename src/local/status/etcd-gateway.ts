@@ -68,7 +68,8 @@ export function uidIn(base64: string): string | undefined {
 
 export interface GatewayResponse {
   readonly header?: { readonly cluster_id?: string; readonly member_id?: string; readonly revision?: string }
-  readonly kvs?: readonly { readonly key?: string; readonly value?: string }[]
+  readonly kvs?: readonly { readonly key?: string; readonly value?: string; readonly mod_revision?: string }[]
+  readonly more?: boolean
   readonly count?: string
   readonly leader?: string
   readonly dbSize?: string

@@ -1,7 +1,8 @@
 /** Redacts the reads of one run. Of the files and program outputs of a host, only the sources that this file lists stay whole. */
-import { namespaceRange, uidIn } from '../../../local/status/etcd-gateway.js'
+import { namespaceRange, recordsRange, uidIn } from '../../../local/status/etcd-gateway.js'
 import type { Finding } from '../../check.js'
 import type { ReadObjects } from '../../cluster-view.js'
+import { withOnlyTimes } from '../../host/control-plane/etcd/stored-times.js'
 import { componentNames, manifestsDirectory, parseManifest } from '../../host/control-plane/manifests.js'
 import { asCriLog } from '../../host/pod-logs.js'
 import type { HostEntry, ProgramResult } from '../../host/view.js'
@@ -109,12 +110,17 @@ function treatOutput(command: string, output: string, treatment: Treatment): str
   if (firewallCommand.test(command)) return output.replace(firewallText, (text) => treatment.text(text))
   if (command.startsWith('journalctl ') && !command.includes('--output=export')) return treatment.text(output)
   if (!/\/v3\/(?:cluster\/member\/list|kv\/range)$/.test(command)) return treatment.configuration(output)
-  // The annotations of a namespace can contain anything, and the checks need only its UID.
-  const needed = command.includes(namespaceRange.key)
-    ? output.replace(/(?<="value": *")[^"]*/g, (value) => btoa(uidIn(value) ?? ''))
-    : output
+  const needed = withNeededValues(command, output, treatment)
   // Keep the responses of etcd's gateway, which have IDs, sizes, counts and the addresses of members.
   return needed.replace(/.+/g, (line) => (line.startsWith('{"header":') ? treatment.name(line) : treatment.text(line)))
+}
+
+/** Stored objects can contain anything. The checks need only the fence's records, the UID of a namespace, and the times of other objects. */
+function withNeededValues(command: string, output: string, treatment: Treatment): string {
+  if (command.includes(recordsRange.key)) return output
+  const reduced = command.includes(namespaceRange.key) ? (value: string) => btoa(uidIn(value) ?? '') : withOnlyTimes
+  const treatKey = (key: string): string => Buffer.from(treatment.name(Buffer.from(key, 'base64').toString())).toString('base64')
+  return output.replace(/(?<="value": *")[^"]*/g, reduced).replace(/(?<="key": *")[^"]*/g, treatKey)
 }
 
 /** The fields of `Hosts`, of an `EtcdAnswer` and of a finding that the doctor fills with its own words or with names. */

@@ -7,9 +7,10 @@ import { componentSubject, etcdMemberSubject, machineSubject, oldMemberSubject, 
 import type { Hosts } from '../../host.js'
 import { listFlag } from '../instances.js'
 import { addressOf } from '../urls.js'
+import { fenceChoice } from './fence-choice.js'
 import { blocksJoins } from './peer-url.js'
 import { rejoinAdvice, rejoinScript, rejoinUrl } from './rejoin.js'
-import { type MemberState, mayHaveData, type Place, type Roster, workingMembers } from './roster.js'
+import { type MemberState, mayHaveData, namesOf, type Place, type Roster, workingMembers } from './roster.js'
 import { hasKey, kubeadmConfigKey } from './survey.js'
 
 export async function outsiderFindings(hosts: Hosts, roster: Roster): Promise<readonly Finding[]> {
@@ -43,8 +44,6 @@ async function isEstablished({ members }: Roster): Promise<boolean> {
   if (members.length > 1 || answer?.lineage?.recovery) return true
   return instance !== undefined && hasKey(instance, kubeadmConfigKey)
 }
-
-const namesOf = (places: readonly Place[]): string => places.map(({ name }) => name).join(', ')
 
 const subjectsOf = ({ name }: Place): readonly Subject[] => [oldMemberSubject(name), etcdMemberSubject(name), machineSubject(name)]
 
@@ -96,6 +95,16 @@ async function oldMembers(hosts: Hosts, roster: Roster, old: readonly Place[]): 
     evidence: clusterEvidence(roster),
     isClusterWide: true as const,
   }
+  const choice = await fenceChoice(hosts)
+  if (choice)
+    return {
+      ...shared,
+      cause: `${shared.cause}, but ${choice.why}`,
+      about: [processSubject('store'), ...shared.about],
+      evidence: [...shared.evidence, ...choice.evidence],
+      remedy: choice.remedy,
+      isFirst: true,
+    }
   if (blocksJoins(roster))
     return {
       ...shared,

@@ -7,6 +7,7 @@ import type { Hosts } from '../../host.js'
 import { editScript, setFlag } from '../edits.js'
 import { type Instance, listFlag, pathOnHost } from '../instances.js'
 import { etcdctlOn, isQuorates, withSnapshot } from './advice.js'
+import { fenceChoice } from './fence-choice.js'
 import { etcdRoster, type MemberState, workingMembers } from './roster.js'
 
 /** The kubelet does not read this directory, so etcd stays down while its manifest is here. */
@@ -21,7 +22,8 @@ export const rejoinScript = (url: string): string =>
 /** Returns the advice. Its scripts run on the member's host. */
 export async function rejoinAdvice(hosts: Hosts, etcd: Instance | undefined): Promise<{ remedy: string; scripts?: readonly string[] }> {
   const roster = await etcdRoster(hosts)
-  if (roster.outsiders.some(({ standing }) => standing === 'rival')) return { remedy: 'Resolve the split of etcd first.' }
+  if (roster.outsiders.some(({ standing }) => standing === 'rival') || (await fenceChoice(hosts)))
+    return { remedy: 'Resolve the split of etcd first.' }
   const others = workingMembers(roster).filter(({ name }) => name !== etcd?.host.node)
   const url = rejoinUrl(others)
   if (url === undefined)

@@ -65,6 +65,8 @@ const shouldRunEtcd = ({ role, components }: Host): boolean => role === 'etcd' |
 /** A host that is visible without etcd's manifest has been reset, or has not joined yet. */
 export const mayHaveData = ({ host, instance }: Place): boolean => host !== undefined && (instance !== undefined || !host.view)
 
+export const namesOf = (places: readonly Place[]): string => places.map(({ name }) => name).join(', ')
+
 function aliasesOf(etcd: Instance | undefined): readonly string[] {
   return etcd ? ['name', 'advertise-client-urls', 'initial-advertise-peer-urls'].flatMap((flag) => listFlag(etcd, flag)) : []
 }

@@ -19,15 +19,20 @@ import { pkiDirectory } from '../../pki/roles.js'
 import { isUnreachable, runPatiently, type TimedResult } from '../../sockets.js'
 import { allInstances, type Instance, listFlag, pathOnHost } from '../instances.js'
 import { addressesOf, isLoopback, isWildcard, urlOf } from '../urls.js'
-import type { EtcdAnswer } from './answer.js'
+import { type EtcdAnswer, ownReplacement } from './answer.js'
 
 /** Returns the answers of all known members. The members are queried once for all checks. */
 export const etcdAnswers = perRun((hosts: Hosts): Promise<readonly EtcdAnswer[]> => hosts.storeAnswers?.() ?? survey(hosts))
 
-async function survey(hosts: Hosts): Promise<readonly EtcdAnswer[]> {
+/** Returns the members whose hosts can run programs, and the component from whose host any other member is queried. */
+async function clientsOf(hosts: Hosts): Promise<{ readonly etcds: readonly Instance[]; readonly client: Instance | undefined }> {
   const instances = (await allInstances(hosts)).filter(({ view }) => view.canRun)
   const etcds = instances.filter(({ component }) => component === 'etcd')
-  const client = etcds[0] ?? instances.find(({ component }) => component === 'kube-apiserver')
+  return { etcds, client: etcds[0] ?? instances.find(({ component }) => component === 'kube-apiserver') }
+}
+
+async function survey(hosts: Hosts): Promise<readonly EtcdAnswer[]> {
+  const { etcds, client } = await clientsOf(hosts)
   if (!client) return []
   const first: readonly EtcdAnswer[] = await Promise.all(
     etcds.length > 0
@@ -44,7 +49,19 @@ async function survey(hosts: Hosts): Promise<readonly EtcdAnswer[]> {
     first.some(({ url, node, status }) => status?.memberId === id || node === name || clientUrls.includes(url))
   const others = first.flatMap(({ status }) => status?.members ?? []).filter((member) => !isCovered(member))
   const urls = new Set(others.flatMap(({ clientUrls }) => addressesOf(clientUrls).slice(0, 1).map(urlOf)))
-  return [...first, ...(await Promise.all([...urls].map((url) => query(client, url))))]
+  const answers = [...first, ...(await Promise.all([...urls].map((url) => query(client, url))))]
+  return [...answers, ...(await successors(client, answers))]
+}
+
+/** Queries the clusters that fences name, which can run on hosts that no member lists. Returns those that respond. */
+async function successors(client: Instance, answers: readonly EtcdAnswer[]): Promise<readonly EtcdAnswer[]> {
+  const urls = answers.flatMap((answer) => {
+    const fence = ownReplacement(answer)
+    const isKnown = answers.some(({ url, status }) => url === fence?.endpoint || status?.clusterId === fence?.successorId)
+    return fence && !isKnown ? [fence.endpoint] : []
+  })
+  const found = await Promise.all([...new Set(urls)].map((url) => query(client, url)))
+  return found.filter(({ status }) => status && !answers.some((each) => each.status?.clusterId === status.clusterId))
 }
 
 /** Returns a URL at which a member responds on its own host, even if it advertises a wrong one. */
@@ -89,6 +106,13 @@ export const kubeadmConfigKey = '/registry/configmaps/kube-system/kubeadm-config
 /** Returns whether the member reports that it has the key. It does not read the value. */
 export async function hasKey(etcd: Instance, key: string): Promise<boolean> {
   return (await range(etcd, ownUrl(etcd), { key: btoa(key), count_only: true }))?.count === '1'
+}
+
+/** Sends a range request to a member that has responded, by the same path. */
+export async function rangeAt(hosts: Hosts, { url, node }: EtcdAnswer, body: object): Promise<GatewayResponse | undefined> {
+  const { etcds, client } = await clientsOf(hosts)
+  const sender = etcds.find(({ host }) => host.node === node) ?? client
+  return sender && range(sender, url, body)
 }
 
 async function range(client: Instance, url: string, body: object): Promise<GatewayResponse | undefined> {
