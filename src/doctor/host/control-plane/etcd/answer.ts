@@ -1,5 +1,4 @@
 import type { EtcdReport } from '../../../../adm/etcd/health/report.js'
-import type { Replacement } from '../../../../storage/etcd/fence/records.js'
 
 /** The report of one member, with the circumstances of the request. */
 export interface EtcdAnswer extends EtcdReport {
@@ -11,9 +10,4 @@ export interface EtcdAnswer extends EtcdReport {
   readonly isUnknown?: boolean
   /** Set if the member is a process of a local cluster that is not running. */
   readonly startCommand?: string
-}
-
-/** Returns the fence that the member's cluster has stored. A record that came with a snapshot describes another cluster. */
-export function ownReplacement({ status, lineage }: EtcdAnswer): Replacement | undefined {
-  return lineage?.replacement?.clusterId === status?.clusterId ? lineage?.replacement : undefined
 }

@@ -3,7 +3,7 @@ import { encodeProtobuf } from '../../../../api/codec/protobuf.js'
 import { kindSchema } from '../../../../api/schema/schema.js'
 import { etcdPod } from '../../../../manifests/etcd.js'
 import { manifestText } from '../../../../manifests/static-pod.js'
-import { recoveryKey, replacementKey } from '../../../../storage/etcd/fence/records.js'
+import { recoveryKey, reinstatementKey, replacementKey } from '../../../../storage/etcd/fence/records.js'
 import { collectBundle } from '../../../bundle/record.js'
 import { diagnoseBundle } from '../../../bundle/replay.js'
 import { diagnoseHosts, fakeHost } from '../../../testdata/fake-view.js'
@@ -201,6 +201,30 @@ describe('a choice', () => {
       cause: expect.stringContaining(`but the cluster that replaced it, at ${urlOf(3)}, does not respond`),
       advice: expect.stringMatching(/`quorate start cp-3`.*`quorate etcd unfence --force` on cp-1/),
       evidence: expect.arrayContaining([`the fenced cluster wrote configmaps/shop/lost at ${at(-90)}`]),
+      commands: [],
+    })
+  })
+})
+
+describe('after an unfence', () => {
+  const inUse = [written('configmaps/shop/new', 350), lease('kube-scheduler', 400, -7000)]
+  const restored = [recovery, ...inUse, record(replacementKey, { clusterId: '8', successorId: '7', endpoint: urlOf(1), round: 1 })]
+
+  test('the rejected host rejoins, also in a bundle', async () => {
+    const { hosts } = restoredLab({ fenced: [record(reinstatementKey, { clusterId: '7', round: 1, replaced: ['8'] })], restored })
+    const { bundle, diagnosis } = await collectBundle('dev', { machines: { hosts, shared: [], cluster: 'dev' } }, { nowMs: 0 })
+    for (const { causes } of [diagnosis, await diagnoseBundle(bundle, 'file')])
+      expect(causes[0]).toMatchObject({
+        cause: expect.stringMatching(/unfence has rejected the etcd cluster of cp-3$/),
+        commands: [expect.stringMatching(/ssh cp-3 .* rejoin --endpoints https:..10.0.0.1:2379/)],
+      })
+  })
+
+  test('that was interrupted, the operator chooses again', async () => {
+    const [first] = await causesOf({ fenced: stopped, restored })
+    expect(first).toMatchObject({
+      cause: expect.stringContaining('each cluster is fenced'),
+      evidence: expect.arrayContaining([`the cluster on cp-3 wrote configmaps/shop/new at ${at(350)}`]),
       commands: [],
     })
   })

@@ -1,6 +1,7 @@
 /** Finds a fenced cluster that may be the one to keep, and describes both ways forward. Only the operator knows which writes matter. */
 import { hasLeader } from '../../../../adm/etcd/health/report.js'
 import { sh } from '../../../../base/shell-word.js'
+import { endpointOf, recoveryOf, storedReplacement } from '../../../../storage/etcd/fence/cluster-views.js'
 import { perRun } from '../../../reads/per-run.js'
 import { clipped } from '../../../text.js'
 import { grouped } from '../../../workloads.js'
@@ -9,9 +10,8 @@ import { ifReadable } from '../../per-host.js'
 import { pathOnHost } from '../instances.js'
 import { addressOf } from '../urls.js'
 import { type Activity, activityOf, hasLastWriteOf, type RestoreTime, userWrites } from './activity.js'
-import { ownReplacement } from './answer.js'
 import { type LastWrites, lastWritesOf } from './last-writes.js'
-import { etcdRoster, namesOf, type Place, type Roster } from './roster.js'
+import { etcdRoster, namesOf, type Place, type Roster, viewsAt, wasRejected } from './roster.js'
 import { latest } from './stored-times.js'
 
 export interface FenceChoice {
@@ -35,14 +35,20 @@ const writesShown = 5
 /** A restore stores its record when it ends. This allows for the time in which the new member started. */
 const startMs = 10_000
 
-/** Returns undefined if no cluster is fenced, or if the evidence shows that its hosts can rejoin without losing a later write. */
+/** Returns undefined if no cluster is fenced, if the operator has chosen already, or if the fenced cluster was idle. */
 export const fenceChoice = perRun(async (hosts: Hosts): Promise<FenceChoice | undefined> => {
   // The members of a local cluster of processes are always restored together.
   if (hosts.storeAnswers) return undefined
   const roster = await etcdRoster(hosts)
   const replaced = roster.outsiders.filter(({ standing }) => standing === 'replaced')
-  for (const fenced of grouped(replaced, ({ answer }) => answer?.status?.clusterId ?? '')) {
-    const choice = await (roster.clusterId === undefined ? withoutSuccessor(hosts, fenced) : withSuccessor(hosts, roster, fenced))
+  const sides = grouped(replaced, ({ answer }) => answer?.status?.clusterId ?? '')
+  if (sides.length > 0 && roster.clusterId === undefined) {
+    const ids = viewsAt(replaced).map(({ clusterId }) => clusterId)
+    const last = sides.find((side) => !ids.includes(storedReplacement(viewsAt(side))?.successorId ?? ''))
+    return last ? withoutSuccessor(hosts, last) : allFenced(hosts, sides)
+  }
+  for (const fenced of sides.filter(([place]) => !wasRejected(roster, place))) {
+    const choice = await withSuccessor(hosts, roster, fenced)
     if (choice) return choice
   }
   return undefined
@@ -61,8 +67,8 @@ async function withSuccessor(hosts: Hosts, roster: Roster, fenced: Side): Promis
     why: reasons[activity],
     evidence: [
       ...(time ? [`the restore took place at about ${timeText(time.beganMs)}`] : []),
-      ...writesText('fenced', writes),
-      ...writesText('restored', currentWrites),
+      ...writesText('the fenced cluster', writes),
+      ...writesText('the restored cluster', currentWrites),
     ],
     remedy: [
       'Choose the cluster to keep. The writes that only the other one has are set aside.',
@@ -74,29 +80,33 @@ async function withSuccessor(hosts: Hosts, roster: Roster, fenced: Side): Promis
 }
 
 async function withoutSuccessor(hosts: Hosts, fenced: Side): Promise<FenceChoice> {
-  const endpoint = fenced.map(({ answer }) => answer && ownReplacement(answer)).find(Boolean)?.endpoint
+  const endpoint = storedReplacement(viewsAt(fenced))?.endpoint
   const host = endpoint === undefined ? undefined : hosts.hosts.find(({ address }) => address === addressOf(endpoint)?.host)
   const start = host?.isolation?.undoCommand ?? (host?.isOn ? undefined : host?.startCommand)
   return {
     why: `the cluster that replaced it${endpoint ? `, at ${endpoint},` : ''} does not respond`,
-    evidence: writesText('fenced', await lastWritesOf(hosts, fenced)),
+    evidence: writesText('the fenced cluster', await lastWritesOf(hosts, fenced)),
     remedy: [
       'Choose the cluster to keep.',
-      `To keep the restored cluster, start its host${start ? ` with \`${start}\`` : ' and its etcd member'}, and run the doctor again.`,
+      `To keep the cluster that replaced this one, start its host${start ? ` with \`${start}\`` : ' and its etcd member'}, and run the doctor again.`,
       `If it is lost, or was only a test, run \`quorate etcd unfence --force\` on ${fenced[0].name} while the fenced cluster has a quorum.`,
-      'The writes that only the restored cluster has are then left behind (docs/hosts/fencing.md).',
+      'The writes that only the other cluster has are then left behind (docs/hosts/fencing.md).',
     ].join(' '),
   }
 }
 
+/** An interrupted `quorate etcd unfence` has fenced one cluster, but not yet lifted the fence of the other. */
+async function allFenced(hosts: Hosts, sides: readonly Side[]): Promise<FenceChoice> {
+  const writes = sides.map(async (side) => writesText(`the cluster on ${namesOf(side)}`, await lastWritesOf(hosts, side)))
+  return {
+    why: 'each cluster is fenced in favor of another',
+    evidence: (await Promise.all(writes)).flat(),
+    remedy: 'Choose the cluster to keep, and run `quorate etcd unfence` on one of its hosts (docs/hosts/fencing.md).',
+  }
+}
+
 async function restoreTimeOf(current: readonly Place[]): Promise<RestoreTime | undefined> {
-  // A record that came with the snapshot describes an earlier restore.
-  const recordedMs = latest(
-    current.map(({ answer }) => {
-      const recovery = answer?.lineage?.recovery
-      return recovery?.clusterId === answer?.status?.clusterId ? recovery?.timeMs : undefined
-    }),
-  )
+  const recordedMs = recoveryOf(viewsAt(current))?.timeMs
   const builtMs = Math.min(...(await Promise.all(current.map(snapshotTimes))).flat())
   if (recordedMs === undefined) return Number.isFinite(builtMs) ? { beganMs: builtMs, endedMs: builtMs } : undefined
   return { beganMs: builtMs <= recordedMs ? builtMs : recordedMs - startMs, endedMs: recordedMs }
@@ -112,21 +122,18 @@ async function snapshotTimes({ instance }: Place): Promise<readonly number[]> {
 
 const timeText = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z')
 
-function writesText(side: 'fenced' | 'restored', writes: LastWrites | undefined): readonly string[] {
-  if (!writes) return [`the last writes of the ${side} cluster were not read`]
+function writesText(cluster: string, writes: LastWrites | undefined): readonly string[] {
+  if (!writes) return [`the last writes of ${cluster} were not read`]
   const servedMs = latest(writes.leases.map(({ renewedMs }) => renewedMs))
   return [
-    ...(servedMs === undefined ? [] : [`the ${side} cluster last renewed a Lease at ${timeText(servedMs)}`]),
+    ...(servedMs === undefined ? [] : [`${cluster} last renewed a Lease at ${timeText(servedMs)}`]),
     ...userWrites(writes)
       .slice(0, writesShown)
-      .map(
-        ({ name, userMs }) =>
-          `the ${side} cluster wrote ${clipped(name)} at ${userMs === undefined ? 'an unknown time' : timeText(userMs)}`,
-      ),
+      .map(({ name, userMs }) => `${cluster} wrote ${clipped(name)} at ${userMs === undefined ? 'an unknown time' : timeText(userMs)}`),
   ]
 }
 
 function rejoinText(side: readonly Place[]): string {
-  const urls = side.flatMap(({ answer }) => answer?.status?.members.find(({ id }) => id === answer.status?.memberId)?.clientUrls ?? [])
-  return `\`${sh`quorate etcd rejoin --endpoints ${urls[0] ?? 'URL'}`}\``
+  const [url = 'URL'] = viewsAt(side).map(endpointOf)
+  return `\`${sh`quorate etcd rejoin --endpoints ${url}`}\``
 }

@@ -10,7 +10,7 @@ import { addressOf } from '../urls.js'
 import { fenceChoice } from './fence-choice.js'
 import { blocksJoins } from './peer-url.js'
 import { rejoinAdvice, rejoinScript, rejoinUrl } from './rejoin.js'
-import { type MemberState, mayHaveData, namesOf, type Place, type Roster, workingMembers } from './roster.js'
+import { type MemberState, mayHaveData, namesOf, type Place, type Roster, wasRejected, workingMembers } from './roster.js'
 import { hasKey, kubeadmConfigKey } from './survey.js'
 
 export async function outsiderFindings(hosts: Hosts, roster: Roster): Promise<readonly Finding[]> {
@@ -85,8 +85,9 @@ const repairFirst = 'Repair the current etcd cluster first. Then run the doctor 
 
 async function oldMembers(hosts: Hosts, roster: Roster, old: readonly Place[]): Promise<Finding> {
   const isReplaced = old.some(({ standing }) => standing === 'replaced')
+  const action = old.some((place) => wasRejected(roster, place)) ? 'quorate etcd unfence has rejected' : 'a recovery has replaced'
   const problem = isReplaced
-    ? `a recovery has replaced the etcd cluster of ${namesOf(old)}`
+    ? `${action} the etcd cluster of ${namesOf(old)}`
     : `etcd no longer lists ${namesOf(old)} as ${old.length === 1 ? 'a member' : 'members'}, as after a restore or a recovery`
   const unfinished = old.flatMap((place) => unfinishedRejoin(roster, place) ?? [])
   const shared = {

@@ -1,8 +1,10 @@
 /** Matches the health of etcd with the hosts of its members. */
+import { viewOf } from '../../../../adm/etcd/contacts.js'
 import type { Standing } from '../../../../adm/etcd/health/clusters.js'
 import { type EtcdHealth, etcdHealthOf } from '../../../../adm/etcd/health/health.js'
 import { reportName } from '../../../../adm/etcd/health/report.js'
 import { QuorateError } from '../../../../base/errors.js'
+import { type Cluster, reinstatementOf } from '../../../../storage/etcd/fence/cluster-views.js'
 import type { EtcdMember } from '../../../../storage/etcd/members.js'
 import { perRun } from '../../../reads/per-run.js'
 import type { Host, Hosts } from '../../host.js'
@@ -66,6 +68,15 @@ const shouldRunEtcd = ({ role, components }: Host): boolean => role === 'etcd' |
 export const mayHaveData = ({ host, instance }: Place): boolean => host !== undefined && (instance !== undefined || !host.view)
 
 export const namesOf = (places: readonly Place[]): string => places.map(({ name }) => name).join(', ')
+
+/** Returns the views of the members that respond at these places, for the fence's rules. */
+export const viewsAt = (places: readonly Place[]): Cluster => places.flatMap(({ answer }) => (answer && viewOf(answer)) ?? [])
+
+/** Returns whether the operator has kept the current cluster, and rejected the one at this place, with `quorate etcd unfence`. */
+export function wasRejected({ members }: Roster, { answer }: Place): boolean {
+  const rejected = reinstatementOf(viewsAt(members.filter(({ standing }) => !standing)))?.replaced ?? []
+  return rejected.some((clusterId) => clusterId === answer?.status?.clusterId)
+}
 
 function aliasesOf(etcd: Instance | undefined): readonly string[] {
   return etcd ? ['name', 'advertise-client-urls', 'initial-advertise-peer-urls'].flatMap((flag) => listFlag(etcd, flag)) : []

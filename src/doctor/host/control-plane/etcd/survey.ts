@@ -1,5 +1,6 @@
 /** Queries every etcd member separately, through the JSON gateway on its client port. A member that fails does not fail the survey. */
 import { posix } from 'node:path'
+import { viewOf } from '../../../../adm/etcd/contacts.js'
 import {
   type GatewayResponse,
   lineageOf,
@@ -10,6 +11,7 @@ import {
   statusIn,
   statusPaths,
 } from '../../../../local/status/etcd-gateway.js'
+import { storedReplacement } from '../../../../storage/etcd/fence/cluster-views.js'
 import type { EtcdMember } from '../../../../storage/etcd/members.js'
 import { perRun } from '../../../reads/per-run.js'
 import { clipped } from '../../../text.js'
@@ -19,7 +21,7 @@ import { pkiDirectory } from '../../pki/roles.js'
 import { isUnreachable, runPatiently, type TimedResult } from '../../sockets.js'
 import { allInstances, type Instance, listFlag, pathOnHost } from '../instances.js'
 import { addressesOf, isLoopback, isWildcard, urlOf } from '../urls.js'
-import { type EtcdAnswer, ownReplacement } from './answer.js'
+import type { EtcdAnswer } from './answer.js'
 
 /** Returns the answers of all known members. The members are queried once for all checks. */
 export const etcdAnswers = perRun((hosts: Hosts): Promise<readonly EtcdAnswer[]> => hosts.storeAnswers?.() ?? survey(hosts))
@@ -56,7 +58,7 @@ async function survey(hosts: Hosts): Promise<readonly EtcdAnswer[]> {
 /** Queries the clusters that fences name, which can run on hosts that no member lists. Returns those that respond. */
 async function successors(client: Instance, answers: readonly EtcdAnswer[]): Promise<readonly EtcdAnswer[]> {
   const urls = answers.flatMap((answer) => {
-    const fence = ownReplacement(answer)
+    const fence = storedReplacement([viewOf(answer) ?? []].flat())
     const isKnown = answers.some(({ url, status }) => url === fence?.endpoint || status?.clusterId === fence?.successorId)
     return fence && !isKnown ? [fence.endpoint] : []
   })
