@@ -18,12 +18,18 @@ export type Activity = 'wrote' | 'served' | 'unclear' | 'idle'
 
 /** API servers notice a restore within seconds. */
 const fencingMs = 15_000
+/** The intervals in which leaders, and in which all kubelets and API servers, renew their Leases. A restore can be quicker than either. */
+const renewalMs = { leaders: 2_000, others: 10_000 }
 
-export function activityOf({ objects, leases, cutRevision }: LastWrites, { beganMs, endedMs }: RestoreTime): Activity {
+/** `keptRunning` is true if a majority of the cluster's members has run since before the restore. */
+export function activityOf({ objects, leases, cutRevision }: LastWrites, time: RestoreTime, keptRunning: boolean): Activity {
+  const { beganMs, endedMs } = time
   const isAfter = (ms: number | undefined): boolean => ms !== undefined && ms > beganMs
   const isBefore = (ms: number | undefined): boolean => ms !== undefined && ms <= beganMs
   if (objects.some(({ userMs }) => isAfter(userMs))) return 'wrote'
-  const renewed = leases.filter(({ renewedMs }) => isAfter(renewedMs))
+  // Members that have restarted since may have failed just before the restore, so they need a later renewal.
+  const sinceMs = beganMs - (keptRunning ? renewalMs.others : renewalMs.leaders)
+  const renewed = leases.filter(({ renewedMs = 0 }) => renewedMs > sinceMs)
   // A leader that was elected before the restore, and still renewed its Lease afterward, never lost the API.
   if (renewed.some(({ acquiredMs, renewedMs = 0 }) => isBefore(acquiredMs) || renewedMs <= endedMs + fencingMs)) return 'served'
   if (renewed.length === 0 && leases.length > 0) return 'idle'

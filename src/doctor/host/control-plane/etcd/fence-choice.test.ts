@@ -51,7 +51,15 @@ function range(entries, { key, range_end: end, limit = 1, sort_order: order, key
 }
 
 /** Returns the hosts cp-1 to cp-3 after a restore on cp-3, and the responses that they have sent. */
-function restoredLab({ fenced = [], restored = [recovery], hasSnapFile = true, status = {}, third = {}, isReadable = true }) {
+function restoredLab({
+  fenced = [],
+  restored = [recovery],
+  hasSnapFile = true,
+  started = 200,
+  status = {},
+  third = {},
+  isReadable = true,
+}) {
   const old = { clusterId: '7', members: [1, 2, 3].map((host) => memberOf(host)), entries: [...backup, ...fenced, fence], status }
   const next = { clusterId: '8', members: [memberOf(3, '9')], entries: [...backup, ...restored] }
   const sent = []
@@ -79,7 +87,8 @@ function restoredLab({ fenced = [], restored = [recovery], hasSnapFile = true, s
     const pod = etcdPod({ ...addresses, pki: '/pki', dataDir: '/var/lib/etcd', version: { text: '3.6.8', major: 3, minor: 6, patch: 8 } })
     const files = { [manifestPathOf('etcd')]: manifestText(pod), '/var/lib/etcd/member/snap/1-1.snap': hasSnapFile ? '' : undefined }
     const host = fakeHost(name, { files }, { address: `10.0.0.${number}`, components: [{ name: 'etcd', isServing: true, message: '' }] })
-    const list = async (path) => (await host.view.list(path)).map((entry) => ({ ...entry, modifiedMs: msAt(0) }))
+    const list = async (path) =>
+      (await host.view.list(path)).map((entry) => ({ ...entry, modifiedMs: msAt(entry.name === 'member' ? started : 0) }))
     return { ...host, view: { ...host.view, list, run: async (argv) => respond(argv) }, ...(number === 3 ? third : {}) }
   })
   return { hosts, sent }
@@ -98,7 +107,8 @@ const inProtobuf = ['/registry/configmaps/shop/new', encodeProtobuf(kindSchema({
 
 test.each([
   ['stopped before the restore', { fenced: stopped }],
-  ['stopped a second before the restore', { fenced: [lease('kube-scheduler', -1, -7000)] }],
+  ['lost its members seconds before the restore', { fenced: [lease('kube-scheduler', -2, -7000)] }],
+  ['kept its members, but stopped serving before the restore', { fenced: [lease('kube-scheduler', -10, -7000)], started: -7000 }],
   ['stopped before a restore that left no record', { fenced: stopped, restored: [] }],
   ['stopped before a restore that left only its record', { fenced: stopped, hasSnapFile: false }],
   [
@@ -132,6 +142,8 @@ test.each([
     wrote,
     { fenced: returned(object('deployments/shop/web', { subresource: 'scale' }, { subresource: 'status', time: at(350) })) },
   ],
+  ['kept its members, and renewed a Lease shortly before', served, { fenced: [lease('cp-1', -8)], started: -7000 }],
+  ['has restarted, but renewed a Lease as the restore began', served, { fenced: [lease('kube-scheduler', 0, -7000)] }],
   ['served until the fence', served, { fenced: [lease('cp-1', 6)] }],
   ['served until the fence of a restore that left only its record', served, { fenced: [lease('cp-1', 6)], hasSnapFile: false }],
   ['kept its leader behind a partition', served, { fenced: [lease('kube-scheduler', 400, -7000)] }],

@@ -1,16 +1,15 @@
 /** Finds a fenced cluster that may be the one to keep, and describes both ways forward. Only the operator knows which writes matter. */
 import { hasLeader } from '../../../../adm/etcd/health/report.js'
 import { sh } from '../../../../base/shell-word.js'
-import { endpointOf, recoveryOf, storedReplacement } from '../../../../storage/etcd/fence/cluster-views.js'
+import { endpointOf, storedReplacement } from '../../../../storage/etcd/fence/cluster-views.js'
 import { perRun } from '../../../reads/per-run.js'
 import { clipped } from '../../../text.js'
 import { grouped } from '../../../workloads.js'
 import type { Hosts } from '../../host.js'
-import { ifReadable } from '../../per-host.js'
-import { pathOnHost } from '../instances.js'
 import { addressOf } from '../urls.js'
-import { type Activity, activityOf, hasLastWriteOf, type RestoreTime, userWrites } from './activity.js'
+import { type Activity, activityOf, hasLastWriteOf, userWrites } from './activity.js'
 import { type LastWrites, lastWritesOf } from './last-writes.js'
+import { keptRunning, restoreTimeOf } from './restore-time.js'
 import { etcdRoster, namesOf, type Place, type Roster, viewsAt, wasRejected } from './roster.js'
 import { latest } from './stored-times.js'
 
@@ -32,8 +31,6 @@ const reasons: Readonly<Record<Exclude<Activity, 'idle'> | 'unknown', string>> =
 }
 
 const writesShown = 5
-/** A restore stores its record when it ends. This allows for the time in which the new member started. */
-const startMs = 10_000
 
 /** Returns undefined if no cluster is fenced, if the operator has chosen already, or if the fenced cluster was idle. */
 export const fenceChoice = perRun(async (hosts: Hosts): Promise<FenceChoice | undefined> => {
@@ -57,7 +54,7 @@ export const fenceChoice = perRun(async (hosts: Hosts): Promise<FenceChoice | un
 async function withSuccessor(hosts: Hosts, roster: Roster, fenced: Side): Promise<FenceChoice | undefined> {
   const current = roster.members.filter(({ answer, standing }) => answer?.status && !standing)
   const [time, writes] = await Promise.all([restoreTimeOf(current), lastWritesOf(hosts, fenced)])
-  const activity = time && writes ? activityOf(writes, time) : 'unknown'
+  const activity = time && writes ? activityOf(writes, time, await keptRunning(fenced, time)) : 'unknown'
   const hasQuorum = fenced.some(({ answer }) => answer && hasLeader(answer))
   if (activity === 'idle' || (activity === 'unknown' && !hasQuorum)) return undefined
   const currentWrites = await lastWritesOf(hosts, current)
@@ -103,21 +100,6 @@ async function allFenced(hosts: Hosts, sides: readonly Side[]): Promise<FenceCho
     evidence: (await Promise.all(writes)).flat(),
     remedy: 'Choose the cluster to keep, and run `quorate etcd unfence` on one of its hosts (docs/hosts/fencing.md).',
   }
-}
-
-async function restoreTimeOf(current: readonly Place[]): Promise<RestoreTime | undefined> {
-  const recordedMs = recoveryOf(viewsAt(current))?.timeMs
-  const builtMs = Math.min(...(await Promise.all(current.map(snapshotTimes))).flat())
-  if (recordedMs === undefined) return Number.isFinite(builtMs) ? { beganMs: builtMs, endedMs: builtMs } : undefined
-  return { beganMs: builtMs <= recordedMs ? builtMs : recordedMs - startMs, endedMs: recordedMs }
-}
-
-/** Every restore, also one with etcd's own tools, writes the member's first Raft snapshot. etcd keeps it until it has five later ones. */
-async function snapshotTimes({ instance }: Place): Promise<readonly number[]> {
-  const directory = instance && pathOnHost(instance, instance.flags.get('data-dir') ?? '')
-  const entries = instance && directory ? await ifReadable(instance.view.list(`${directory}/member/snap`)) : undefined
-  // The times are rounded down to seconds.
-  return (entries ?? []).filter(({ name }) => name.endsWith('.snap')).map(({ modifiedMs }) => modifiedMs + 999)
 }
 
 const timeText = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z')
