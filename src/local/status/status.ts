@@ -13,7 +13,7 @@ import { counted } from '../../base/counted.js'
 import { scaled } from '../../base/timeout-scale.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
-import type { ClusterProbes, ComponentStatus, NodeStatus, ProcessStatus } from './probes.js'
+import type { ClusterProbes, ComponentStatus, HostedComponent, NodeStatus, ProcessStatus } from './probes.js'
 import { runningMembersText, type StoreMember, type StoreStatus, storeStatusOf, votersOf } from './store-status.js'
 
 export interface ClusterStatus {
@@ -137,7 +137,7 @@ export function leadersOf(leases: readonly Lease[]): Record<string, string> {
 }
 
 /** Returns the failure tolerance of the store or of the API servers, whichever is lower. */
-export function survival(store: StoreStatus, servers: number, components: readonly ComponentStatus[] = []): Survival {
+export function survival(store: StoreStatus, servers: number, components: readonly HostedComponent[] = []): Survival {
   const { kind, quorum, split, alarms } = store
   if (split.length > 0) return { losses: 0, because: splitText(split) }
   const members = votersOf(store)
@@ -163,7 +163,7 @@ export function survival(store: StoreStatus, servers: number, components: readon
 }
 
 /** A member that starts without a quorum does not respond, so its component's state counts too. */
-function isRunning(member: StoreMember, components: readonly ComponentStatus[]): boolean {
+function isRunning(member: StoreMember, components: readonly HostedComponent[]): boolean {
   const responds = member.clusterId !== undefined
   return responds || components.some(({ name, node, state }) => name === 'etcd' && node === member.name && state === 'Running')
 }

@@ -21,7 +21,7 @@ const object = (name, ...managedFields) => [
   `/registry/${name}`,
   JSON.stringify({ metadata: { creationTimestamp: at(-9000), managedFields }, data: { note: 'planted-value' } }),
 ]
-const written = (name, seconds, manager = 'kubectl', subresource = undefined) => object(name, { manager, subresource, time: at(seconds) })
+const written = (name, seconds, manager = 'kubectl', subresource) => object(name, { manager, subresource, time: at(seconds) })
 const secret = (name) => [`/registry/secrets/${name}`, 'planted-secret']
 const lease = (name, renewed, acquired) => [
   `/registry/leases/kube-system/${name}`,
