@@ -21,6 +21,9 @@ const fencingMs = 15_000
 /** The intervals in which leaders, and in which all kubelets and API servers, renew their Leases. A restore can be quicker than either. */
 const renewalMs = { leaders: 2_000, others: 10_000 }
 
+/** These leaders are elected again after a restart. The holder of another Lease can resume it under the same identity. */
+const leaderLease = /^leases\/kube-system\/kube-(?:controller-manager|scheduler)$/
+
 /** `keptRunning` is true if a majority of the cluster's members has run since before the restore. */
 export function activityOf({ objects, leases, cutRevision }: LastWrites, time: RestoreTime, keptRunning: boolean): Activity {
   const { beganMs, endedMs } = time
@@ -31,7 +34,8 @@ export function activityOf({ objects, leases, cutRevision }: LastWrites, time: R
   const sinceMs = beganMs - (keptRunning ? renewalMs.others : renewalMs.leaders)
   const renewed = leases.filter(({ renewedMs = 0 }) => renewedMs > sinceMs)
   // A leader that was elected before the restore, and still renewed its Lease afterward, never lost the API.
-  if (renewed.some(({ acquiredMs, renewedMs = 0 }) => isBefore(acquiredMs) || renewedMs <= endedMs + fencingMs)) return 'served'
+  const keptLead = ({ name, acquiredMs }: Write): boolean => leaderLease.test(name) && isBefore(acquiredMs)
+  if (renewed.some((lease) => keptLead(lease) || (lease.renewedMs ?? 0) <= endedMs + fencingMs)) return 'served'
   if (renewed.length === 0 && leases.length > 0) return 'idle'
   // Revisions order all writes. A Lease dates its revision exactly, whereas an object can change without a new timestamp.
   const lastRevision = (writes: readonly Write[]): number | undefined => latest(writes.map(({ revision }) => revision))

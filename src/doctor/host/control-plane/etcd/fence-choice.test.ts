@@ -119,6 +119,7 @@ test.each([
     'has only writes of its components since',
     { fenced: returned(...restartedPods(5), written('pods/shop/b', 350, 'kube-controller-manager')) },
   ],
+  ['has resumed a Lease after a reboot', { fenced: returned(lease('apiserver-cp-1', 390, -7000)) }],
   ['has a Secret from before the restore', { fenced: [secret('shop/login'), ...returned()] }],
   ['has more old objects than are read', { fenced: [...restartedPods(50), ...returned()] }],
   ['has no write that the restored cluster lacks', { fenced: [], restored: [], hasSnapFile: false }],
