@@ -1,8 +1,7 @@
 /** Matches the health of etcd with the hosts of its members. */
-import { viewOf } from '../../../../adm/etcd/contacts.js'
 import type { Standing } from '../../../../adm/etcd/health/clusters.js'
 import { type EtcdHealth, etcdHealthOf } from '../../../../adm/etcd/health/health.js'
-import { reportName } from '../../../../adm/etcd/health/report.js'
+import { reportName, viewsOf } from '../../../../adm/etcd/health/report.js'
 import { QuorateError } from '../../../../base/errors.js'
 import { type Cluster, reinstatementOf } from '../../../../storage/etcd/fence/cluster-views.js'
 import type { EtcdMember } from '../../../../storage/etcd/members.js'
@@ -70,7 +69,7 @@ export const mayHaveData = ({ host, instance }: Place): boolean => host !== unde
 export const namesOf = (places: readonly Place[]): string => places.map(({ name }) => name).join(', ')
 
 /** Returns the views of the members that respond at these places, for the fence's rules. */
-export const viewsAt = (places: readonly Place[]): Cluster => places.flatMap(({ answer }) => (answer && viewOf(answer)) ?? [])
+export const viewsAt = (places: readonly Place[]): Cluster => viewsOf(places.flatMap(({ answer }) => answer ?? []))
 
 /** Returns whether the operator has kept the current cluster, and rejected the one at this place, with `quorate etcd unfence`. */
 export function wasRejected({ members }: Roster, { answer }: Place): boolean {

@@ -1,6 +1,6 @@
 /** Queries every etcd member separately, through the JSON gateway on its client port. A member that fails does not fail the survey. */
 import { posix } from 'node:path'
-import { viewOf } from '../../../../adm/etcd/contacts.js'
+import { viewsOf } from '../../../../adm/etcd/health/report.js'
 import {
   type GatewayResponse,
   lineageOf,
@@ -58,7 +58,7 @@ async function survey(hosts: Hosts): Promise<readonly EtcdAnswer[]> {
 /** Queries the clusters that fences name, which can run on hosts that no member lists. Returns those that respond. */
 async function successors(client: Instance, answers: readonly EtcdAnswer[]): Promise<readonly EtcdAnswer[]> {
   const urls = answers.flatMap((answer) => {
-    const fence = storedReplacement([viewOf(answer) ?? []].flat())
+    const fence = storedReplacement(viewsOf([answer]))
     const isKnown = answers.some(({ url, status }) => url === fence?.endpoint || status?.clusterId === fence?.successorId)
     return fence && !isKnown ? [fence.endpoint] : []
   })
