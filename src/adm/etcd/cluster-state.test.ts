@@ -45,12 +45,19 @@ it.each([
   ['abc', '', 'Quorum: 3 of 3 voting members healthy, 2 needed. etcd can tolerate 1 member failure.'],
   ['abcde', '', 'Quorum: 5 of 5 voting members healthy, 3 needed. etcd can tolerate 2 member failures.'],
   ['a', '', 'Quorum: 1 of 1 voting member healthy, 1 needed. etcd cannot tolerate a member failure.'],
-  ['abc', 'bc', 'No quorum: 0 of 3 voting members healthy, 2 needed. etcd cannot accept writes.'],
+  ['abc', 'bc', 'No quorum: 1 of 3 members running but without a leader, 2 needed. etcd cannot accept writes.'],
 ])('sums up the members %s without "%s"', async (members, lost, text) => {
   const s = await situation({ members })
   s.off(lost)
   const state = await surveyCluster(s.on('a').survey)
   expect([quorumText(state), 'leader' in state]).toEqual([text, lost === ''])
+})
+
+it('counts the healthy members if too few are in reach, although they have a leader', async () => {
+  const s = await situation()
+  s.world.host('b').isUntrusted = true
+  s.off('c')
+  expect(quorumText(await surveyCluster(s.on('a').survey))).toMatch(/^No quorum: 1 of 3 voting members healthy/)
 })
 
 it('says why a member is missing', async () => {

@@ -5,7 +5,7 @@ import type { Contact } from './contacts.js'
 import { clusterToUse, type Finding, findCurrentCluster, type FoundCluster, hostsOf, unreachableError } from './current-cluster.js'
 import { type EtcdAlarm, etcdHealthOf, type EtcdQuorum, type MemberHealth, type SplitSide } from './health/health.js'
 import { hexId } from './health/report.js'
-import { splitText } from './health/text.js'
+import { runningMembersText, splitText } from './health/text.js'
 import type { SurveyOptions } from './survey.js'
 import { fencedAtEndpoints, isServing } from './verdict.js'
 
@@ -152,10 +152,12 @@ function measurementsOf(status: NonNullable<Contact['status']>, healthy: boolean
 }
 
 /** Describes whether the cluster has quorum and how many member failures it can tolerate. */
-export function quorumText({ clusterId, quorum: { voters, needed, healthy, margin }, split, fenced = [] }: EtcdClusterState): string {
+export function quorumText({ clusterId, quorum, members, split, fenced = [] }: EtcdClusterState): string {
+  const { voters, needed, healthy, margin } = quorum
   if (split) return `${splitText(split)}. Writes to one are missing from the other. Run "quorate doctor" for the next steps.`
   const count = `${healthy} of ${voters} voting ${voters === 1 ? 'member' : 'members'} healthy, ${needed} needed`
-  if (margin < 0) return `No quorum: ${count}. etcd cannot accept writes.`
+  const running = members.filter(({ role }) => role === 'follower').length
+  if (margin < 0) return `No quorum: ${healthy > 0 ? count : runningMembersText(running, voters, needed)}. etcd cannot accept writes.`
   if (fenced.some((each) => each.clusterId === clusterId)) return `Fenced: ${count}, but the API servers do not use this cluster.`
   if (margin === 0) return `Quorum: ${count}. etcd cannot tolerate a member failure.`
   return `Quorum: ${count}. etcd can tolerate ${margin} member ${margin === 1 ? 'failure' : 'failures'}.`

@@ -136,7 +136,7 @@ describe.skipIf(etcdMissing !== undefined)(`an etcd cluster of three${etcdMissin
     await cluster.signal(1, 'SIGKILL')
     await healthy(0)
     const two = await state()
-    expect(quorumText(two)).toBe('No quorum: 0 of 3 voting members healthy, 2 needed. etcd cannot accept writes.')
+    expect(quorumText(two)).toBe('No quorum: 1 of 3 members running but without a leader, 2 needed. etcd cannot accept writes.')
     await expect(changeMembers(options, (members, known) => members.remove(findMember(known, 'm2').id))).rejects.toMatchObject({
       code: 'NoQuorum',
     })

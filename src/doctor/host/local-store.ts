@@ -30,7 +30,8 @@ async function query(clock: Clock, url: string, pki?: string): Promise<Omit<Etcd
   try {
     const [status, members] = await statusAndPeers(client)
     const view = pki === undefined ? undefined : await client.view().catch(() => undefined)
-    const lineage = view && { kubernetesUid: view.kubernetesUid, recovery: view.recovery, replacement: view.replacement }
+    const { kubernetesUid, recovery, replacement, reinstatement } = view ?? {}
+    const lineage = view && { kubernetesUid, recovery, replacement, reinstatement }
     return { status: { ...status, members }, lineage }
   } catch (error) {
     const problem = describeMemberError(error)

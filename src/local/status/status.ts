@@ -7,14 +7,14 @@ import { isReady } from '../../api/conditions.js'
 import type { Lease } from '../../api/types/coordination-v1.js'
 import type { Node } from '../../api/types/core-v1.js'
 import { zoneLabel } from '../../api/well-known.js'
-import { alarmText, splitText } from '../../adm/etcd/health/text.js'
+import { alarmText, runningMembersText, splitText } from '../../adm/etcd/health/text.js'
 import { type Replica, type Tolerance, type ToleranceInput, toleranceOf } from '../../availability/tolerance.js'
 import { counted } from '../../base/counted.js'
 import { scaled } from '../../base/timeout-scale.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import type { ClusterProbes, ComponentStatus, HostedComponent, NodeStatus, ProcessStatus } from './probes.js'
-import { runningMembersText, type StoreMember, type StoreStatus, storeStatusOf, votersOf } from './store-status.js'
+import { type StoreMember, type StoreStatus, storeStatusOf, votersOf } from './store-status.js'
 
 export interface ClusterStatus {
   readonly name: string

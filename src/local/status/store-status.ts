@@ -1,7 +1,6 @@
 /** Presents the health of a local cluster's store for `quorate status`. Its keys are a public interface. */
 import { type EtcdAlarm, etcdHealthOf, type MemberHealth, type SplitSide } from '../../adm/etcd/health/health.js'
 import { hexId } from '../../adm/etcd/health/report.js'
-import { counted } from '../../base/counted.js'
 import type { StoreKind } from '../home/cluster-state.js'
 import type { MemberReport } from './probes.js'
 
@@ -50,11 +49,6 @@ export function storeStatusOf(kind: StoreKind, reports: readonly MemberReport[])
 }
 
 export const votersOf = ({ members }: StoreStatus): readonly StoreMember[] => members.filter(({ membership }) => membership === 'voter')
-
-/** Counts the members of a cluster that has lost quorum, in the same words for `quorate status` and the doctor. */
-export function runningMembersText(running: number, voters: number, needed: number): string {
-  return `${running} of ${counted(voters, 'member')} running${running > 0 ? ' but without a leader' : ''}, ${needed} needed`
-}
 
 function embeddedMember({ node, url, healthy }: MemberReport): StoreMember {
   return { name: node, endpoint: url, healthy, leader: healthy, membership: 'voter' }

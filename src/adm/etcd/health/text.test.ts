@@ -1,5 +1,12 @@
 import { expect, it } from 'vitest'
-import { alarmText, splitText } from './text.js'
+import { alarmText, runningMembersText, splitText } from './text.js'
+
+it.each([
+  [0, 3, '0 of 3 members running, 2 needed'],
+  [1, 3, '1 of 3 members running but without a leader, 2 needed'],
+])('counts %i of %i members without a quorum', (running, voters, text) => {
+  expect(runningMembersText(running, voters, 2)).toBe(text)
+})
 
 it('names the hosts of each side of a split', () => {
   expect(splitText([{ nodes: ['a', 'b'] }, { nodes: ['c'] }])).toBe('etcd is split into 2 clusters, one on a, b and one on c')

@@ -1,4 +1,5 @@
-/** The clauses with which `status`, `etcd status`, the doctor and the dashboard describe a split or an alarm. */
+/** The clauses with which `status`, `etcd status`, the doctor and the dashboard describe a split, an alarm or a lost quorum. */
+import { counted } from '../../../base/counted.js'
 import type { EtcdAlarm, SplitSide } from './health.js'
 
 export function splitText(split: readonly SplitSide[]): string {
@@ -10,4 +11,8 @@ export function alarmText(alarms: readonly EtcdAlarm[]): string {
     (kind) => `the alarm ${kind} on ${alarms.flatMap(({ member, alarm }) => (alarm === kind ? member : [])).join(', ')}`,
   )
   return `etcd rejects writes because of ${each.join(' and ')}`
+}
+
+export function runningMembersText(running: number, voters: number, needed: number): string {
+  return `${running} of ${counted(voters, 'member')} running${running > 0 ? ' but without a leader' : ''}, ${needed} needed`
 }

@@ -1,7 +1,7 @@
 /** Reports etcd members that are down, stale, wrongly registered or part of another cluster, and the loss of quorum. */
 import { hexId } from '../../../../adm/etcd/health/report.js'
+import { runningMembersText } from '../../../../adm/etcd/health/text.js'
 import { sh } from '../../../../base/shell-word.js'
-import { runningMembersText } from '../../../../local/status/store-status.js'
 import type { Check, Finding } from '../../../check.js'
 import { componentSubject, etcdMemberSubject, machineSubject, processSubject, type Subject } from '../../../subject.js'
 import type { Hosts } from '../../host.js'
