@@ -140,6 +140,14 @@ it('follows named endpoints to their successor', async () => {
   expect(summaryOf(await findCurrentCluster(s.on('e', { endpoints: 'a' }).survey))).toBe('current c')
 })
 
+it('follows a stored fence to a successor that the fenced cluster does not list', async () => {
+  const s = await situation()
+  await s.recoverOnC()
+  await s.rejoin('d', 'c')
+  s.world.commit(s.world.host('a'), ({ members }) => ({ members: members.slice(0, 2) }))
+  expect(summaryOf(await findCurrentCluster(s.on('a').survey))).toBe('current cd')
+})
+
 it('does not fence a new cluster that has the ID of a fenced one', async () => {
   const s = await situation()
   await s.recoverOnC()

@@ -112,6 +112,17 @@ it.each([
   expect(await s.on(host).recover()).toMatchObject({ member: 'c' })
 })
 
+it('does not replace its fenced data with that of an old member which has missed the fence', async () => {
+  const s = await situation({ members: 'abcde' })
+  s.partition('b')
+  s.off('acd')
+  await s.on('e').recover()
+  s.boot('acd')
+  s.off('acde')
+  s.partition('')
+  await expect(s.on('a').recover()).rejects.toMatchObject({ code: 'ClusterAlive', remedy: rejoinAt('e') })
+})
+
 it("skips its fenced data if the successor's survivor responds", async () => {
   const s = await situation({ members: 'abcd' })
   s.off('abd')

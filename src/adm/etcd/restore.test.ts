@@ -195,6 +195,35 @@ it.each([
   expect(s.state(host).records.recovery).toMatchObject({ formerEndpoints, voters: formerEndpoints.length })
 })
 
+it('does not record a separate cluster that runs on the host of a former member', async () => {
+  const s = await situation()
+  await s.recoverOnC({ othersReturn: false })
+  s.reinstall('b')
+  s.off('c')
+  const shell = s.on('c')
+  expect(await shell.restore('backup')).toMatchObject({ toRejoin: urls('a') })
+  expect([s.state('c').records.recovery.replaced, shell.printed.join()]).toEqual([
+    [s.world.host('c').setAside.at(-1).state.raft.id],
+    expect.not.stringContaining('separate copy'),
+  ])
+})
+
+it("takes the snapshot's members although a separate cluster runs on one of their hosts", async () => {
+  const s = await situation()
+  s.off('c')
+  s.reinstall('ab')
+  expect(await s.on('a').restore('backup', force)).toMatchObject({ toRejoin: urls('c') })
+})
+
+it('takes no member from an old snapshot if one of several running clusters knows better', async () => {
+  const s = await situation()
+  await s.rejoin('d', 'a')
+  await s.on('b').survey.io.members(urls('b')).remove(s.world.host('a').disk.memberId)
+  s.off('a')
+  s.reinstall('d')
+  expect(await s.on('b').restore('backup', force)).toMatchObject({ toRejoin: urls('cd') })
+})
+
 it('replaces the cluster that its snapshot came from, despite a slow clock and lost data', async () => {
   const s = await situation()
   await s.recoverOnC({ othersReturn: false })

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { QuorateError } from '../../base/errors.js'
-import { situation, urls } from './testdata/model/situations.js'
+import { situation, url } from './testdata/model/situations.js'
 
 const withStatus = (fields) => (client) => ({ status: async () => ({ ...(await client.status()), ...fields }) })
 const recovered = (s) => s.recoverOnC()
@@ -36,6 +36,13 @@ it.each([
   ['on a fenced host', recovered, 'a', {}, 'NodeFenced'],
   ['at fenced endpoints', recovered, 'e', { endpoints: 'ab' }, 'NodeFenced'],
   ['while the successor is down', (s) => recovered(s).then(() => s.off('c')), 'e', { endpoints: 'abc' }, 'NodeFenced'],
+  [
+    'while the successor is silent, and a request names both sides',
+    (s) => recovered(s).then(() => s.off('c')),
+    'a',
+    { endpoints: 'ac' },
+    'NodeFenced',
+  ],
   ['from fenced data', (s) => recovered(s).then(() => s.off('abc')), 'a', {}, 'NodeFenced'],
   [
     'from a removed member',
@@ -92,5 +99,8 @@ it.each([
 it('names the way to each side of a fence', async () => {
   const s = await situation()
   await recovered(s)
-  await expect(s.on('a').save('now')).rejects.toMatchObject({ remedy: expect.stringMatching(`--endpoints ${urls('c')}.*--fenced`) })
+  const advice = { remedy: expect.stringMatching(`--endpoints ${url('c')}.*--fenced`) }
+  await expect(s.on('a').save('now')).rejects.toMatchObject(advice)
+  s.off('c')
+  await expect(s.on('a').save('now')).rejects.toMatchObject(advice)
 })

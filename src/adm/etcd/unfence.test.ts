@@ -119,6 +119,21 @@ it("fences a successor with another cluster's data, but no separate cluster", as
   expect(s.serving()).toBe('abce')
 })
 
+it('fences a second successor, which no record names', async () => {
+  const s = await situation({ members: 'abcde' })
+  s.partition('de')
+  s.off('e')
+  await s.on('d').recover()
+  s.off('d')
+  await s.on('e').recover()
+  s.boot('d')
+  s.off('e')
+  s.partition('')
+  s.boot('e')
+  expect(await s.on('a').unfence()).toMatchObject({ toRejoin: urls('de') })
+  expect(s.serving()).toBe('abc')
+})
+
 it('writes through a voter that has a leader', async () => {
   const s = await fenced()
   const shell = s.patch(s.on('a'), 'a', (client) => ({
