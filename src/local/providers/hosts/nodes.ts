@@ -11,14 +11,16 @@ import { clusterPaths } from '../../home/paths.js'
 import { checkInotify } from '../../linux/inotify-needs.js'
 import { moveApiToGateway } from './api-move.js'
 import { bootHosts } from './boot.js'
-import { bootstrap, runInstaller, runQuorate, workingControlPlane } from './bootstrap.js'
+import { bootstrap, runInstaller, workingControlPlane } from './bootstrap.js'
 import { installServices } from './control-plane-services/install.js'
-import { type Host, isActive } from './driver.js'
-import { connectToLab } from './kubeconfig.js'
+import { connectToLab, refreshKubeconfig } from './kubeconfig.js'
 import { type LabHost, planHosts, withRole } from './lab-state.js'
 import { type Lab, openLab } from './lab.js'
 import { isGatewayOn } from './network.js'
 import { untilReady } from './ready.js'
+import { type HostReport, reportsOf } from './removal/host-report.js'
+import { planRemoval } from './removal/plan.js'
+import { removeMember } from './removal/remove-member.js'
 import { mountInResetPaths } from './user-mounts.js'
 import { binariesFor } from '../../upstream/binaries.js'
 import { obtainRelease } from '../../upstream/obtain.js'
@@ -77,12 +79,18 @@ export function removeNode(context: LocalContext, name: string, node: string): P
     const lab = await openRunningLab(context, name)
     const entry = lab.entry(node)
     checkRemoval(lab, entry)
-    const isMember = entry.setup !== undefined
-    if (isMember && entry.role === 'control-plane') await leaveControlPlane(lab, node)
-    if (isMember) lab.save({ hosts: lab.state.hosts.map((host) => (host.name === node ? { ...host, setup: 'started' } : host)) })
+    const isSetUp = entry.setup !== undefined
+    const isControlPlane = isSetUp && entry.role === 'control-plane'
+    if (isControlPlane) await workingControlPlane(lab, node)
+    const reports = await reportsOf(lab.hosts())
+    const target = reports.find(({ host }) => host === node) as HostReport
+    const others = reports.filter((report) => report !== target)
+    for (const removal of planRemoval(target, others, (words) => lab.command(words))) await removeMember(lab, node, removal)
+    if (isSetUp) lab.save({ hosts: lab.state.hosts.map((host) => (host.name === node ? { ...host, setup: 'started' } : host)) })
+    if (isControlPlane && target.isNode) await handOverVirtualIp(lab, entry)
     await lab.host(node).remove()
     try {
-      if (isMember) await deleteNode(lab, node)
+      if (isSetUp || (mayHaveNodeObject(target, others) && (await refreshKubeconfig(lab)))) await deleteNode(lab, node)
     } finally {
       lab.save({ hosts: lab.state.hosts.filter((host) => host.name !== node) })
     }
@@ -108,20 +116,15 @@ function checkRemoval({ state }: Lab, { name, role }: LabHost): void {
     })
 }
 
-/** Both commands fail if the remaining etcd members would have no quorum. `reset` also hands over the virtual IP. */
-async function leaveControlPlane(lab: Lab, node: string): Promise<void> {
-  const other = await workingControlPlane(lab, node)
-  const host = lab.host(node)
-  const canReset = !mountInResetPaths(lab.entry(node)) && host.partition === undefined && (await isActive(host))
-  if (canReset) await runInstaller(lab, host, ['reset', '--force'])
-  else if (lab.state.store === 'stacked' && (await hasEtcdMember(lab, other, node)))
-    await runQuorate(lab, other, ['etcd', 'member', 'remove', node])
+/** `reset` releases the address, so that the next holder need not wait for the Lease to expire. */
+async function handOverVirtualIp(lab: Lab, entry: LabHost): Promise<void> {
+  const host = lab.host(entry.name)
+  if (!mountInResetPaths(entry) && host.partition === undefined) await runInstaller(lab, host, ['reset', '--force'])
 }
 
-/** An interrupted command may have removed the member already, or may not have added it yet. */
-async function hasEtcdMember(lab: Lab, asked: Host, node: string): Promise<boolean> {
-  const members = JSON.parse(await runQuorate(lab, asked, ['etcd', 'members', '--output=json'])) as { name: string }[]
-  return members.some(({ name }) => name === node)
+/** Returns whether the user may have joined the host to a cluster that still runs. */
+function mayHaveNodeObject(target: HostReport, others: readonly HostReport[]): boolean {
+  return target.isNode !== false && others.some(({ isNode, view }) => isNode && view?.hasQuorum)
 }
 
 const attempts = 30
