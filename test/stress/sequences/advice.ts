@@ -1,5 +1,5 @@
 /** Runs the commands that the doctor prints, as a user would paste them. */
-import type { Diagnosis } from '../../../src/doctor/diagnose.js'
+import type { Cause, Diagnosis } from '../../../src/doctor/diagnose.js'
 import type { Cluster } from './cluster.js'
 
 /** The suite runs as root, so it skips advice that could act on anything but its own cluster, or that waits for a user. */
@@ -19,8 +19,13 @@ export function commandsOf(advice: string, cluster: string): string[][] {
   return commands.every((words) => words[1] !== 'etcd' || words.includes(cluster)) ? commands : []
 }
 
+/** Returns whether the doctor leaves it to the operator which of two clusters to keep. */
+export function offersChoice({ advice, commands }: Pick<Cause, 'advice' | 'commands'>): boolean {
+  return commands.length === 0 && advice.includes('etcd unfence')
+}
+
 /** Follows the advice for each failure up to its first command that fails. Returns the failures. */
-export async function followAdvice(cluster: Cluster, shouldRun: (words: readonly string[]) => boolean = () => true): Promise<string[]> {
+export async function followAdvice(cluster: Cluster, shouldRun: (words: readonly string[]) => boolean = () => true): Promise<Cause[]> {
   const { stdout } = await cluster.run(['quorate', 'doctor', '-c', cluster.name, '-o', 'json'], { isQuiet: true })
   const { causes = [] } = JSON.parse(stdout || '{}') as Partial<Diagnosis>
   const failures = causes.filter(({ isRisk }) => !isRisk)
@@ -34,5 +39,5 @@ export async function followAdvice(cluster: Cluster, shouldRun: (words: readonly
     })
     for (const { words, mayFail } of runnable) if ((await cluster.run(words)).code !== 0 && !mayFail) break
   }
-  return failures.map(({ cause }) => cause)
+  return failures
 }

@@ -12,6 +12,8 @@ export interface Outcome {
   readonly after: State
   /** Whether a fault, a replaced member or a missing snapshot can stand in the way of a command that needs a working cluster. */
   readonly isHindered: boolean
+  /** Whether the command is a mistake that would replace a cluster that serves. */
+  readonly mustRefuse: boolean
   /** Whether the cluster's own directory is full, so that any command can fail. */
   readonly isDiskFull: boolean
 }
@@ -24,8 +26,10 @@ export function checkEnded(command: string, { code, stderr }: Run): void {
 }
 
 export function checkExitCode(outcome: Outcome): void {
-  const { step, code, before, isDiskFull } = outcome
-  if (code !== 0) {
+  const { step, code, before, mustRefuse, isDiskFull } = outcome
+  if (mustRefuse) {
+    if (code === 0) throw new Violation('healthy cluster', `"${step}" exited with 0, although the cluster accepted writes`)
+  } else if (code !== 0) {
     if (!isDiskFull && mustSucceed(outcome))
       throw new Violation('exit code', `"${step}" exited with ${code}, although nothing prevented it`)
   } else if (step.startsWith('recover') && before.synced.length >= quorumOf(before.members.length))
@@ -41,7 +45,11 @@ function mustSucceed({ step, before, isHindered }: Outcome): boolean {
   if (verb in powerAfter && power) return power !== 'off' || verb === 'stop'
   if (isHindered) return false
   if (verb === 'up' || verb === 'restore') return true
-  if (verb === 'restore-on') return power === 'on'
+  if (verb === 'restore-on' || verb === 'test-backup') return target === '' || power === 'on'
+  if (verb === 'unfence') {
+    const fenced = before.replaced.filter((name) => before.synced.includes(name))
+    return fenced.includes(target) && fenced.length >= quorumOf(before.members.length)
+  }
   const running = before.members.filter((name) => before.power[name] === 'on').length
   if (verb.startsWith('recover')) return running > 0 && running < quorumOf(before.members.length)
   return before.problems.length === 0

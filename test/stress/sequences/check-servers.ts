@@ -15,6 +15,21 @@ export function checkOneCluster(samples: readonly ServerSample[], write: string)
   if (lacking) throw new Violation('writes', `${write} was acknowledged, but does not exist on ${lacking}`)
 }
 
+/** A change from one cluster to another. */
+export interface Switch {
+  /** A write that only the first cluster has. */
+  readonly write: string
+  /** The API servers that used the first cluster. */
+  readonly former: readonly string[]
+}
+
+/** Returns whether only the second cluster serves. A former server that is silent may still serve, so each must have responded. */
+export function hasSwitched(samples: readonly ServerSample[], { former }: Switch): boolean {
+  const statuses = samples.map(({ status }) => status)
+  const hasLeft = (name: string): boolean => samples.some(({ node, status }) => node === name && [404, 503].includes(status))
+  return statuses.includes(404) && !statuses.includes(200) && former.every(hasLeft)
+}
+
 /** A handover has two holders or none for a moment, so only a state that lasts is a violation. Use a new object after each fault. */
 export class HolderCheck {
   readonly #limitMs: number

@@ -1,7 +1,7 @@
 /** Each check must accept a correct run and reject a faulty one. */
 import { describe, expect, it } from 'vitest'
 import { checkEnded, checkExitCode, type Outcome } from './check-commands.js'
-import { checkOneCluster, HolderCheck } from './check-servers.js'
+import { checkOneCluster, HolderCheck, hasSwitched } from './check-servers.js'
 import { Ledger, type Rewind } from './ledger.js'
 import { type Report, type State, stateOf } from './state.js'
 
@@ -29,6 +29,8 @@ describe('the ledger', () => {
     'a restore': [restore],
     'a failed restore': [{ ...restore, kind: 'failed restore' }],
     'two restores': [restore, { ...restore, command: { from: 68, to: 69 } }],
+    'a takeover': [{ ...restore, kind: 'takeover' }],
+    'an unfence': [{ kind: 'unfence', state: { from: 38, to: 38 }, command: restore.command }],
     'a recovery': [{ kind: 'recover', state: { from: 18, to: 38 }, command: restore.command }],
   } as const
 
@@ -46,6 +48,12 @@ describe('the ledger', () => {
     ['a failed restore', '067', 'passes'],
     ['two restores', '017', 'passes'],
     ['two restores', '0167', 'kept by the restore'],
+    ['a takeover', '0467', 'passes'],
+    ['a takeover', '0123467', 'kept by the restore'],
+    ['a takeover', '047', 'acknowledged but lost, from 6'],
+    ['an unfence', '012367', 'passes'],
+    ['an unfence', '0123567', 'passes'],
+    ['an unfence', '01267', 'acknowledged but lost, from 3'],
     ['a recovery', '01234567', 'passes'],
     ['a recovery', '014567', 'passes'],
     ['a recovery', '04567', 'acknowledged but lost, from 1'],
@@ -84,6 +92,17 @@ describe('the servers', () => {
     [[0, 404, 404], 'does not exist on cp-2, cp-3'],
   ])('with the reads %j: %s', (statuses, expected) => {
     expect(verdict(() => checkOneCluster(samples(statuses), 'write'))).toContain(expected)
+  })
+
+  it.each([
+    [[503, 404, 0], true],
+    [[404, 404, 404], true],
+    [[200, 404, 503], false],
+    [[503, 404, 200], false],
+    [[0, 404, 503], false],
+    [[503, 503, 503], false],
+  ])('with the reads %j, the switch away from cp-1 has ended: %s', (statuses, expected) => {
+    expect(hasSwitched(samples(statuses), { write: 'write', former: ['cp-1'] })).toBe(expected)
   })
 
   it.each([
@@ -131,6 +150,13 @@ describe('convergence', () => {
     expect(stateOf({ ...report, ...change }, names).problems.join()).toBe(problem)
   })
 
+  it('takes the hosts of an external etcd for members, and not for Nodes', () => {
+    const hosts = ['etcd-1', 'etcd-2', 'etcd-3']
+    const nodes = [...report.nodes, ...hosts.map((name) => ({ name, role: 'etcd', machine: 'on' }))]
+    const store = { kind: 'external', members: members.map((member, at) => ({ ...member, name: hosts[at] })) }
+    expect(stateOf({ ...report, nodes, store }, hosts)).toMatchObject({ nodes: names, members: hosts, problems: [] })
+  })
+
   it('does not trust the status of a member that serves no read', () => {
     expect(stateOf(report, names.slice(1)).problems).toEqual(['cp-1 is not a healthy member'])
   })
@@ -169,12 +195,28 @@ describe('a command', () => {
     ['recover', 0, 'passes', { before: withOff(2) }],
     ['recover', 1, 'nothing prevented it', { before: withOff(2) }],
     ['restore-on cp-3', 1, 'nothing prevented it', { before: withOff(2) }],
+    ['restore-on cp-3', 0, 'healthy cluster', { mustRefuse: true }],
+    ['restore-on cp-3', 1, 'passes', { mustRefuse: true }],
+    ['test-backup', 1, 'nothing prevented it', { before: withOff(3) }],
+    ['test-backup cp-1', 1, 'passes', { before: withOff(1) }],
+    ['unfence cp-1', 1, 'nothing prevented it', { before: { ...withOff(0), replaced: ['cp-1', 'cp-2'] } }],
+    ['unfence cp-1', 1, 'passes', { before: { ...withOff(0), replaced: ['cp-1'] } }],
+    ['unfence cp-3', 1, 'passes', { before: { ...withOff(0), replaced: ['cp-1', 'cp-2'] } }],
     ['node add', 0, 'without its effect', {}],
     ['node remove cp-1', 0, 'without its effect', {}],
     ['partition cp-1', 0, 'without its effect', {}],
     ['heal', 0, 'without its effect', { after: { ...withOff(0), isolated: ['cp-1'] } }],
   ])('"%s" with exit code %i: %s (%#)', (step, code, expected, change) => {
-    const outcome = { step, code, before: withOff(0), after: withOff(0), isHindered: false, isDiskFull: false, ...change }
+    const outcome = {
+      step,
+      code,
+      before: withOff(0),
+      after: withOff(0),
+      isHindered: false,
+      mustRefuse: false,
+      isDiskFull: false,
+      ...change,
+    }
     expect(verdict(() => checkExitCode(outcome))).toContain(expected)
   })
 })

@@ -18,11 +18,20 @@ const commandTimeoutMs = 420_000
 /** The first `up` in Docker builds the node image. */
 const createTimeoutMs = 1_200_000
 
+interface RunSettings {
+  readonly timeoutMs?: number
+  readonly isQuiet?: boolean
+  /** A command that starts the program, such as `timeout 2`. */
+  readonly prefix?: readonly string[]
+}
+
 export class Cluster {
   readonly shape: Shape
   readonly dir = mkdtempSync(join(tmpdir(), 'seq-'))
   readonly name = basename(this.dir).toLowerCase()
   readonly home = join(this.dir, 'home')
+  /** The file of the steps `save`, `restore` and `test-backup`. */
+  readonly snapshot = join(this.dir, 'snapshot.db')
   readonly paths: ClusterPaths = clusterPaths(this.home, this.name)
   /** The file that records the commands and observations of all sequences on this cluster. */
   readonly transcript: string
@@ -58,15 +67,17 @@ export class Cluster {
   }
 
   /** Runs `quorate` or `kubectl`. Throws a Violation if it hangs or crashes. */
-  async run([program = '', ...args]: readonly string[], { timeoutMs = commandTimeoutMs, isQuiet = false } = {}): Promise<Run> {
+  async run([program = '', ...args]: readonly string[], settings: RunSettings = {}): Promise<Run> {
+    const { timeoutMs = commandTimeoutMs, isQuiet = false, prefix = [] } = settings
     const options = {
       env: { QUORATE_HOME: this.home, KUBECONFIG: join(this.dir, 'kubeconfig') },
       cwd: this.dir,
       timeoutMs: scaled(timeoutMs),
     }
-    const line = [program, ...args].join(' ')
+    const line = [...prefix, program, ...args].join(' ')
     if (!isQuiet) this.note(`$ ${line}`)
-    const result = await (program === 'quorate' ? run(process.execPath, [this.#entry, ...args], options) : run(program, args, options))
+    const [first = '', ...rest] = [...prefix, ...(program === 'quorate' ? [process.execPath, this.#entry] : [program]), ...args]
+    const result = await run(first, rest, options)
     if (!isQuiet || result.stderr) this.note(`exit ${result.code}\n${isQuiet ? '' : result.stdout}${result.stderr}`.trim())
     checkEnded(line, result)
     return result

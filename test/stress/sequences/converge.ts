@@ -4,7 +4,7 @@ import { poll, pollUntil } from '../../../src/base/poll.js'
 import { realClock } from '../../../src/base/real-clock.js'
 import { scaled } from '../../../src/base/timeout-scale.js'
 import { demoImage } from '../../../src/manifests/images.js'
-import { followAdvice } from './advice.js'
+import { followAdvice, offersChoice } from './advice.js'
 import type { Cluster } from './cluster.js'
 import { webhookPath } from './faults.js'
 import type { Observer } from './observer.js'
@@ -27,7 +27,9 @@ export async function converge(cluster: Cluster, observer: Observer, removed: re
     for (const node of state.leftovers) if (removed.includes(node)) await api(cluster, 'DELETE', `/api/v1/nodes/${node}`)
     const problems = state.problems.length > 0 ? state.problems : await writeProblems(cluster, observer)
     if (problems.length > 0 && performance.now() >= adviceDueAt) {
-      causes = await followAdvice(cluster)
+      const failures = await followAdvice(cluster)
+      if (failures.some(offersChoice)) await keepServingCluster(cluster, await observer.inspect())
+      causes = failures.map(({ cause }) => cause)
       adviceDueAt = performance.now() + scaled(patienceMs)
       if (causes.length > 0) observer.expectHandover()
     }
@@ -36,6 +38,13 @@ export async function converge(cluster: Cluster, observer: Observer, removed: re
   const state = await poll({ ...waiting, callsMin: 3 }, attempt, ({ problems }) => problems.length === 0)
   if (state.problems.length === 0) return state
   throw new Violation('convergence', `${state.problems.join(', ')}. The doctor reports: ${causes.join('; ') || 'no failure'}`)
+}
+
+/** The ledger follows the cluster that serves, so this choice changes nothing in it. An earlier `unfence` step makes the other choice. */
+async function keepServingCluster(cluster: Cluster, { replaced, endpoint }: State): Promise<void> {
+  if (endpoint === undefined) return
+  for (const node of replaced)
+    await cluster.run(['quorate', 'ssh', node, '-c', cluster.name, '--', `quorate etcd rejoin --endpoints ${endpoint}`])
 }
 
 async function writeProblems(cluster: Cluster, observer: Observer): Promise<string[]> {

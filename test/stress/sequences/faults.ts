@@ -7,6 +7,7 @@ import { readControl, removeGroup } from '../../../src/base/node/cgroup-removal.
 import { Cgroups } from '../../../src/local/linux/namespaces/cgroups.js'
 import { must, run } from '../../support/programs.js'
 import { type Cluster, homeBytes } from './cluster.js'
+import { whileStopped } from './mishaps.js'
 import { api, callMember } from './requests.js'
 import type { State } from './state.js'
 
@@ -108,19 +109,13 @@ async function fillHome({ home }: Cluster): Promise<Undo> {
 
 /** Moves a member's data to a full tmpfs. Undo it before the host can lose power. */
 async function fillMemberDisk(cluster: Cluster, node: string): Promise<Undo> {
-  const whileStopped = async (script: string): Promise<void> => {
-    await cluster.must(['stop', `kubelet/${node}`])
-    // This fails if the member has already exited. On a compact node, it has stopped with the kubelet.
-    if (cluster.shape.kind !== 'compact') await cluster.run(['quorate', 'kill', `etcd/${node}`])
-    await cluster.lab().host(node).must(['sh', '-ec', script])
-    await cluster.must(['start', `kubelet/${node}`])
-  }
   // A sparse copy releases the space that etcd has reserved for its log.
-  await whileStopped(`cd /var/lib; mv etcd/member sequences-member
+  const script = `cd ..; mv etcd/member sequences-member
     mount -t tmpfs -o size=256m,mode=700 tmpfs etcd
     cp -a --sparse=always sequences-member etcd/member; rm -r sequences-member
-    ! dd if=/dev/zero of=etcd/filler bs=1M count=257`)
-  return () => whileStopped('cd /var/lib; cp -a etcd/member sequences-member; umount --lazy etcd; mv sequences-member etcd/member')
+    ! dd if=/dev/zero of=etcd/filler bs=1M count=257`
+  await whileStopped(cluster, node, script)
+  return () => whileStopped(cluster, node, 'cd ..; cp -a etcd/member sequences-member; umount --lazy etcd; mv sequences-member etcd/member')
 }
 
 async function starveHost(cluster: Cluster, node: string): Promise<Undo> {

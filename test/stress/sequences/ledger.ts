@@ -12,9 +12,12 @@ export interface Write extends Span {
   readonly status: number
 }
 
-/** A command that replaces the store's data with an earlier state. */
+/**
+ * A command that replaces the store's data with an earlier state. A takeover is a restore beside a cluster that keeps its quorum. Both can
+ * acknowledge writes until one is fenced, so the command of a takeover or an unfence lasts until then.
+ */
 export interface Rewind {
-  readonly kind: 'restore' | 'failed restore' | 'recover'
+  readonly kind: 'restore' | 'failed restore' | 'recover' | 'takeover' | 'unfence'
   /** The earlier state has each write that was acknowledged before this span, and none that was sent after it. */
   readonly state: Span
   readonly command: Span
@@ -33,6 +36,11 @@ export class Ledger {
     return this.acknowledged.findLast((write) => !this.rewinds.some((rewind) => mayDiscard(rewind, write)))
   }
 
+  /** Corrects a rewind after its end, or the operator's choice, has become known. */
+  replace(rewind: Rewind, corrected: Rewind): void {
+    this.rewinds.splice(this.rewinds.indexOf(rewind), 1, corrected)
+  }
+
   /** Throws unless the history explains `found`, the names from a consistent list that was requested at `listedAt`. */
   check(found: ReadonlySet<string>, listedAt: number): void {
     const exists = ({ name }: Write): boolean => found.has(name)
@@ -47,11 +55,12 @@ export class Ledger {
       const own = safeFrom(this.rewinds.filter((other) => other !== rewind))
       const before = own.filter(({ to }) => to < command.from)
       expectNone('lost, although a later write was kept', before.slice(0, before.findLastIndex(exists) + 1).filter(isMissing))
-      if (kind !== 'restore') continue
+      if (kind !== 'restore' && kind !== 'takeover') continue
       expectNone(
         'kept by the restore of an older snapshot',
         acknowledged.filter(({ from, to }) => from > state.to && to < command.from).filter(exists),
       )
+      if (kind === 'takeover') continue
       // The first of these that exists went to the restored store, and so did all later ones.
       const after = own.filter(({ from }) => from > state.to)
       if (after.some(exists))

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { pollUntil } from '../../../src/base/poll.js'
 import { realClock } from '../../../src/base/real-clock.js'
 import { scaled } from '../../../src/base/timeout-scale.js'
-import { checkOneCluster, HolderCheck, holderProblem } from './check-servers.js'
+import { checkOneCluster, HolderCheck, holderProblem, type ServerSample } from './check-servers.js'
 import type { Cluster } from './cluster.js'
 import { Ledger } from './ledger.js'
 import { api, callMember, sampleServer } from './requests.js'
@@ -62,19 +62,28 @@ export class Observer {
   }
 
   /** Throws a Violation for two clusters or a lasting problem with the virtual IP. Returns the problems that may still pass. */
-  async checkServers({ controlPlanes, power, isolated }: State): Promise<string[]> {
+  async checkServers(state: State): Promise<string[]> {
+    const { controlPlanes, power, isolated } = state
     const { witness } = this.ledger
     if (!witness) return ['no write was acknowledged']
     const running = controlPlanes.filter((node) => power[node] === 'on')
     const at = performance.now()
-    const results = await Promise.all(running.map((node) => sampleServer(this.#cluster, node, `${configMaps}/${witness.name}`)))
-    const samples = results.filter((sample) => sample !== undefined)
+    const samples = await this.sample(state, witness.name)
     checkOneCluster(samples, witness.name)
-    const problems = running.flatMap((node, index) => (results[index]?.status === 200 ? [] : `${node} serves no reads`))
+    const problems = running.flatMap((name) =>
+      samples.some(({ node, status }) => node === name && status === 200) ? [] : `${name} serves no reads`,
+    )
     if (!this.#cluster.shape.isLab || samples.length < running.length) return problems
     const reachable = samples.filter(({ node }) => !isolated.includes(node))
     this.#holders.add(reachable, at)
     return problems.concat(holderProblem(reachable) ?? [])
+  }
+
+  /** Reads a write from the API server of each running node. It omits the hosts that run no command in time. */
+  async sample({ controlPlanes, power }: State, write: string): Promise<ServerSample[]> {
+    const running = controlPlanes.filter((node) => power[node] === 'on')
+    const results = await Promise.all(running.map((node) => sampleServer(this.#cluster, node, `${configMaps}/${write}`)))
+    return results.filter((sample) => sample !== undefined)
   }
 
   /** Compares the stored writes with the ledger. Returns false if it cannot list them. */

@@ -9,13 +9,14 @@ it('replays a sequence from its seed or its script', () => {
   }
 })
 
-const everywhere = 'doctor down fill-disk kill node nospace pause recover repair restore save slow-writes start starve stop up wait'
+const everywhere =
+  'copy-disk doctor down fill-disk kill node nospace pause recover repair restore return-disk save slow-writes start starve stop test-backup up wait'
 
 it.each([
   ['stacked', everywhere],
-  ['lab', `${everywhere} partition heal drop-in drop-out recover-on restore-on`],
+  ['lab', `${everywhere} partition heal drop-in drop-out recover-on restore-on damage retire save-on unfence`],
 ])('uses every step that %s supports, and no other', (CLUSTER, verbs) => {
-  const { tasks } = readOptions({ CLUSTER, SEED: '1', COUNT: '300' })
+  const { tasks } = readOptions({ CLUSTER, SEED: '1', COUNT: '600' })
   expect(new Set(tasks.flatMap(({ steps }) => steps.map((step) => step.split(' ')[0])))).toEqual(new Set(verbs.split(' ')))
 })
 

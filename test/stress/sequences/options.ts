@@ -1,7 +1,8 @@
 /** Reads the suite's options, which docs/internals/test-suites.md describes. */
 import { randomInt } from 'node:crypto'
-import { parseScript, plan } from './plan.js'
+import { plan } from './plan.js'
 import { type ClusterKind, clusterFlags, type Shape, shapeOf } from './shape.js'
+import { parseScript } from './step.js'
 
 export interface Task {
   readonly shape: Shape

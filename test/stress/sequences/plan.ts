@@ -1,24 +1,7 @@
 /** Turns a seed into the steps of a sequence. It never reads the cluster, so a step can meet a state in which it must be rejected. */
 import { type Random, seededRandom, shuffled } from '../../../src/base/random.js'
+import { mistakes, wrongClock } from './plan-mistakes.js'
 import type { Shape } from './shape.js'
-
-const stepPattern = new RegExp(
-  `^(${[
-    '(kill|stop|pause|start|resume|partition|drop-in|drop-out|starve|restore-on|recover-on|node remove) \\w[\\w/-]*',
-    'fill-disk( \\w[\\w-]*)?',
-    'node add( --control-plane)?',
-    'wait \\d{1,3}',
-    'down|up|heal|save|restore|recover|slow-writes|nospace|doctor|repair',
-  ].join('|')})$`,
-)
-
-/** Returns the steps of a script such as "save; kill cp-1; restore". Throws if a step is unknown. */
-export function parseScript(script: string): string[] {
-  const steps = script.split(';').map((step) => step.trim())
-  const unknown = steps.find((step) => !stepPattern.test(step))
-  if (unknown !== undefined) throw new Error(`SCRIPT has the unknown step "${unknown}". See docs/internals/test-suites.md for the steps.`)
-  return steps
-}
 
 /** Returns at least `length` steps, not counting waits. Steps that belong together can exceed that number. */
 export function plan(shape: Shape, seed: number, length: number): string[] {
@@ -74,10 +57,10 @@ class Planner {
   }
 
   #commands(): Choice[] {
-    const { kind, isLab, controlPlanes, members, workers } = this.#shape
+    const { kind, isLab, isExternal, controlPlanes, members, workers } = this.#shape
     const active = this.#active([...this.#targets])
     const servers = this.#active(controlPlanes)
-    const components = ['kube-apiserver', 'kube-scheduler', ...(kind === 'external' ? [] : ['etcd']), ...(isLab ? ['kubelet'] : [])]
+    const components = ['kube-apiserver', 'kube-scheduler', ...(isExternal ? [] : ['etcd']), ...(isLab ? ['kubelet'] : [])]
     const removable = [...workers, ...(kind === 'stacked' ? [] : controlPlanes)]
     // With a fault or without an API, these commands would spend minutes on waiting for the cluster.
     const isFaultless = this.#faults.size === 0
@@ -95,6 +78,7 @@ class Planner {
       [2, canResize, () => [`node remove ${this.#pick(removable)}`]],
       [1, isFaultless && this.#active(members).length === members.length, () => ['recover']],
       [this.#isUntouched ? 10 : 1, !this.#isResized, () => this.#lostQuorum()],
+      [this.#isUntouched ? 40 : 4, !this.#isResized, () => this.#mistake()],
     ]
   }
 
@@ -121,15 +105,21 @@ class Planner {
     const [survivor, ...lost] = shuffled(this.#shape.members, this.#random)
     const way = this.#pick(this.#shape.isLab ? ['recover', `recover-on ${survivor}`, `restore-on ${survivor}`] : ['recover'])
     const starts = [...lost.map((name) => `start ${name}`), this.#shape.isLab ? 'wait 15' : 'wait 4']
+    const returns = way === 'recover' ? starts : [...starts, `save-on ${lost[0]}`, `unfence ${lost[0]}`]
     return [
       ...(this.#isUntouched ? [] : ['repair']),
       ...(way.startsWith('restore') ? ['save'] : []),
       ...lost.map((name) => `${this.#pick(['kill', 'kill', 'stop', 'pause'])} ${name}`),
       ...this.#pick([[], [], [`kill ${survivor}`, `start ${survivor}`]]),
-      way,
-      ...this.#pick([starts, starts, ['up'], []]),
+      way + wrongClock((items) => this.#pick(items)),
+      ...this.#pick([starts, returns, ['up'], []]),
       'repair',
     ]
+  }
+
+  #mistake(): string[] {
+    const stories = mistakes(this.#shape, shuffled(this.#shape.members, this.#random), (items) => this.#pick(items))
+    return [...(this.#isUntouched ? [] : ['repair']), ...this.#pick(stories), 'repair']
   }
 
   #active(names: readonly string[]): string[] {

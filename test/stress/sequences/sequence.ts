@@ -1,35 +1,52 @@
 /** Runs the steps of one sequence on a healthy cluster, and leaves it healthy and in its original shape. */
-import { existsSync, readFileSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { rmSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { quorumOf } from '../../../src/base/quorum.js'
+import type { Run } from '../../support/programs.js'
 import { followAdvice } from './advice.js'
 import { checkExitCode } from './check-commands.js'
+import type { Switch } from './check-servers.js'
 import type { Cluster } from './cluster.js'
 import { checkRollout, converge } from './converge.js'
 import { faults, type Undo } from './faults.js'
-import type { Span } from './ledger.js'
+import type { Rewind, Span } from './ledger.js'
+import { mishaps } from './mishaps.js'
 import { Observer } from './observer.js'
+import { backupHas, runStep } from './run-step.js'
 import type { State } from './state.js'
+import { parseStep, type Step } from './step.js'
+import { Succession, switchFromCurrent } from './succession.js'
 import { Violation } from './violation.js'
 
-const hostSnapshot = '/root/sequences.db'
 const firstWriteMs = 60_000
+/** The time that a cluster gets to prove that it serves, before a command that should leave it alone. */
+const proofMs = { anywhere: 1_000, beforeMistake: 30_000 }
+
+interface Expectations {
+  /** Whether the command would replace a serving cluster without the operator's choice. */
+  readonly mustRefuse: boolean
+  readonly mustKeepServing?: true
+  /** Set if the command's success must fence the cluster that serves. */
+  readonly handover?: Switch
+}
 
 export class Sequence {
   readonly observer: Observer
   readonly #cluster: Cluster
   readonly #signal: AbortSignal
-  readonly #file: string
   readonly #removed: string[] = []
   #faults: { readonly name: string; readonly undo: Undo }[] = []
   #snapshot: Span | undefined
-  /** Whether members of a replaced cluster may still have to rejoin. */
-  #hasOldMembers = false
+  /** The last mishap of each member since the last repair. */
+  readonly #mishaps = new Map<string, string>()
+  /** Set while members of a replaced cluster may still have to rejoin. */
+  #succession: Succession | undefined
+  /** Whether a step since the last repair can have replaced a cluster, or brought back a replaced member. */
+  #mayFence = false
 
   constructor(cluster: Cluster, signal: AbortSignal) {
     this.#signal = signal
     this.#cluster = cluster
-    this.#file = join(cluster.dir, 'snapshot.db')
     this.observer = new Observer(cluster)
   }
 
@@ -40,7 +57,7 @@ export class Sequence {
       await Promise.race([this.observer.write(finished.signal), this.#runSteps(steps)])
     } finally {
       finished.abort()
-      rmSync(this.#file, { force: true })
+      rmSync(this.#cluster.snapshot, { force: true })
     }
   }
 
@@ -58,7 +75,9 @@ export class Sequence {
       for (const step of list.at(-1) === 'repair' ? list : [...list, 'repair']) {
         this.#signal.throwIfAborted()
         this.#cluster.note(`Step: ${step}`)
-        state = await this.#step(step, state)
+        state = await this.#step(parseStep(step), state)
+        if (state.replaced.length > 0 && !this.#mayFence)
+          throw new Violation('healthy cluster', `nothing has replaced the cluster, but it is fenced on ${state.replaced.join(', ')}`)
       }
     }
     await runAndRepair(steps)
@@ -74,22 +93,35 @@ export class Sequence {
     await checkRollout(this.#cluster, this.#signal)
   }
 
-  async #step(step: string, before: State): Promise<State> {
-    const [verb = '', target = ''] = step.split(' ')
+  async #step(step: Step, before: State): Promise<State> {
+    const { verb, target } = step
     if (verb === 'wait') return this.#wait(Number(target), before)
     this.observer.expectHandover()
+    if (this.#succession && before.isolated.includes(this.#succession.node)) this.#succession.noteIsolation()
     // The full disk of a lab's member is in memory, so a loss of power would erase acknowledged writes.
     if (this.#cluster.shape.isLab) await this.undo('fill-disk')
-    if (verb === 'repair') return this.#repair()
-    const fault = faults[verb]
+    if (verb === 'repair') return this.#repair(before)
+    const [fault, mishap] = [faults[verb], mishaps[verb]]
     if (fault) {
       const undo = target === '' || before.power[target] === 'on' ? await fault(this.#cluster, before, target) : undefined
       if (undo) this.#faults.push({ name: verb, undo })
       else this.#cluster.note('Skipped, because its target does not respond')
+    } else if (mishap) {
+      await mishap(this.#cluster, target)
+      if (verb !== 'copy-disk') this.#mishaps.set(target, verb)
+      this.#mayFence ||= verb === 'return-disk'
     } else if (verb === 'doctor') {
       // While a fault lasts, `up` would only wait for its timeout.
       await followAdvice(this.#cluster, ([, command]) => command !== 'up' || this.#faults.length === 0)
     } else return this.#command(step, before)
+    return this.#inspect()
+  }
+
+  /** Also waits until only one of two clusters serves, once they can reach each other. */
+  async #inspect(): Promise<State> {
+    const state = await this.observer.inspect()
+    if (!this.#succession?.isPending || state.isolated.includes(this.#succession.node)) return state
+    await this.#succession.settle(state)
     return this.observer.inspect()
   }
 
@@ -99,61 +131,83 @@ export class Sequence {
     return this.observer.inspect()
   }
 
-  async #repair(): Promise<State> {
+  async #repair(before: State): Promise<State> {
     await this.undo()
+    if (this.#succession?.isPending) await this.#command(parseStep('heal'), before)
     const state = await converge(this.#cluster, this.observer, this.observer.ledger.rewinds.length > 0 ? this.#removed : [], this.#signal)
-    this.#hasOldMembers = false
+    this.#mishaps.clear()
+    this.#succession = undefined
+    this.#mayFence = false
     return state
   }
 
-  async #command(step: string, before: State): Promise<State> {
-    const [verb = '', target = '', node = ''] = step.split(' ')
+  async #command(step: Step, before: State): Promise<State> {
+    const { text, verb, target, isForced } = step
     const hasFault = this.#faults.length > 0 || before.isolated.length > 0
-    const isHindered = hasFault || this.#hasOldMembers || (verb.startsWith('restore') && !this.#snapshot)
-    if (verb === 'restore-on' && existsSync(this.#file))
-      await this.#cluster.lab().host(target).write(hostSnapshot, readFileSync(this.#file))
-    const args = this.#argumentsOf(step, hasFault, before)
+    const isHindered = hasFault || this.#isHindered(step)
+    const { mustRefuse, mustKeepServing, handover } = await this.#expectations(step, before, hasFault)
+    const { witness } = this.observer.ledger
     const from = performance.now()
-    const { code, stdout } = await this.#cluster.run(['quorate', ...args])
-    const command = { from, to: performance.now() }
+    const result = await runStep(this.#cluster, step, { hasFault, isHealthy: before.problems.length === 0 })
+    const { code } = result
+    if (!mustRefuse || code === 0) this.#record(step, result, { from, to: performance.now() }, before, handover)
 
-    const sources = target ? [target] : before.members.filter((name) => before.power[name] === 'on')
-    const syncTimes = sources.map((name) => this.observer.syncedAt.get(name) ?? 0)
-    const { rewinds } = this.observer.ledger
-    if (verb === 'save' && code === 0) {
-      const { hasQuorum } = JSON.parse(stdout) as { hasQuorum: boolean }
-      this.#snapshot = { from: hasQuorum ? from : Math.min(...syncTimes), to: command.to }
-    }
-    if (verb.startsWith('restore') && this.#snapshot)
-      rewinds.push({ kind: code === 0 ? 'restore' : 'failed restore', state: this.#snapshot, command })
-    // A recovery promises the data of the most recent survivor. In a local cluster, it reads all members' disks and loses nothing.
-    if (verb.startsWith('recover') && code === 0 && this.#cluster.shape.isLab)
-      rewinds.push({ kind: 'recover', state: { from: Math.max(0, ...syncTimes), to: from }, command })
-    if (/^(recover|restore)/.test(verb) && code === 0) this.#hasOldMembers = verb.endsWith('-on')
-    if (target === 'remove') this.#removed.push(node)
-
-    const promisesApi = code === 0 && !hasFault && /^(up|restore|recover)/.test(verb)
-    if (promisesApi && !(await this.observer.acceptsWrites(firstWriteMs)))
-      throw new Violation('exit code', `"${step}" exited with 0, but writes fail`)
-    const after = await this.observer.inspect()
-    checkExitCode({ step, code, before, after, isHindered, isDiskFull: this.#faults.some(({ name }) => name === 'fill-disk') })
+    if (mustKeepServing && verb.startsWith('save') && code === 0 && witness && !(await backupHas(this.#cluster, step, witness.name)))
+      throw new Violation('backup', `"${text}" exited with 0, but its file lacks ${witness.name}, which the serving cluster had`)
+    if (handover && !hasFault) await this.#succession?.settle(before)
+    const promisesApi = code === 0 && !hasFault && /^(up|restore|recover|unfence)/.test(verb)
+    if ((promisesApi || mustKeepServing) && !(await this.observer.acceptsWrites(firstWriteMs)))
+      throw new Violation(promisesApi ? 'exit code' : 'healthy cluster', `writes fail after "${text}" exited with ${code}`)
+    const after = await this.#inspect()
+    const isDiskFull = this.#faults.some(({ name }) => name === 'fill-disk')
+    checkExitCode({ step: text, code, before, after, isHindered: isHindered || !isForced, mustRefuse, isDiskFull })
     return after
   }
 
-  #argumentsOf(step: string, hasFault: boolean, { problems }: State): string[] {
-    const words = step.split(' ')
-    const [verb = '', target = ''] = words
-    const { name } = this.#cluster
-    const special: Record<string, string[]> = {
-      up: ['up', name, ...(hasFault ? ['--wait=10s'] : [])],
-      down: ['down', name],
-      node: [...words, '-c', name, ...(target === 'add' && problems.length > 0 ? ['--wait=10s'] : [])],
-      save: ['etcd', 'snapshot', 'save', this.#file, '-o', 'json', '-c', name],
-      restore: ['etcd', 'snapshot', 'restore', this.#file, '--force', '-c', name],
-      recover: ['etcd', 'recover', '-c', name],
-      'restore-on': ['ssh', target, '-c', name, '--', `quorate etcd snapshot restore ${hostSnapshot} --force`],
-      'recover-on': ['ssh', target, '-c', name, '--', 'quorate etcd recover'],
+  #isHindered({ verb, target }: Step): boolean {
+    if (/^(restore|test)/.test(verb) && !this.#snapshot) return true
+    if (verb === 'unfence' || verb === 'test-backup') return false
+    const isOnDamaged = verb === 'restore-on' && this.#mishaps.get(target) === 'damage'
+    return this.#succession !== undefined || (this.#mishaps.size > 0 && !isOnDamaged)
+  }
+
+  /** Only an acknowledged write proves that the cluster serves. Without that proof, a command is free to replace it. */
+  async #expectations({ verb, target, isForced }: Step, before: State, hasFault: boolean): Promise<Expectations> {
+    const mishap = this.#mishaps.get(target)
+    const isRestore = verb.startsWith('restore')
+    const isOtherSide = this.#succession !== undefined && this.#succession.node !== target
+    const isWrong = isRestore && !before.isolated.includes(target) && (!isForced || mishap === 'retire')
+    const isOutside = isOtherSide || mishap !== undefined || before.isolated.includes(target)
+    const takesOver = !isWrong && ((verb === 'unfence' && isOtherSide) || (verb === 'restore-on' && isOutside))
+    const isHarmless = !hasFault && (isWrong || (!takesOver && /^(save|test-backup|recover|unfence)/.test(verb)))
+    const running = before.members.filter((name) => before.power[name] === 'on')
+    const canServe = this.#succession !== undefined || running.length >= quorumOf(before.members.length)
+    const timeoutMs = verb === 'save' || verb === 'recover' ? proofMs.anywhere : proofMs.beforeMistake
+    if (!(takesOver || isHarmless) || !canServe || !(await this.observer.acceptsWrites(timeoutMs))) return { mustRefuse: false }
+    if (takesOver) return { mustRefuse: false, handover: await switchFromCurrent(this.observer, before) }
+    return { mustRefuse: isRestore || verb.startsWith('recover'), mustKeepServing: true }
+  }
+
+  /** Notes what a command has done to the data. */
+  #record({ text, verb, target }: Step, { code, stdout }: Run, command: Span, before: State, handover: Switch | undefined): void {
+    const sources = target ? [target] : before.members.filter((name) => before.power[name] === 'on')
+    const syncTimes = sources.map((name) => this.observer.syncedAt.get(name) ?? 0)
+    if (verb === 'save' && code === 0) {
+      const { hasQuorum } = JSON.parse(stdout) as { hasQuorum: boolean }
+      this.#snapshot = { from: hasQuorum ? command.from : Math.min(...syncTimes), to: command.to }
     }
-    return special[verb] ?? [...words, '-c', name]
+    if (target === 'remove') this.#removed.push(text.split(' ')[2] ?? '')
+    if (verb === 'unfence' && code === 0 && handover) this.#succession?.revert(handover)
+
+    let rewind: Rewind | undefined
+    if (verb.startsWith('restore') && this.#snapshot)
+      rewind = { kind: code === 0 ? 'restore' : 'failed restore', state: this.#snapshot, command }
+    // A recovery promises the data of the most recent survivor. In a local cluster, it reads all members' disks and loses nothing.
+    if (verb.startsWith('recover') && code === 0 && this.#cluster.shape.isLab)
+      rewind = { kind: 'recover', state: { from: Math.max(0, ...syncTimes), to: command.from }, command }
+    if (!rewind) return
+    this.#mayFence = true
+    if (code === 0) this.#succession = target ? new Succession(this.observer, target, rewind, handover) : undefined
+    if (code !== 0 || !target) this.observer.ledger.rewinds.push(rewind)
   }
 }

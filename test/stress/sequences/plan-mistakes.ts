@@ -1,0 +1,42 @@
+/** The mistakes of operators, as short stories. Each starts on a healthy cluster and is followed by a repair. */
+import type { Shape } from './shape.js'
+
+type Pick = <T>(items: readonly T[]) => T
+
+/** A running API server looks for a replacement every five seconds. */
+const untilFenced = 'wait 6'
+
+/** Returns the end of a `restore` or `recover` step. */
+export function wrongClock(pick: Pick): string {
+  return pick(['', '', ' --clock=24', ' --clock=-24'])
+}
+
+/** `members` is in random order. */
+export function mistakes(shape: Shape, members: readonly string[], pick: Pick): string[][] {
+  return shape.isLab ? labMistakes(shape, members, pick) : localMistakes(members, pick)
+}
+
+function localMistakes([one]: readonly string[], pick: Pick): string[][] {
+  return [
+    ['save', `${pick(['kill', 'pause'])} ${one}`, 'restore --no-force', 'recover'],
+    ['save', 'test-backup', 'restore --no-force'],
+    ['save', `restore${wrongClock(pick)}`, `restore${wrongClock(pick)}`],
+    ['save', `restore --kill-after=${pick([1, 1.5, 2, 3])}`],
+    [`copy-disk ${one}`, ...pick([['wait 2'], ['save', 'restore']]), `return-disk ${one}`, 'wait 2'],
+  ]
+}
+
+function labMistakes({ isExternal, controlPlanes }: Shape, [one, other]: readonly string[], pick: Pick): string[][] {
+  const restore = `restore-on ${one}`
+  const afterTakeover = [`save-on ${isExternal ? pick([other, ...controlPlanes]) : other}`, ...pick([[], [`unfence ${other}`]])]
+  const again = pick([restore, `${restore} --no-force`, `restore-on ${other}`])
+  return [
+    ['save', `test-backup ${other}`, `damage ${one}`, `${restore} --no-force`, `recover-on ${one}`, untilFenced],
+    ['save', `damage ${one}`, restore + wrongClock(pick), ...afterTakeover],
+    ['save', `retire ${one}`, `test-backup ${one}`, restore, untilFenced],
+    ['save', restore + wrongClock(pick), again + wrongClock(pick)],
+    ['save', `${restore} --kill-after=${pick([1, 2, 3, 5])}`],
+    ['save', `partition ${one}`, restore + pick(['', ' --no-force']) + wrongClock(pick), 'wait 2', 'heal', ...afterTakeover],
+    [`copy-disk ${one}`, ...pick([['wait 2'], ['save', `restore-on ${other}`, 'repair']]), `return-disk ${one}`, untilFenced],
+  ]
+}
