@@ -6,9 +6,9 @@ type Pick = <T>(items: readonly T[]) => T
 /** A running API server looks for a replacement every five seconds. */
 const untilFenced = 'wait 6'
 
-/** Returns the end of a `restore` or `recover` step. */
-export function wrongClock(pick: Pick): string {
-  return pick(['', '', ' --clock=24', ' --clock=-24'])
+/** Sometimes gives a `restore` or `recover` step a wrong clock. `up` rightly rejects one that is behind the CA, so only hosts get that. */
+export function withAnyClock(step: string, pick: Pick): string {
+  return step + pick(['', ' --clock=24', step.includes('-on ') ? ' --clock=-24' : ''])
 }
 
 /** `members` is in random order. */
@@ -20,9 +20,10 @@ function localMistakes([one]: readonly string[], pick: Pick): string[][] {
   return [
     ['save', `${pick(['kill', 'pause'])} ${one}`, 'restore --no-force', 'recover'],
     ['save', 'test-backup', 'restore --no-force'],
-    ['save', `restore${wrongClock(pick)}`, `restore${wrongClock(pick)}`],
-    ['save', `restore --kill-after=${pick([1, 1.5, 2, 3])}`],
-    [`copy-disk ${one}`, ...pick([['wait 2'], ['save', 'restore']]), `return-disk ${one}`, 'wait 2'],
+    ['save', withAnyClock('restore', pick), withAnyClock('restore', pick)],
+    ['save', `restore --kill-after=${pick([0.5, 1, 1.5, 2.5])}`],
+    // A local member cannot rejoin, so the doctor advises a new snapshot and its restore.
+    [`copy-disk ${one}`, ...pick([['wait 2'], ['save', 'restore']]), `return-disk ${one}`, 'wait 2', 'save', 'restore'],
   ]
 }
 
@@ -32,11 +33,11 @@ function labMistakes({ isExternal, controlPlanes }: Shape, [one, other]: readonl
   const again = pick([restore, `${restore} --no-force`, `restore-on ${other}`])
   return [
     ['save', `test-backup ${other}`, `damage ${one}`, `${restore} --no-force`, `recover-on ${one}`, untilFenced],
-    ['save', `damage ${one}`, restore + wrongClock(pick), ...afterTakeover],
+    ['save', `damage ${one}`, withAnyClock(restore, pick), ...afterTakeover],
     ['save', `retire ${one}`, `test-backup ${one}`, restore, untilFenced],
-    ['save', restore + wrongClock(pick), again + wrongClock(pick)],
+    ['save', withAnyClock(restore, pick), withAnyClock(again, pick)],
     ['save', `${restore} --kill-after=${pick([1, 2, 3, 5])}`],
-    ['save', `partition ${one}`, restore + pick(['', ' --no-force']) + wrongClock(pick), 'wait 2', 'heal', ...afterTakeover],
+    ['save', `partition ${one}`, withAnyClock(pick([restore, `${restore} --no-force`]), pick), 'wait 2', 'heal', ...afterTakeover],
     [`copy-disk ${one}`, ...pick([['wait 2'], ['save', `restore-on ${other}`, 'repair']]), `return-disk ${one}`, untilFenced],
   ]
 }

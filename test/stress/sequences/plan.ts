@@ -1,6 +1,6 @@
 /** Turns a seed into the steps of a sequence. It never reads the cluster, so a step can meet a state in which it must be rejected. */
 import { type Random, seededRandom, shuffled } from '../../../src/base/random.js'
-import { mistakes, wrongClock } from './plan-mistakes.js'
+import { mistakes, withAnyClock } from './plan-mistakes.js'
 import type { Shape } from './shape.js'
 
 /** Returns at least `length` steps, not counting waits. Steps that belong together can exceed that number. */
@@ -111,7 +111,7 @@ class Planner {
       ...(way.startsWith('restore') ? ['save'] : []),
       ...lost.map((name) => `${this.#pick(['kill', 'kill', 'stop', 'pause'])} ${name}`),
       ...this.#pick([[], [], [`kill ${survivor}`, `start ${survivor}`]]),
-      way + wrongClock((items) => this.#pick(items)),
+      withAnyClock(way, (items) => this.#pick(items)),
       ...this.#pick([starts, returns, ['up'], []]),
       'repair',
     ]

@@ -167,8 +167,8 @@ export class Sequence {
   #isHindered({ verb, target }: Step): boolean {
     if (/^(restore|test)/.test(verb) && !this.#snapshot) return true
     if (verb === 'unfence' || verb === 'test-backup') return false
-    const isOnDamaged = verb === 'restore-on' && this.#mishaps.get(target) === 'damage'
-    return this.#succession !== undefined || (this.#mishaps.size > 0 && !isOnDamaged)
+    const isUnaffected = verb === 'save' || verb === 'restore' || (verb === 'restore-on' && this.#mishaps.get(target) === 'damage')
+    return this.#succession !== undefined || (this.#mishaps.size > 0 && !isUnaffected)
   }
 
   /** Only an acknowledged write proves that the cluster serves. Without that proof, a command is free to replace it. */

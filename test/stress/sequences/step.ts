@@ -18,7 +18,7 @@ const stepPattern = new RegExp(
     `(kill|stop|pause|start|resume|partition|drop-in|drop-out|starve|node remove) ${node}`,
     `(damage|retire|copy-disk|return-disk|save-on|unfence) ${node}`,
     `(fill-disk|test-backup)( ${node})?`,
-    String.raw`(restore|restore-on ${node})( --no-force| --kill-after=[1-9]\d?(\.\d)?)?${clock}`,
+    String.raw`(restore|restore-on ${node})( --no-force| --kill-after=(0\.[1-9]|[1-9]\d?(\.\d)?))?${clock}`,
     `(recover|recover-on ${node})${clock}`,
     'node add( --control-plane)?',
     String.raw`wait \d{1,3}`,
