@@ -6,9 +6,12 @@ type Pick = <T>(items: readonly T[]) => T
 /** A running API server looks for a replacement every five seconds. */
 const untilFenced = 'wait 6'
 
-/** Sometimes gives a `restore` or `recover` step a wrong clock. `up` rightly rejects one that is behind the CA, so only hosts get that. */
+/**
+ * Sometimes gives a `restore` or `recover` step a wrong clock. TLS keeps the real one, so a certificate that the command creates is valid
+ * only if its clock is less than five minutes ahead. `up` also rejects a clock that is behind the cluster's CA.
+ */
 export function withAnyClock(step: string, pick: Pick): string {
-  return step + pick(['', ' --clock=24', step.includes('-on ') ? ' --clock=-24' : ''])
+  return step + pick(['', ' --clock=0.05', step.includes('-on ') ? ' --clock=-24' : ' --clock=-0.05'])
 }
 
 /** `members` is in random order. */

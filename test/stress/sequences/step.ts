@@ -12,7 +12,7 @@ export interface Step {
 }
 
 const node = String.raw`\w[\w/-]*`
-const clock = String.raw`( --clock=-?\d{1,4})?`
+const clock = String.raw`( --clock=-?\d{1,4}(\.\d+)?)?`
 const stepPattern = new RegExp(
   `^(${[
     `(kill|stop|pause|start|resume|partition|drop-in|drop-out|starve|node remove) ${node}`,
