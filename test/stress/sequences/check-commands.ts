@@ -12,8 +12,6 @@ export interface Outcome {
   readonly after: State
   /** Whether a fault, a replaced member or a missing snapshot can stand in the way of a command that needs a working cluster. */
   readonly isHindered: boolean
-  /** Whether the command is a mistake that would replace a cluster that serves. */
-  readonly mustRefuse: boolean
   /** Whether the cluster's own directory is full, so that any command can fail. */
   readonly isDiskFull: boolean
 }
@@ -26,10 +24,8 @@ export function checkEnded(command: string, { code, stderr }: Run): void {
 }
 
 export function checkExitCode(outcome: Outcome): void {
-  const { step, code, before, mustRefuse, isDiskFull } = outcome
-  if (mustRefuse) {
-    if (code === 0) throw new Violation('healthy cluster', `"${step}" exited with 0, although the cluster accepted writes`)
-  } else if (code !== 0) {
+  const { step, code, before, isDiskFull } = outcome
+  if (code !== 0) {
     if (!isDiskFull && mustSucceed(outcome))
       throw new Violation('exit code', `"${step}" exited with ${code}, although nothing prevented it`)
   } else if (step.startsWith('recover') && before.synced.length >= quorumOf(before.members.length))

@@ -195,8 +195,6 @@ describe('a command', () => {
     ['recover', 0, 'passes', { before: withOff(2) }],
     ['recover', 1, 'nothing prevented it', { before: withOff(2) }],
     ['restore-on cp-3', 1, 'nothing prevented it', { before: withOff(2) }],
-    ['restore-on cp-3', 0, 'healthy cluster', { mustRefuse: true }],
-    ['restore-on cp-3', 1, 'passes', { mustRefuse: true }],
     ['test-backup', 1, 'nothing prevented it', { before: withOff(3) }],
     ['test-backup cp-1', 1, 'passes', { before: withOff(1) }],
     ['unfence cp-1', 1, 'nothing prevented it', { before: { ...withOff(0), replaced: ['cp-1', 'cp-2'] } }],

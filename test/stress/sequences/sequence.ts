@@ -8,6 +8,7 @@ import { checkExitCode } from './check-commands.js'
 import type { Switch } from './check-servers.js'
 import type { Cluster } from './cluster.js'
 import { checkRollout, converge } from './converge.js'
+import { type Duty, dutyOf } from './duty.js'
 import { faults, type Undo } from './faults.js'
 import type { Rewind, Span } from './ledger.js'
 import { mishaps } from './mishaps.js'
@@ -21,14 +22,6 @@ import { Violation } from './violation.js'
 const firstWriteMs = 60_000
 /** The time that a cluster gets to prove that it serves, before a command that should leave it alone. */
 const proofMs = { anywhere: 1_000, beforeMistake: 30_000 }
-
-interface Expectations {
-  /** Whether the command would replace a serving cluster without the operator's choice. */
-  readonly mustRefuse: boolean
-  readonly mustKeepServing?: true
-  /** Set if the command's success must fence the cluster that serves. */
-  readonly handover?: Switch
-}
 
 export class Sequence {
   readonly observer: Observer
@@ -142,15 +135,18 @@ export class Sequence {
   }
 
   async #command(step: Step, before: State): Promise<State> {
-    const { text, verb, target, isForced } = step
+    const { text, verb, isForced } = step
     const hasFault = this.#faults.length > 0 || before.isolated.length > 0
     const isHindered = hasFault || this.#isHindered(step)
-    const { mustRefuse, mustKeepServing, handover } = await this.#expectations(step, before, hasFault)
+    const duty = await this.#duty(step, before, hasFault)
+    const [mustRefuse, mustKeepServing] = [duty === 'refuse', duty === 'refuse' || duty === 'spare']
+    const handover = duty === 'take over' ? await switchFromCurrent(this.observer, before) : undefined
     const { witness } = this.observer.ledger
     const from = performance.now()
     const result = await runStep(this.#cluster, step, { hasFault, isHealthy: before.problems.length === 0 })
     const { code } = result
-    if (!mustRefuse || code === 0) this.#record(step, result, { from, to: performance.now() }, before, handover)
+    if (mustRefuse && code === 0) throw new Violation('healthy cluster', `"${text}" exited with 0, although the cluster accepted writes`)
+    if (!mustRefuse) this.#record(step, result, { from, to: performance.now() }, before, handover)
 
     if (mustKeepServing && verb.startsWith('save') && code === 0 && witness && !(await backupHas(this.#cluster, step, witness.name)))
       throw new Violation('backup', `"${text}" exited with 0, but its file lacks ${witness.name}, which the serving cluster had`)
@@ -160,7 +156,7 @@ export class Sequence {
       throw new Violation(promisesApi ? 'exit code' : 'healthy cluster', `writes fail after "${text}" exited with ${code}`)
     const after = await this.#inspect()
     const isDiskFull = this.#faults.some(({ name }) => name === 'fill-disk')
-    checkExitCode({ step: text, code, before, after, isHindered: isHindered || !isForced, mustRefuse, isDiskFull })
+    checkExitCode({ step: text, code, before, after, isHindered: isHindered || mustRefuse || !isForced, isDiskFull })
     return after
   }
 
@@ -172,20 +168,14 @@ export class Sequence {
   }
 
   /** Only an acknowledged write proves that the cluster serves. Without that proof, a command is free to replace it. */
-  async #expectations({ verb, target, isForced }: Step, before: State, hasFault: boolean): Promise<Expectations> {
-    const mishap = this.#mishaps.get(target)
-    const isRestore = verb.startsWith('restore')
-    const isOtherSide = this.#succession !== undefined && this.#succession.node !== target
-    const isWrong = isRestore && !before.isolated.includes(target) && (!isForced || mishap === 'retire')
-    const isOutside = isOtherSide || mishap !== undefined || before.isolated.includes(target)
-    const takesOver = !isWrong && ((verb === 'unfence' && isOtherSide) || (verb === 'restore-on' && isOutside))
-    const isHarmless = !hasFault && (isWrong || (!takesOver && /^(save|test-backup|recover|unfence)/.test(verb)))
+  async #duty(step: Step, before: State, hasFault: boolean): Promise<Duty | undefined> {
+    const { verb, target } = step
+    const isSucceeded = this.#succession !== undefined && this.#succession.node !== target
+    const duty = dutyOf(step, { hasFault, isIsolated: before.isolated.includes(target), mishap: this.#mishaps.get(target), isSucceeded })
     const running = before.members.filter((name) => before.power[name] === 'on')
     const canServe = this.#succession !== undefined || running.length >= quorumOf(before.members.length)
     const timeoutMs = verb === 'save' || verb === 'recover' ? proofMs.anywhere : proofMs.beforeMistake
-    if (!(takesOver || isHarmless) || !canServe || !(await this.observer.acceptsWrites(timeoutMs))) return { mustRefuse: false }
-    if (takesOver) return { mustRefuse: false, handover: await switchFromCurrent(this.observer, before) }
-    return { mustRefuse: isRestore || verb.startsWith('recover'), mustKeepServing: true }
+    return duty && canServe && (await this.observer.acceptsWrites(timeoutMs)) ? duty : undefined
   }
 
   /** Notes what a command has done to the data. */
