@@ -371,6 +371,7 @@ const systemTestsInSource = [
   'src/doctor/{bundle/redaction,checks/application/logged-failures,context/context,context/error-origin,probe/probe}.test.ts',
   'src/drills/{drills,exam/exam,random/random-drill}.test.ts',
   'src/e2e/e2e.test.ts',
+  'src/lb/virtual-ip/virtual-ip.test.ts',
   'src/rehearse/{drain,invariance,loss,play/player,rehearse}.test.ts',
   'src/rehearse/{admission/admission,fixes/prove,services/outcomes,upgrade/upgrade}.test.ts',
   'src/rehearse/{fixes/scalable,forecast/agreement,forecast/forecast,services/excluded-nodes,unknowns/verdict}.test.ts',

@@ -429,6 +429,15 @@ test('a kubeadm member that lost its data is added again with etcdctl, unless th
   expect(await causesOn(controlPlane(1, { members }), controlPlane(3, { ...lost, members }))).toMatchObject([{ commands: [] }])
 })
 
+test('a member with an old disk is added again, but only beside a quorum, and only if its last lines show that', async () => {
+  const mismatch = 'request sent was ignored (cluster ID mismatch: peer[2]=7, local=8)'
+  const causesWith = async (log: string, hosts = cluster({ down: 'etcd', log })) => JSON.stringify(await causesOn(...hosts))
+  expect(await causesWith(mismatch)).toMatch(/^\[{"cause":"etcd member cp-3 has the data of another cluster.*member add cp-3/)
+  expect(await causesWith(`${mismatch}${'\nanother line'.repeat(20)}`)).not.toContain('member add')
+  const alone = [controlPlane(1, { members: three, status: { leader: '0' } }), ...cluster({ down: 'etcd', log: mismatch }).slice(2)]
+  expect(await causesWith(mismatch, alone)).not.toContain('old disk')
+})
+
 test("a kubeadm cluster's NOSPACE alarm is repaired with etcdctl", async () => {
   const status = { errors: ['memberID:1 alarm:NOSPACE '], dbSize: '2147500000', dbSizeInUse: '1000000' }
   const [{ cause, commands } = { cause: '', commands: [] }] = await causesOn(controlPlane(1, { status }))

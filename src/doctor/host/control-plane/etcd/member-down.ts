@@ -13,14 +13,18 @@ import { unitOn } from '../../systemd.js'
 import { logOf } from '../instances.js'
 import { listIfAllowed } from '../rules/rule.js'
 import { etcdCommands, recoveryAdvice } from './advice.js'
+import { rejoinAdvice } from './rejoin.js'
 import type { MemberState } from './roster.js'
 
 type Explanation = Pick<Finding, 'cause' | 'remedy'> & Partial<Finding>
 
+const recentLines = 20
+
 export async function memberDown(hosts: Hosts, state: MemberState, states: readonly MemberState[], hasQuorum: boolean): Promise<Finding> {
   const { name, answer, host } = state
   const { evidence = [], ...explanation } =
-    (hasQuorum ? await leftOver(hosts, state, states) : undefined) ?? (await notServing(hosts, state))
+    (hasQuorum ? ((await leftOver(hosts, state, states)) ?? (await outdatedData(hosts, state))) : undefined) ??
+    (await notServing(hosts, state))
   return {
     about: [etcdMemberSubject(name), ...(states.length === 1 ? [processSubject('store')] : [])],
     because: [componentSubject('etcd', name), machineSubject(name), oldMemberSubject(name), ...(host ? [] : [nodeSubject(name)])],
@@ -62,6 +66,25 @@ async function leftOver(
     because: [],
     remedy: `Remove the stale member. ${harm}`,
     commands,
+  }
+}
+
+/** Detects a member that runs with the data of an earlier cluster. It never serves, so only its log shows that. */
+async function outdatedData(hosts: Hosts, { name, instance }: MemberState): Promise<Explanation | undefined> {
+  if (!instance) return undefined
+  // A current member logs the same when an old one contacts it, and may have failed later for another reason.
+  const lastLines = (await logOf(instance)).slice(-recentLines)
+  if (!lastLines.some((line) => isMessage(line, 'etcdClusterId'))) return undefined
+  const { remedy, scripts = [] } = await rejoinAdvice(hosts, instance)
+  return {
+    cause: `etcd member ${name} has the data of another cluster than the other members, as after the return of an old disk`,
+    about: [etcdMemberSubject(name), componentSubject('etcd', name)],
+    because: [],
+    evidence: shownLines(lastLines),
+    remedy,
+    commands: scripts.map(instance.view.command),
+    confidence: 'likely',
+    symptom: 'status',
   }
 }
 
