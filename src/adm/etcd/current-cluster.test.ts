@@ -175,7 +175,14 @@ it.each([
 it.each([
   ['a majority names a leader', (s) => s.off('c'), 0],
   ['only a minority does', (s, shell) => s.patch(s.patch(shell, 'b', leaderless), 'c', leaderless), 1],
-  ['the others have leaders of their own', (s) => s.reinstall('bc') ?? (s.world.host('a').hasLeader = true), 1],
+  [
+    'the others have leaders of their own',
+    (s) => {
+      s.reinstall('bc')
+      s.world.host('a').hasLeader = true
+    },
+    1,
+  ],
 ])('confirms the leader with a read if %s', async (_, prepare, reads) => {
   const s = await situation()
   const prove = vi.fn(async () => undefined)

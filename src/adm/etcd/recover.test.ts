@@ -20,13 +20,22 @@ it.each([
   ['it is fenced, and the successor is silent', (s) => s.recoverOnC().then(() => s.off('c')), { remedy: rejoinAt('c') }],
   [
     'only another member says so',
-    (s) => s.recoverOnC().then(() => s.off('c') ?? s.damage('a') ?? s.world.host('a').initialCluster.push('b')),
+    async (s) => {
+      await s.recoverOnC()
+      s.off('c')
+      s.damage('a')
+      s.world.host('a').initialCluster.push('b')
+    },
     { remedy: rejoinAt('c') },
   ],
   ['only its data says so', (s) => s.recoverOnC().then(() => s.off('abc')), { remedy: rejoinAt('c') }],
   [
     'it runs a separate cluster',
-    (s) => s.reinstall('a') ?? s.off('c') ?? (s.world.host('a').initialCluster = ['b']),
+    (s) => {
+      s.reinstall('a')
+      s.off('c')
+      s.world.host('a').initialCluster = ['b']
+    },
     { remedy: expect.stringContaining('lacks the data') },
   ],
   [
@@ -66,7 +75,16 @@ it('uses the most recent survivor, and names the hosts that it fences', async ()
 })
 
 it.each([
-  ['is more recent', (s) => s.partition('a') ?? s.world.write() ?? s.off('bc') ?? s.partition(''), 'b'],
+  [
+    'is more recent',
+    (s) => {
+      s.partition('a')
+      s.world.write()
+      s.off('bc')
+      s.partition('')
+    },
+    'b',
+  ],
   ['has the same revision', (s) => s.off('bc'), 'b'],
 ])('uses its own data if that %s', async (_, prepare, host) => {
   const s = await situation()

@@ -13,7 +13,15 @@ it.each([
   ['a member without data', (s) => wipe(s.world, s.world.host('c')), 'c', 'ab'],
   ['a fenced member', (s) => s.recoverOnC(), 'a', 'c'],
   ['a fenced member whose successor is silent', (s) => s.recoverOnC().then(() => s.off('c')), 'a', ''],
-  ['a host with another cluster, beside a lost one', (s) => s.reinstall('c') ?? s.off('b'), 'c', 'c'],
+  [
+    'a host with another cluster, beside a lost one',
+    (s) => {
+      s.reinstall('c')
+      s.off('b')
+    },
+    'c',
+    'c',
+  ],
 ])('changes nothing without --force on %s', async (_, prepare, host, serving) => {
   const s = await situation()
   await prepare(s)
@@ -28,7 +36,10 @@ it.each([
   ['an election', (s, shell) => s.patch(s.patch(shell, 'a', leaderless), 'b', leaderless), 'ClusterAlive'],
   [
     'a member with an untrusted certificate',
-    (s, shell) => (s.world.host('b').isUntrusted = true) && s.patch(shell, 'a', leaderless),
+    (s, shell) => {
+      s.world.host('b').isUntrusted = true
+      return s.patch(shell, 'a', leaderless)
+    },
     'EtcdUnreachable',
   ],
 ])('needs --force beside %s', async (_, prepare, code) => {

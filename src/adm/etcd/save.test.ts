@@ -7,16 +7,44 @@ const recovered = (s) => s.recoverOnC()
 
 it.each([
   ['a follower', () => undefined, 'a', {}, 'b', true, [1, 2]],
-  ['the quorum beside a stopped member', (s) => s.off('a') ?? s.world.write(), 'a', {}, 'c', true, [1, 2, 3]],
+  [
+    'the quorum beside a stopped member',
+    (s) => {
+      s.off('a')
+      s.world.write()
+    },
+    'a',
+    {},
+    'c',
+    true,
+    [1, 2, 3],
+  ],
   ['the successor among mixed endpoints', recovered, 'e', { endpoints: 'abc' }, 'c', true, [1, 2, 3]],
   ['the successor, from its own host', recovered, 'c', {}, 'c', true, [1, 2, 3]],
   ['the successor, if the fenced member is down', (s) => recovered(s).then(() => s.off('a')), 'a', {}, 'c', true, [1, 2, 3]],
   ['a running survivor', (s) => s.off('ab'), 'e', { endpoints: 'abc' }, 'c', false, [1, 2]],
   ['its own data', (s) => s.off('abc'), 'a', {}, 'a', false, [1, 2]],
-  ['the more recent survivor', (s) => s.off('a') ?? s.world.write() ?? s.off('c'), 'a', {}, 'b', false, [1, 2, 3]],
+  [
+    'the more recent survivor',
+    (s) => {
+      s.off('a')
+      s.world.write()
+      s.off('c')
+    },
+    'a',
+    {},
+    'b',
+    false,
+    [1, 2, 3],
+  ],
   [
     'its own more recent data',
-    (s) => s.partition('a') ?? s.world.write() ?? s.off('bc') ?? s.partition(''),
+    (s) => {
+      s.partition('a')
+      s.world.write()
+      s.off('bc')
+      s.partition('')
+    },
     'b',
     {},
     'b',

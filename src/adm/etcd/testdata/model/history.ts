@@ -134,7 +134,7 @@ class History {
     this.options.tamper?.(shell)
     const finished = run(shell).then(
       (result) => [result?.lifted === false ? 'needless' : 'done', result],
-      (error) => (error instanceof QuorateError || /^etcdserver/.test(error.message) ? [error.code ?? 'rejected'] : Promise.reject(error)),
+      (error) => (error instanceof QuorateError || error.message.startsWith('etcdserver') ? [error.code ?? 'rejected'] : Promise.reject(error)),
     )
     const [outcome, result] = await Promise.race([finished, interrupted])
     this.log.push(`${this.log.pop()}: ${outcome}`)
