@@ -107,7 +107,8 @@ export function clientUrl(address: string): string {
   return `https://${joinHostPort(address, clientPort)}`
 }
 
-function clusterDocument(members: readonly ExternalMember[]): string {
+/** Returns the ClusterConfiguration that connects API servers to these members. */
+export function clusterDocument(members: readonly ExternalMember[]): string {
   const client = `${pkiDir}/apiserver-etcd-client`
   const external = {
     endpoints: members.map(({ address }) => clientUrl(address)),

@@ -40,7 +40,8 @@ export function kubeadmCertsObjects(
         const text = files.read(path)
         if (text === undefined)
           throw new QuorateError('CertificateMissing', `cannot upload the certificates: ${path} does not exist`, {
-            remedy: 'If you use an external CA, copy the certificates to each control plane node yourself.',
+            remedy:
+              'If the cluster has external etcd, pass its configuration with --config. If you use an external CA, copy the certificates to each control plane node yourself.',
           })
         return [name, encryptCertificate(text, keyHex).toString('base64')]
       }),

@@ -1,5 +1,6 @@
 /** Builds a lab's cluster by running `quorate etcd install`, and Quorate's or kubeadm's `init` and `join`, as the deployment guides do. */
 import { posix } from 'node:path'
+import { clusterDocument } from '../../../adm/etcd/external-cluster.js'
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../../base/errors.js'
@@ -32,6 +33,7 @@ interface JoinSecrets {
 }
 
 const configFile = '/root/kubeadm.yaml'
+const externalEtcdFile = '/root/external-etcd.yaml'
 const etcdDirectory = '/root/etcd-cluster'
 const commandTimeoutMs = 600_000
 const errorLines = 15
@@ -162,8 +164,16 @@ async function labNode(lab: Lab, host: Host): Promise<LabNode> {
 async function newJoinSecrets(lab: Lab, forControlPlane: boolean, { signal }: Work): Promise<JoinSecrets> {
   const host = await workingControlPlane(lab)
   const command = await runInstaller(lab, host, ['token', 'create', '--ttl=1h', '--print-join-command'], signal)
-  const key = forControlPlane ? await runInstaller(lab, host, ['init', 'phase', 'upload-certs', '--upload-certs'], signal) : ''
+  const key = forControlPlane ? await uploadCertificates(lab, host, signal) : ''
   return joinSecretsIn(command + key)
+}
+
+/** Without a configuration, this phase assumes stacked etcd, and looks for the key of etcd's CA. */
+async function uploadCertificates(lab: Lab, host: Host, signal: AbortSignal): Promise<string> {
+  const args = ['init', 'phase', 'upload-certs', '--upload-certs']
+  if (lab.state.store !== 'external') return runInstaller(lab, host, args, signal)
+  await host.write(externalEtcdFile, clusterDocument(lab.hosts('etcd').map(({ name, ip }) => ({ name, address: ip }))))
+  return runInstaller(lab, host, [...args, `--config=${externalEtcdFile}`], signal)
 }
 
 function joinSecretsIn(printed: string): JoinSecrets {
