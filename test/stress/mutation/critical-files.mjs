@@ -23,6 +23,7 @@ export const criticalPaths = {
     'src/components/virtual-ip/',
     'src/lb/virtual-ip/',
     'src/local/providers/hosts/fenced.ts',
+    'src/local/providers/hosts/removal/',
     'src/storage/embedded/format/log-file.ts',
     'src/storage/embedded/format/replay.ts',
     'src/storage/embedded/write-ahead-log.ts',
