@@ -2,6 +2,7 @@
  * Writes the file of a saved cluster, which is a compressed tar archive. The manifest comes first, then the parts, and then a checksum of
  * all of them. A tar entry needs its size in advance, so a part is split into numbered entries.
  */
+import { once } from 'node:events'
 import { createWriteStream, existsSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import type { Readable } from 'node:stream'
@@ -41,6 +42,10 @@ export async function writeSavedCluster(
   const partial = join(dirname(path), `.${basename(path)}.${process.pid}.new`)
   const archive = pack()
   const output = createWriteStream(partial, { flags: 'wx', mode: 0o600, flush: true })
+  // Otherwise, a part that fails at once could remove the file before the stream creates it.
+  await once(output, 'open').catch((error: unknown) => {
+    throw unwritable(path, messageOf(error))
+  })
   // The disks of a lab are already compressed.
   const gzip = createGzip({ level: manifest.cluster.kind === 'lab' ? 0 : 1, chunkSize: 2 ** 20 })
   const written = pipeline(archive as unknown as Readable, gzip, output, { signal })
