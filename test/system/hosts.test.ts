@@ -40,7 +40,8 @@ describe.skipIf(why !== undefined)(`namespace hosts (skipped: ${why ?? 'no'})`, 
     await two.cut()
     expect(await ping()).not.toBe(0)
     await two.plug()
-    expect(await ping()).toBe(0)
+    // The kernel reports a link's carrier, and repeats an ARP request, up to a second later.
+    await expect.poll(ping).toBe(0)
     expect((await fabric.exec(['busybox', 'ping', '-c1', '-W1', one.ip])).code).toBe(0)
   })
 
