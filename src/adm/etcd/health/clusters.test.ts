@@ -7,6 +7,7 @@ const listing = (...hosts) => ({ members: hosts.map((host) => listed(host)) })
 const unread = (report) => ({ ...report, lineage: undefined })
 const pair = [responding(1, listing(1, 2)), responding(2, listing(1, 2))]
 const fenced = { kubernetesUid: 'a', replacement: { clusterId: '7', successorId: '6', endpoint: 'https://cp-6:2379' } }
+const recovery = { clusterId: '9', timeMs: 1, replaced: [], formerEndpoints: listed(1).clientUrls }
 /** A member of a cluster that shares neither hosts nor data with the others. */
 const unrelated = (host, more = {}) =>
   responding(host, { clusterId: '8', leaderId: '4', ...listing(4, 5), ...more }, { kubernetesUid: 'b' })
@@ -61,6 +62,17 @@ it.each([
     '1 rival, 3+4 stray',
   ],
   ['an empty member has left a replaced cluster', [responding(1, {}, fenced), alone(3, {})], '1 replaced, 3 stray'],
+  ["a new cluster has a fenced one's ID", [responding(1, listing(1, 2), fenced), unrelated(4, { clusterId: '7' })], '4 rival, 1 replaced'],
+  [
+    'a member has missed the fence of its cluster',
+    [responding(1, listing(1, 2), fenced), responding(3, leaderless)],
+    '1 replaced, 3 replaced',
+  ],
+  [
+    "a recovery has another cluster's data",
+    [responding(1), responding(3, { clusterId: '9', ...listing(3) }, { kubernetesUid: 'b', recovery })],
+    '3 rival, 1 replaced',
+  ],
   ['each cluster lists a host of the other', [responding(1), responding(2), unrelated(3, listing(1, 3))], '1+2 rival, 3 rival'],
   [
     'a stray member runs beside an unrelated cluster',

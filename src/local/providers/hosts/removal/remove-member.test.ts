@@ -2,10 +2,11 @@ import { expect, it } from 'vitest'
 import { removeMember } from './remove-member.js'
 
 /** Each entry of `results` is the exit code and the output of the next command. Every wait uses up the time limit. */
-function removeWith(results) {
+function removeWith(results, commands = []) {
   let now = 0
   const clock = { monotonic: () => now, sleep: async () => void (now += 3_600_000) }
-  const exec = async () => {
+  const exec = async (argv) => {
+    commands.push(argv.slice(argv.indexOf('quorate')).join(' '))
     const [code, stdout = ''] = results.shift()
     return { code, stdout, stderr: 'unhealthy cluster' }
   }
@@ -31,4 +32,10 @@ it.each([
     code: 'EtcdRefused',
     message: expect.stringMatching(/unhealthy cluster$/),
   })
+})
+
+it('removes the member by its ID, and checks the list after a failure', async () => {
+  const commands = []
+  await removeWith([[1], [0, '[]']], commands)
+  expect(commands).toEqual(['quorate etcd member remove a1', 'quorate etcd members --output=json'])
 })
