@@ -16,9 +16,11 @@ import { withHostLock } from '../../adm/machine/host-lock.js'
 import { installedNode } from '../../adm/machine/installed.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { waitForApi } from '../../adm/machine/wait-for-api.js'
+import { waitForEndpoint } from '../../adm/machine/wait-for-endpoint.js'
 import { restoreControlPlaneMarks } from '../../adm/phases/init/cluster.js'
 import { QuorateError } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
+import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { restoreDataDirectory, restoreLocalCluster } from './etcd-local-restore.js'
 import { withEndpoints } from './etcd-options.js'
@@ -117,6 +119,8 @@ export async function waitForControlPlane({ member, files, clock, service, print
     const also = () => restoreControlPlaneMarks(client, name)
     const tookMs = await waitForApi({ url, caPem, timeout: apiTimeout, clock, logs: service.logs, also })
     print(`The API server on this node is ready after ${(tookMs / 1000).toFixed(1)}s`)
+    // The data is in place either way, and the endpoint can be a load balancer that this host does not reach.
+    await waitForEndpoint(readKubeconfig(files.locate(kubeconfigPath('admin')), (file) => file).server, clock)
   } finally {
     await client.close()
   }
