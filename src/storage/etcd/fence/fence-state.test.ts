@@ -114,3 +114,8 @@ it('does not take the member list of a new cluster with the same ID for its own'
   const views = [...cluster('1', 'abe', { lists: 'abcde' }), ...cluster('1', 'd', { uid: 'other' }), ...successor]
   expect(stateOf('a', views).records()).toEqual([['a', 'replacement', fence]])
 })
+
+it("is fenced by a restore of another cluster's snapshot on a member's host", () => {
+  const restored = cluster('2', 'c', { uid: 'other', recovered: { at: 9, former: 'abc' } })
+  expect(stateOf('a', [...old, ...restored]).records()).toEqual([['a', 'replacement', fence]])
+})

@@ -154,7 +154,7 @@ class History {
       else if (change !== 'stage') created ??= this.guarantees.beforeTakeover(host, isForced, this.world.snapshots.get(file))
     }
     await this.#run(name, host, run, { gate })
-    if (host.disk && host.disk.state.raft !== before) created(host.disk.state.raft)
+    if (host.disk && host.disk.state.raft !== before) created?.(host.disk.state.raft)
     this.#settle()
   }
 
@@ -166,7 +166,9 @@ class History {
 
   #recover(host: Host | undefined): Promise<void> {
     return this.#takeOver('recover', host, false, async (shell) => {
-      const readable = this.world.hosts.filter((each) => each.disk && !each.disk.isDamaged && (each === host || this.world.reach(host, each.url)))
+      const isListed = ({ url }: Host): boolean => host.disk?.state.members.some(({ clientUrls }) => clientUrls.includes(url))
+      const isInSight = (each: Host): boolean => each === host || (isListed(each) && this.world.reach(host, each.url) !== undefined)
+      const readable = this.world.hosts.filter((each) => each.disk && !each.disk.isDamaged && isInSight(each))
       const survivors = readable.map(({ disk }) => disk.state)
       const { resumed } = await shell.recover()
       const { writes } = this.world.snapshots.get(`/staging/${host.name}/survivor.db`) ?? {}
