@@ -1,6 +1,5 @@
 /** The steps that change a member's host. `restore`, `recover` and `rejoin` only decide which of them to take. */
-import { createHash } from 'node:crypto'
-import { createReadStream } from 'node:fs'
+import { fileDigest } from '../../base/node/file-digest.js'
 import { readStoredView, type StoredView } from '../../storage/etcd/fence/history.js'
 import { readSnapshot, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
 import { type MemberMachine, type MemberSettings, memberSettings, setDataAside, setMemberFlags, stopMember } from './member-machine.js'
@@ -40,7 +39,7 @@ export function memberHost(untagged: MemberMachine, tag: string): MemberHost {
     directory: ownDirectory(member, files, machine.clock),
     print,
     async readSnapshot(file, options) {
-      return { info: readSnapshot(file, options), digest: await digestOf(file), view: readStoredView(file) }
+      return { info: readSnapshot(file, options), digest: await fileDigest(file, 'sha256'), view: readStoredView(file) }
     },
     unfinishedNote: () => unfinishedNote(machine),
     withStaging: (use) => withStaging(machine, use),
@@ -58,10 +57,4 @@ export function memberHost(untagged: MemberMachine, tag: string): MemberHost {
       await machine.service.start()
     },
   }
-}
-
-async function digestOf(file: string): Promise<string> {
-  const hash = createHash('sha256')
-  for await (const chunk of createReadStream(file)) hash.update(chunk as Buffer)
-  return hash.digest('hex')
 }

@@ -75,16 +75,7 @@ it('uses the most recent survivor, and names the hosts that it fences', async ()
 })
 
 it.each([
-  [
-    'is more recent',
-    (s) => {
-      s.partition('a')
-      s.world.write()
-      s.off('bc')
-      s.partition('')
-    },
-    'b',
-  ],
+  ['is more recent', (s) => s.leaveABehind(), 'b'],
   ['has the same revision', (s) => s.off('bc'), 'b'],
 ])('uses its own data if that %s', async (_, prepare, host) => {
   const s = await situation()

@@ -37,20 +37,7 @@ it.each([
     false,
     [1, 2, 3],
   ],
-  [
-    'its own more recent data',
-    (s) => {
-      s.partition('a')
-      s.world.write()
-      s.off('bc')
-      s.partition('')
-    },
-    'b',
-    {},
-    'b',
-    false,
-    [1, 2, 3],
-  ],
+  ['its own more recent data', (s) => s.leaveABehind(), 'b', {}, 'b', false, [1, 2, 3]],
   ['the fenced cluster on request', recovered, 'a', { wantsFenced: true }, 'b', true, [1, 2]],
   ['its fenced data on request', (s) => recovered(s).then(() => s.off('ab')), 'a', { wantsFenced: true }, 'a', false, [1, 2]],
 ])('saves %s', async (_, prepare, host, options, member, hasQuorum, writes) => {

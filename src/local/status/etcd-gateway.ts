@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { type Agent, request } from 'node:https'
 import { join } from 'node:path'
 import type { EtcdReport, EtcdStatus, Lineage } from '../../adm/etcd/health/report.js'
+import { uidOf } from '../../storage/etcd/fence/member-view.js'
 import { parseRecords, recordsPrefix } from '../../storage/etcd/fence/records.js'
 import { rangeEnd } from '../../storage/etcd/keys.js'
 import { alarmsOf } from '../../storage/etcd/member-client.js'
@@ -61,9 +62,9 @@ export function lineageOf(responses: readonly (GatewayResponse | undefined)[]): 
   }
 }
 
-/** Returns the UID of a stored object, which precedes any other UID in JSON and in protobuf. */
+/** Returns the UID of a stored object, as the gateway encodes it. */
 export function uidIn(base64: string): string | undefined {
-  return /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/.exec(Buffer.from(base64, 'base64').toString('latin1'))?.[0]
+  return uidOf(Buffer.from(base64, 'base64'))
 }
 
 export interface GatewayResponse {

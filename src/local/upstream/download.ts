@@ -2,10 +2,10 @@
  * Downloads release files, resumes interrupted downloads, and verifies checksums. A checksum comes from the same project as its file, so
  * it detects damage, and only TLS proves the origin.
  */
-import { createHash } from 'node:crypto'
-import { closeSync, createReadStream, openSync, statSync, writeFileSync } from 'node:fs'
+import { closeSync, openSync, statSync, writeFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { fileDigest } from '../../base/node/file-digest.js'
 import { remove } from '../../base/node/files.js'
 import type { Progress } from '../config/options.js'
 import { httpGet, type Network, PermanentError } from './http-get.js'
@@ -13,7 +13,6 @@ import { digestIn, type ReleaseFile } from './sources.js'
 
 const textBytesMax = 2 ** 16
 const fileBytesMax = 2 ** 30
-const bufferBytes = 2 ** 21
 const attemptsMax = 3
 const retryDelayMs = 1_000
 
@@ -37,7 +36,7 @@ export async function downloadVerified(file: ReleaseFile, path: string, network:
   const complete = async (): Promise<string> => {
     const attempt = (): Promise<void> => appendRest(file, path, network, progress)
     await withRetries(file.url, network, attempt, () => sizeOf(path))
-    const actual = await digestOf(path, algorithm)
+    const actual = await fileDigest(path, algorithm)
     if (actual !== expected) remove(path)
     return actual
   }
@@ -123,12 +122,6 @@ function remedyFor(error: unknown): string {
   if (error instanceof PermanentError)
     return 'Check that this version is released (https://kubernetes.io/releases/), and that QUORATE_KUBERNETES_MIRROR has it, if you set one.'
   return 'Check your network and HTTPS_PROXY, and try again. The download resumes. Without internet access, use --kubernetes-dir or QUORATE_KUBERNETES_MIRROR.'
-}
-
-async function digestOf(path: string, algorithm: string): Promise<string> {
-  const hash = createHash(algorithm)
-  for await (const chunk of createReadStream(path, { highWaterMark: bufferBytes })) hash.update(chunk as Buffer)
-  return hash.digest('hex')
 }
 
 const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0

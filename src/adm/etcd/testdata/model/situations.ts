@@ -12,6 +12,7 @@ export async function situation(options?: WorldOptions) {
   }
   const on = (name: string, shell?: ShellOptions): Shell => new Shell(world, world.host(name), shell)
   const [off, boot] = [each(powerOff), each(powerOn)]
+  const split = (names: string) => each(() => partition(world, names))('a')
   world.write()
   await on('a').save('backup')
   world.write()
@@ -22,7 +23,7 @@ export async function situation(options?: WorldOptions) {
     boot,
     damage: each(damage),
     reinstall: each(reinstall),
-    partition: (names: string) => each(() => partition(world, names))('a'),
+    partition: split,
     state: (name: string) => world.host(name).disk.state,
     /** Returns the hosts of the members that accept writes, after the API servers have caught up. */
     serving(): string {
@@ -35,6 +36,13 @@ export async function situation(options?: WorldOptions) {
       await on('c').recover()
       boot(othersReturn ? 'ab' : '')
       world.write()
+    },
+    /** Leaves a as the only running member, without a write that b and c have. */
+    leaveABehind(): void {
+      split('a')
+      world.write()
+      off('bc')
+      split('')
     },
     async rejoin(names: string, endpoints: string): Promise<void> {
       for (const name of names) await on(name, { endpoints }).rejoin()
