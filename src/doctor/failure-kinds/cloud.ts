@@ -43,7 +43,7 @@ export const cloudRules: readonly Rule[] = [
       cause: 'finds no credentials for its cloud provider',
       remedy: inPod(
         error,
-        `bind its ServiceAccount to a cloud identity, set serviceAccountName, and recreate the pod. On AWS, use ${awsIdentity}. To use the node's role instead, the instance needs a metadata hop limit of 2.`,
+        `bind its ServiceAccount to a cloud identity, set serviceAccountName, and recreate the pod. On AWS, use ${awsIdentity}. To use the node's role instead, the instance needs a metadata hop limit of 2, which gives that role to every pod on the node.`,
       ),
       commands: [sh`kubectl describe serviceaccounts -n ${namespaceOf(error)}`],
     }),
@@ -76,7 +76,7 @@ export const cloudRules: readonly Rule[] = [
     isForPods: true,
     explain: () => ({
       cause: "cannot read the EC2 instance's metadata, which a hop limit of 1 hides from pods",
-      remedy: `Pass the region and the VPC in its settings, and give it a role through ${awsIdentity}. Alternatively, raise the instance's metadata hop limit to 2.`,
+      remedy: `Pass the region and the VPC in its settings, and give it a role through ${awsIdentity}. Alternatively, raise the instance's metadata hop limit to 2, which gives the node's role to every pod on it.`,
     }),
   },
   {

@@ -37,7 +37,8 @@ const rules: readonly Rule[] = [
     patterns: [/unable to upgrade connection: container not found|cannot exec into a container in a completed pod/],
     explain: (error) => ({
       cause: 'cannot enter a container that has exited or has not started',
-      remedy: 'Read its log with "kubectl logs --previous", and fix that error. For a shell, run a copy with "kubectl debug --copy-to".',
+      remedy:
+        'Read its log with "kubectl logs", with --previous if it has restarted, and fix that error. For a shell, run a copy with "kubectl debug --copy-to".',
       commands: [describePod(error)],
     }),
   },

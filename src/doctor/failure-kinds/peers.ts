@@ -21,7 +21,7 @@ const rules: readonly Rule[] = [
     explain: () => ({
       cause: 'cannot start alone, because another member stopped later and can have newer data',
       remedy:
-        "Start all members together, with podManagementPolicy: Parallel in the StatefulSet. Otherwise, back the volumes up, and follow the application's procedure to bootstrap from the member with the newest data.",
+        "Start all members together: recreate the StatefulSet with podManagementPolicy: Parallel, and keep its PVCs. Otherwise, back the volumes up, and follow the application's procedure to bootstrap from the member with the newest data.",
     }),
   },
   {

@@ -97,7 +97,7 @@ export const settingRules: readonly Rule[] = [
       /unknown (?:directive|setting|configuration (?:key|option|parameter)|keyword) ["'[](?<name>[\w.-]{1,100})/i,
       /unrecognized configuration parameter "(?<name>[\w.-]{1,100})/,
       /has invalid keys: (?<name>[\w.-]{1,100})/,
-      /Unrecognized (?:setting|configuration (?:key|option)):? "?(?<name>[\w.-]{0,100}\w)/,
+      /Unrecognized (?:setting(?:\. No declared setting with name)?|configuration (?:key|option)):? "?(?<name>[\w.-]{0,100}\w)/,
     ],
     explain: (error, { name }) =>
       isComponent(error)

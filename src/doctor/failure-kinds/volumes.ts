@@ -64,7 +64,7 @@ export const volumeRules: readonly Rule[] = [
     explain: () => ({
       cause: 'cannot mount a disk that something else holds on the node, often multipathd',
       remedy:
-        'If "multipath -l" lists the device, add it to the blacklist in /etc/multipath.conf, and restart multipathd. Otherwise, unmount its earlier mount.',
+        'If "multipath -l" lists the device and its storage does not use multipathing, add it to the blacklist in /etc/multipath.conf, and restart multipathd. Otherwise, unmount its earlier mount.',
       commands: ['lsblk'],
     }),
   },

@@ -60,7 +60,8 @@ export const distributionMessages = {
     is: 'cause',
     patterns: [/(?:\/registry\/|kine|storage endpoint|preparing server).{0,400}database disk image is malformed/],
     cause: 'the SQLite datastore of {who} is damaged, as happens after a power loss, a full disk or a disk error',
-    remedy: 'Stop the service, and copy server/db under its data directory. Then restore that directory and server/token from a backup.',
+    remedy:
+      'Stop the service, and copy server/db under its data directory. Then replace that whole directory and server/token with their backups.',
   },
   ipFamilies: {
     is: 'cause',

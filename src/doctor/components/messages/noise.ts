@@ -51,7 +51,7 @@ export const noiseMessages = {
       // The kubelet and kube-proxy.
       /Could not set up iptables canary.{0,400}ip6tables|Error cleaning up nftables rules|nodePortAddresses is unset/,
       /Failed to read file \S+modules\.builtin|You can ignore this message when|no observation found for eviction signal/,
-      /[Pp]roxy.mode.{0,20}assuming iptables|Unable to get crio info|unable to connect to Rkt api/,
+      /[Pp]roxy.mode.{0,20}assuming iptables|unable to connect to Rkt api/,
       // Docker Engine, containerd, k3s, RKE2 and CoreDNS.
       /Your kernel does not support (?:swap|cgroup)|skip loading plugin|devmapper not configured|failed to initialize a tracing processor/,
       /the token does not include a CA hash|unit file state for nm-cloud-setup|not running in CIS mode|No files matching import glob pattern/,
