@@ -19,7 +19,7 @@ function tuneV8([command = '', ...flags], execArgv, engine = v8) {
   const set = (settings) => {
     for (const flag of toFlags(settings)) engine.setFlagsFromString(flag)
   }
-  const active = activeProfiles(command, execArgv)
+  const active = activeProfiles(command, flags, execArgv)
   const own = Object.assign(givenSettings(execArgv), ...active.map(({ running }) => running))
   for (const { largeHeap } of active) if (largeHeap) whenHeapIsLarge(engine, () => set(Object.assign(own, largeHeap)))
   let isStarting = ['init', 'join'].includes(command) || flags.includes('--compact-node')
@@ -50,14 +50,16 @@ function whenHeapIsLarge(engine, act) {
 }
 
 /**
- * Returns the common profile, each profile whose start flags this process has, and the kubelet's profile for that command.
+ * Returns the common profile, each profile whose start flags this process has, and the profile of its command.
  * @param {string} command
+ * @param {readonly string[]} flags
  * @param {readonly string[]} execArgv
  * @returns {{ running?: object, largeHeap?: object }[]}
  */
-function activeProfiles(command, execArgv) {
+function activeProfiles(command, flags, execArgv) {
   const started = Object.values(profiles).filter(({ start }) => start && toFlags(start).every((flag) => execArgv.includes(flag)))
-  return [profiles.common, ...started, ...(command === 'kubelet' ? [profiles.kubelet] : [])]
+  const isStreaming = command === 'save' || (command === 'up' && flags.some((flag) => /^--restore(=|$)/.test(flag)))
+  return [profiles.common, ...started, ...(command === 'kubelet' ? [profiles.kubelet] : []), ...(isStreaming ? [profiles.streaming] : [])]
 }
 
 /**

@@ -47,6 +47,10 @@ const profiles = {
 
   // The first seconds of `init`, `join` and a compact node. Most of their new objects live on, so a full collection would free little.
   starting: { running: { 'heap-growing-percent': 300, 'semi-space-growth-factor': 4 } },
+
+  // `save` and `up --restore`. Node.js 24 counts the buffers that pass through against the limit of their small heap. With more room, a
+  // file of 200 MB needs 11 full collections instead of 28.
+  streaming: { running: { 'heap-growing-percent': 300 } },
 }
 
 /** V8's default for each flag above. A process cannot query them, so a test compares them with `node --v8-options`. */

@@ -49,6 +49,15 @@ it("lets a compact node's heap grow only while it starts", () => {
   expect(flags).toEqual(start('kubelet').flags)
 })
 
+it.each([
+  ['save dev', '300'],
+  ['up --restore dev.tar.gz', '300'],
+  ['up dev --restore=dev.tar.gz', '300'],
+  ['up dev', '0'],
+])('lets the heap of `%s` grow by %s percent', (command, percent) => {
+  expect(start(command).flags['heap-growing-percent']).toBe(percent)
+})
+
 it('sets no flag, now or later, if tuning is off', () => {
   vi.stubEnv('QUORATE_V8_TUNING', 'off')
   expect(start('kubelet', elastic).flags).toEqual({})
