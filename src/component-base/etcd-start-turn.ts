@@ -7,6 +7,7 @@ import { readIfPresent, remove } from '../base/node/files.js'
 import { isListening } from '../base/node/listening.js'
 import { tryLockFile } from '../base/node/lock-file.js'
 import { scaled } from '../base/timeout-scale.js'
+import { flagIn } from './etcd-args.js'
 
 /** `quorate up` sets it to the path of a lock file that the cluster's members share. */
 export const startLockVariable = 'QUORATE_ETCD_START_LOCK'
@@ -21,8 +22,7 @@ const pollMs = 10
  */
 export async function untilStartTurn(args: readonly string[], clock: Clock, ended: AbortSignal): Promise<void> {
   const lock = process.env[startLockVariable]
-  const metricsFlag = args.findLast((arg) => arg.startsWith('--listen-metrics-urls=')) ?? ''
-  const metricsPort = Number(/=http:\/\/127\.0\.0\.1:(\d+)/.exec(metricsFlag)?.[1])
+  const metricsPort = Number(/^http:\/\/127\.0\.0\.1:(\d+)/.exec(flagIn(args, 'listen-metrics-urls'))?.[1])
   if (!lock || !metricsPort) return
   try {
     const record = await acquire(lock, clock, ended)

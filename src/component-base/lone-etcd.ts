@@ -12,6 +12,7 @@ import type { Clock } from '../base/clock.js'
 import { retry } from '../base/poll.js'
 import { id64, int, message } from '../base/proto-messages.js'
 import { BoltFile } from '../storage/etcd/snapshot/bolt-file.js'
+import { flagIn } from './etcd-args.js'
 
 const raftMessage = message({ type: int(1), to: id64(2, 'uint64'), from: id64(3, 'uint64') })
 const msgTimeoutNow = 14
@@ -21,9 +22,6 @@ const pollMs = 20
 const listenTimeoutMs = 10_000
 /** The member ignores the message while it replays its log. After these attempts, its own timer has ended. */
 const attemptsMax = 100
-
-const flagIn = (args: readonly string[], flag: string): string =>
-  args.findLast((arg) => arg.startsWith(`--${flag}=`))?.slice(flag.length + 3) ?? ''
 
 /** Returns whether etcd will start as the only member of its cluster. Call it before etcd runs, because it reads the member's database. */
 export function startsAlone(args: readonly string[]): boolean {

@@ -160,6 +160,31 @@ test('the watches end their backoff when the node has registered', async () => {
   expect(kubelet.synced).toBe(true)
 })
 
+test.each([true, false])('failed writes end their backoff only if a static pod becomes ready: %s', async (becomesReady) => {
+  await turns()
+  await kubelet.stop()
+  let isReady = false
+  const probe = async () => {
+    if (!isReady) throw new Error('connection refused')
+  }
+  const node = kubelet.node.description
+  kubelet = startKubelet({ clock, random: seededRandom(3), logger: silentLogger, runtime, client: restClient(wire), node, probe })
+  await turns(1_000)
+  wire.down = true
+  const pod = staticPod('--name=a')
+  pod.spec.containers[0].readinessProbe = { tcpSocket: { port: 6443 }, periodSeconds: 1, successThreshold: 1, failureThreshold: 3 }
+  kubelet.setStaticPods([pod])
+  await turns(60_000)
+  const mirrorWrites = () => wire.paths.filter((path) => path.endsWith('/kube-system/pods')).length
+  const failed = mirrorWrites()
+  // The next attempt starts a whole backoff.
+  while (mirrorWrites() === failed) await turns(100)
+  wire.down = false
+  isReady = becomesReady
+  await turns(1_500)
+  expect(await mirror().then(Boolean, () => false)).toBe(becomesReady)
+})
+
 test('an unknown flag exits with code 1 and a message, and a fixed manifest starts immediately', async () => {
   kubelet.setStaticPods([staticPod('--nonsense')])
   await turns(5_000)

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
+import { etcdProgram } from '../../base/etcd-environment.js'
 import { readStoredView } from '../../storage/etcd/fence/history.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
 import type { NodeFiles } from '../machine/node-files.js'
@@ -38,5 +39,5 @@ export function survivorDirectory({ name, dataDir }: { name: string; dataDir: st
 /** Returns the directory of this host's member. */
 export function ownDirectory(member: OwnMember, files: NodeFiles, clock: Clock): SurvivorDirectory {
   const { name, dataDir } = memberSettings(member)
-  return survivorDirectory({ name, dataDir: files.locate(dataDir) }, process.env.QUORATE_ETCD ?? 'etcd', clock)
+  return survivorDirectory({ name, dataDir: files.locate(dataDir) }, etcdProgram(), clock)
 }

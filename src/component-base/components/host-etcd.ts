@@ -1,14 +1,10 @@
 /** Runs the host's etcd as a child process, for a static pod or for `quorate etcd-host`. */
-import { etcdEnvironment } from '../../base/etcd-environment.js'
+import { etcdEnvironment, etcdProgram } from '../../base/etcd-environment.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { run, withResolvedPath } from '../../kubelet/runtimes/native/host-process.js'
 import type { Program, RunningProgram, WriteLog } from '../../kubelet/runtimes/native/program.js'
 import { untilStartTurn } from '../etcd-start-turn.js'
 import { electNow, startsAlone } from '../lone-etcd.js'
-
-export function etcdProgram(): string {
-  return process.env.QUORATE_ETCD ?? 'etcd'
-}
 
 export function hostEtcd(deps: HostedDeps): Program {
   return { command: 'etcd', start: (argv, write) => start(argv, write, deps) }

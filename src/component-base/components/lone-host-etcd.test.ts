@@ -1,11 +1,12 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { etcdProgram } from '../../base/etcd-environment.js'
 import { realClock } from '../../base/real-clock.js'
 import { freePorts } from '../../base/testdata/free-ports.js'
 import { scratchDirectory } from '../../base/testdata/scratch.js'
 import { createCa, createLeaf } from '../../pki/certificates.js'
-import { etcdProgram, hostEtcd } from './host-etcd.js'
+import { hostEtcd } from './host-etcd.js'
 
 const minor = Number(/etcd Version: 3\.(\d+)/.exec(spawnSync(etcdProgram(), ['--version'], { encoding: 'utf8' }).stdout ?? '')?.[1])
 

@@ -1,10 +1,12 @@
 /** `quorate etcd-host` runs the host's etcd as a component. It passes all flags through, with paths mapped into the node's root. */
+import { constants } from 'node:os'
 import type { RunningComponent } from '../../base/component.js'
 import { QuorateError } from '../../base/errors.js'
+import { etcdProgram } from '../../base/etcd-environment.js'
 import { spawnSync } from '../../base/node/child-process.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../component-base/components/component.js'
-import { etcdProgram, hostEtcd } from '../../component-base/components/host-etcd.js'
+import { hostEtcd } from '../../component-base/components/host-etcd.js'
 import type { RunningProgram, WriteLog } from '../../kubelet/runtimes/native/program.js'
 
 const introduction = `Run the etcd binary that is installed on this host.
@@ -30,12 +32,14 @@ export const etcdHost: ComponentMain = {
 
 /** Resolves once etcd has been spawned. Calls `fail` if etcd exits without being stopped. */
 async function start(argv: readonly string[], deps: HostedDeps, fail: (error: Error) => void): Promise<Pick<RunningComponent, 'stop'>> {
-  const etcd = hostEtcd(deps).start(argv, byLines(deps.output ?? ((line) => deps.logger.info(line))))
+  const log = byLines(deps.output ?? ((line) => deps.logger.info(line)))
+  const etcd = hostEtcd(deps).start(argv, log.write)
   await etcd.ready.catch((cause: Error) => {
     throw new QuorateError('EtcdMissing', `cannot start etcd: ${cause.message}`, { cause, remedy: 'Install etcd and add it to PATH.' })
   })
   let isStopping = false
   void etcd.exited.then((status) => {
+    log.flush()
     if (!isStopping) fail(endedError(status))
   })
   return {
@@ -51,17 +55,23 @@ async function start(argv: readonly string[], deps: HostedDeps, fail: (error: Er
 }
 
 function endedError({ code, signal, message }: Awaited<RunningProgram['exited']>): QuorateError {
-  const how = signal === undefined ? `exit code ${code}` : `signal ${signal}`
+  const [signalName] = Object.entries(constants.signals).find(([, number]) => number === signal) ?? []
+  const how = signalName ? `signal ${signalName}` : `exit code ${code}`
   return new QuorateError('EtcdEnded', `etcd failed with ${how}${message ? `: ${message}` : ''}`)
 }
 
-/** Passes each complete line of either stream to `output`. */
-function byLines(output: (line: string) => void): WriteLog {
+/** Passes each complete line of either stream to `output`. `flush` passes the lines that have no line break. */
+function byLines(output: (line: string) => void): { write: WriteLog; flush(): void } {
   const unfinished = { stdout: '', stderr: '' }
-  return (stream, text) => {
-    const lines = (unfinished[stream] + text).split('\n')
-    unfinished[stream] = lines.pop() ?? ''
-    for (const line of lines) output(line)
-    return true
+  return {
+    write(stream, text) {
+      const lines = (unfinished[stream] + text).split('\n')
+      unfinished[stream] = lines.pop() ?? ''
+      for (const line of lines) output(line)
+      return true
+    },
+    flush() {
+      for (const line of Object.values(unfinished)) if (line) output(line)
+    },
   }
 }

@@ -26,6 +26,11 @@ export interface MemberReport extends EtcdReport {
   readonly healthy: boolean
 }
 
+/** Returns the node whose member reports that it is the leader. */
+export function leaderAmong(reports: readonly MemberReport[]): string | undefined {
+  return reports.find(({ status }) => status && status.leaderId === status.memberId)?.node
+}
+
 export type HostedComponent = Omit<ComponentStatus, 'leads'>
 
 export interface NodeStatus {

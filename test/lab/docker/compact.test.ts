@@ -1,6 +1,7 @@
 /** A compact lab in Docker, which grows from one node to three control plane nodes and a worker. The tests run in order. */
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import type { ClusterStatus } from '../../../src/local/status/status.js'
+import { compactControlSocket } from '../../../src/manifests/host-paths.js'
 import { demoImage } from '../../../src/manifests/images.js'
 import { describeLaptop, engineObjects, expectE2e, soon } from '../../support/engine/as-user.js'
 import { baseImage } from '../../support/engine/base-image.js'
@@ -58,6 +59,13 @@ describeLaptop('docker', 'a compact lab in Docker', (laptop) => {
     expect(await quorate('stop', 'kubelet/cp-1')).toContain('other components')
     expect((await status()).components.map(({ state }) => state)).toEqual(Array(4).fill('Stopped'))
     await quorate('start', 'kubelet/cp-1')
+    await untilServiceAnswers()
+  })
+
+  it('restarts its kubelet if a `down` is interrupted after its first step', async () => {
+    const request = `require('node:net').connect('${compactControlSocket}').on('data', () => process.exit()).write('{"op":"prepare-shutdown"}\\n')`
+    await quorate('ssh', 'cp-1', '--', 'node', '--eval', request)
+    await expect(kubectl('get', '--raw=/livez', '--request-timeout=2s')).rejects.toThrow()
     await untilServiceAnswers()
   })
 

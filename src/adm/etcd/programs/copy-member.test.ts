@@ -18,11 +18,15 @@ function member(log = firstLog) {
   return { source, target, copy: () => copyMember(source, target), copied: (path: string) => readFileSync(join(target, path)) }
 }
 
-/** Calls `hook` before each read of a log's first byte, which is after the database was copied. */
-async function beforeFirstByte(hook: () => void): Promise<void> {
+async function fileHandlePrototype(): Promise<FileHandle> {
   const file = await open(process.execPath)
   await file.close()
-  const prototype = Object.getPrototypeOf(file)
+  return Object.getPrototypeOf(file)
+}
+
+/** Calls `hook` before each read of a log's first byte, which is after the database was copied. */
+async function beforeFirstByte(hook: () => void): Promise<void> {
+  const prototype = await fileHandlePrototype()
   const { read } = prototype
   vi.spyOn(prototype, 'read').mockImplementation(function (this: FileHandle, ...args: unknown[]) {
     if (args[2] === 1 && args[3] === 0) hook()
@@ -48,6 +52,17 @@ it('copies a log with long runs of zeros exactly', async () => {
   writeFileSync(join(source, 'wal/0.wal'), log)
   await copy()
   expect(copied('wal/0.wal').equals(log)).toBe(true)
+})
+
+it('continues after a partial write', async () => {
+  const prototype = await fileHandlePrototype()
+  const { write } = prototype
+  vi.spyOn(prototype, 'write').mockImplementation(function (this: FileHandle, buffer, offset, length, position) {
+    return write.call(this, buffer, offset, Math.min(length, 5), position)
+  })
+  const { copy, copied } = member()
+  await copy()
+  expect(copied('wal/0.wal').toString('hex')).toBe(firstLog)
 })
 
 it.skipIf(isWindows)('copies the file behind a link, so that the private etcd cannot write to it', async () => {

@@ -4,7 +4,7 @@
  */
 import { dirname, join } from 'node:path'
 import { QuorateError } from '../../../base/errors.js'
-import { etcdEnvironment } from '../../../base/etcd-environment.js'
+import { etcdEnvironment, etcdProgram } from '../../../base/etcd-environment.js'
 import { spawnSync } from '../../../base/node/child-process.js'
 import { findProgram } from '../../../base/node/find-program.js'
 import { installHint, thisSystemFamily } from '../../../base/node/install-advice.js'
@@ -25,7 +25,7 @@ interface Program {
 }
 
 /** Takes the cluster's own etcd, as a path or a name on the PATH. Throws QuorateError EtcdctlMissing if no tool can restore for it. */
-export function findEtcdPrograms(etcd: string = defaultEtcd()): EtcdPrograms {
+export function findEtcdPrograms(etcd: string = etcdProgram()): EtcdPrograms {
   const found = findEtcd(etcd)
   return { etcd: found?.path, restoreTool: chooseTool(found?.minor, found?.path) }
 }
@@ -36,22 +36,18 @@ export function findMemberPrograms(files: Pick<NodeFiles, 'read'>): EtcdPrograms
   const [, image] = /\bimage"?:\s*["']?([^\s"']+)/.exec(withoutComments(files.read(memberManifestPath) ?? '')) ?? []
   if (image === undefined || image.startsWith('quorate/etcd-host:')) return findEtcdPrograms()
   const minor = minorIn(image, /:v?3\.(\d+)\./)
-  const found = findEtcd(defaultEtcd())
+  const found = findEtcd(etcdProgram())
   const isSameVersion = minor !== undefined && found?.minor === minor
   return { etcd: isSameVersion ? found.path : undefined, restoreTool: chooseTool(minor, found?.path) }
 }
 
 /** Returns the path of an etcd, with the default of `findEtcdPrograms`. Throws QuorateError EtcdMissing if there is none. */
-export function requireEtcd(etcd: string = defaultEtcd()): string {
+export function requireEtcd(etcd: string = etcdProgram()): string {
   const path = findProgram(etcd)
   if (path !== undefined) return path
   throw new QuorateError('EtcdMissing', `cannot find the etcd binary "${etcd}"`, {
     remedy: `Install etcd${installHint(thisSystemFamily(), 'etcd')}, or set QUORATE_ETCD to its path. To use the etcd of a local cluster, pass -c NAME.`,
   })
-}
-
-function defaultEtcd(): string {
-  return process.env.QUORATE_ETCD || 'etcd'
 }
 
 function findEtcd(name: string): Program | undefined {

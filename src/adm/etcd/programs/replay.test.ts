@@ -38,6 +38,8 @@ describe.skipIf(isWindows)('replaying a member', () => {
       'peer-client-cert-auth': 'true',
       'peer-trusted-ca-file': join(options.workDir, 'ca.pem'),
       'quota-backend-bytes': '-1',
+      'heartbeat-interval': '10',
+      'election-timeout': '50',
       logger: 'zap',
       'log-level': 'error',
     })

@@ -1,11 +1,11 @@
 /** Runs a host binary as a container. The child process has no shell and does not outlive this process. */
+import { constants } from 'node:os'
 import { crashReason } from '../../../base/go-crash.js'
 import { type BoundChildOptions, spawnBound } from '../../../base/node/bound-child.js'
 import type { RunningProgram, WriteLog } from './program.js'
 import { usageMeter } from './process-usage.js'
 
 const messageMax = 2048
-const signals: Readonly<Record<string, number>> = { SIGHUP: 1, SIGINT: 2, SIGABRT: 6, SIGKILL: 9, SIGSEGV: 11, SIGTERM: 15 }
 
 /** Maps the path in a flag such as --data-dir=/var/lib/etcd into the node's root. Other arguments stay as they are. */
 export function withResolvedPath(argument: string, resolvePath: (path: string) => string): string {
@@ -38,7 +38,7 @@ export function run(file: string, args: readonly string[], write: WriteLog, opti
       resolve({ code: 127, message: error.message })
     })
     child.once('close', (code, signal) => {
-      const number = signal ? (signals[signal] ?? 1) : undefined
+      const number = signal ? constants.signals[signal] : undefined
       resolve({
         code: code ?? 128 + (number ?? 1),
         ...(number === undefined ? {} : { signal: number }),

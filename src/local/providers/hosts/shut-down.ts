@@ -1,5 +1,6 @@
 /** Shuts down all hosts of a lab, in an order in which none waits for another that has already stopped. */
 import { scaled } from '../../../base/timeout-scale.js'
+import { leaderAmong } from '../../status/probes.js'
 import { allSettled } from './all-settled.js'
 import { prepareShutdown } from './compact-node.js'
 import { type Host, withPower } from './driver.js'
@@ -32,5 +33,5 @@ async function prepareNodes(lab: Lab): Promise<string | undefined> {
     // A kubelet that is down, hangs or is from an earlier release stops with its host.
     Promise.allSettled(nodes.map((host) => prepareShutdown(host, scaled(prepareTimeoutMs)))),
   ])
-  return reports.find(({ status }) => status && status.leaderId === status.memberId)?.node
+  return leaderAmong(reports)
 }

@@ -5,7 +5,7 @@ import { scaled } from '../../../base/timeout-scale.js'
 import { addOnObjects, createObjects } from '../../api/objects.js'
 import { writeContext } from '../../api/user-kubeconfig.js'
 import { layoutDifferences, clusterDiffers, flagDifferences } from '../../config/layout/differences.js'
-import { checkControlPlaneCount, type Progress, type ProviderOptions } from '../../config/options.js'
+import { checkControlPlaneCount, type ProviderOptions } from '../../config/options.js'
 import { clusterUnknown, type LocalContext, withClusterLock } from '../../context.js'
 import { forgetInterruptedAdditions } from '../../home/addition-record.js'
 import { parseState } from '../../home/cluster-state.js'
@@ -17,7 +17,7 @@ import { bootHosts } from './boot.js'
 import { bootstrap } from './bootstrap.js'
 import { installServices } from './control-plane-services/install.js'
 import { createLab, defersInotifyCheck } from './create.js'
-import { type Host, withPower } from './driver.js'
+import { withPower } from './driver.js'
 import { isApiOnNode } from './drivers/containers/internal-api.js'
 import { checkMachine } from './drivers/namespaces/driver.js'
 import { updateEtcdProbes } from './etcd-commands.js'
@@ -27,6 +27,7 @@ import { warnOfFallbacks } from './image-fallbacks.js'
 import { connectToLab, refreshKubeconfig } from './kubeconfig.js'
 import { driverOf, isLab, withRole } from './lab-state.js'
 import { type Lab, openLab } from './lab.js'
+import { bootLate, hostsToBootDuringInit } from './late-boot.js'
 import { ensureGateway, ensureNetwork } from './network.js'
 import { needsPodNetwork, untilReady } from './ready.js'
 import { rejoinPending } from './recover.js'
@@ -165,22 +166,6 @@ async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport
     hasKubeconfig,
     needsPodNetwork: await needsPodNetwork(lab),
   }
-}
-
-/**
- * The `init` of a new compact lab keeps only one CPU busy, so the hosts that will join boot meanwhile. In an engine, `init` needs their
- * addresses. A host with mounts boots first, so that its warnings come before any long work.
- */
-function hostsToBootDuringInit(lab: Lab): Host[] {
-  if (!lab.isNew || !lab.state.settings?.compact || !lab.state.init || lab.state.containers) return []
-  const [, ...joining] = [...lab.hosts('control-plane'), ...lab.hosts('worker')]
-  return joining.filter(({ name }) => !lab.entry(name).settings?.mounts?.length)
-}
-
-async function bootLate(lab: Lab, hosts: readonly Host[], progress: Progress): Promise<void> {
-  if (hosts.length === 0) return
-  await bootHosts(lab, hosts)
-  progress.done(`Started hosts: ${hosts.map(({ name }) => name).join(', ')}`)
 }
 
 async function restore(lab: Lab, saved: SavedSource, options: ProviderOptions): Promise<Omit<LabReport, 'lab' | 'created'>> {

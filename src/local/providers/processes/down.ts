@@ -2,6 +2,7 @@
 import { quorumOf } from '../../../base/quorum.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import { type LocalContext, withClusterLock } from '../../context.js'
+import { leaderAmong } from '../../status/probes.js'
 import { clearBalancerMark } from './balancer-backends.js'
 import { stopExceptEtcd } from './machine-access.js'
 import { keepingVolumes } from './node-volumes.js'
@@ -36,7 +37,7 @@ async function stopUpToEtcd(context: LocalContext, cluster: ProcessCluster): Pro
   const { members, member } = processProbes(context, cluster)
   const running = members.filter((name) => processes.running(name))
   const reports = await Promise.all(running.map(member))
-  const leader = reports.find(({ status }) => status && status.leaderId === status.memberId)?.node
+  const leader = leaderAmong(reports)
   // Without a quorum, no order saves a write, and each step would only add its timeout.
   if (leader === undefined || running.length < quorumOf(members.length)) return []
   const stopped = await stopProcesses(cluster, (name) => name === fleetProcess || (state.store === 'external' && !members.includes(name)))

@@ -4,6 +4,7 @@ import { delimiter, dirname, join } from 'node:path'
 import { isWithin } from '../../../../base/is-within.js'
 import { parseMountInfo } from '../../../../base/mount-info.js'
 import { ownLibraries } from '../../../../base/node/shared-libraries.js'
+import { etcdProgram } from '../../../../base/etcd-environment.js'
 
 /** A host path that is mounted read-only in the container of a component. */
 export interface Bind {
@@ -62,7 +63,7 @@ export function withSubmounts(binds: readonly Bind[], mountPoints: readonly stri
 
 /** Returns the real path of the host's etcd binary, or undefined if it is not installed. */
 export function hostEtcdPath(env: Readonly<Record<string, string | undefined>>): string | undefined {
-  const name = env.QUORATE_ETCD ?? 'etcd'
+  const name = etcdProgram(env)
   const candidates = name.includes('/') ? [name] : (env.PATH ?? '').split(delimiter).map((dir) => join(dir, name))
   const found = candidates.find((path) => existsSync(path))
   return found && realpathSync(found)

@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { findEtcdPrograms } from '../../../../adm/etcd/programs/programs.js'
@@ -7,7 +7,7 @@ import { etcdMirror, fakeEtcd, release } from '../../../upstream/testdata/etcd-m
 import { createCluster } from '../create.js'
 import { processSpec } from '../process-specs.js'
 import { readState } from '../state.js'
-import { ownEtcd, provideEtcd } from './cluster-etcd.js'
+import { etcdToRun, ownEtcd, provideEtcd } from './cluster-etcd.js'
 import { checkEtcd } from './etcd-check.js'
 
 afterEach(() => vi.unstubAllEnvs())
@@ -64,6 +64,17 @@ describe('a new cluster', () => {
       remedy: expect.stringMatching(/QUORATE_ETCD_MIRROR.*Install etcd.*omit --etcd/),
     })
   })
+})
+
+it('runs etcd for its version again only if its file has changed', async () => {
+  const { context, onPath } = await setUp()
+  const runs = join(context.home, 'runs')
+  onPath.etcd = join(context.home, 'etcd')
+  for (const version of ['3.5.1', '3.6.10']) {
+    writeFileSync(onPath.etcd, `${fakeEtcd(version)}echo ${version} >> '${runs}'\n`, { mode: 0o755 })
+    expect(etcdToRun(context, {})).toEqual(etcdToRun(context, {}))
+  }
+  expect(readFileSync(runs, 'utf8')).toBe('3.5.1\n3.6.10\n')
 })
 
 describe.each([

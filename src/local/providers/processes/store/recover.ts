@@ -8,6 +8,7 @@ import { assertQuorumLost, type RecoverOptions, type Recovery } from '../../../.
 import type { SurveyOptions } from '../../../../adm/etcd/survey.js'
 import { type SurvivorDirectory, survivorDirectory } from '../../../../adm/etcd/survivor-directory.js'
 import { saveNewest } from '../../../../adm/etcd/survivor-snapshot.js'
+import { etcdProgram } from '../../../../base/etcd-environment.js'
 import { makeDirectory, remove } from '../../../../base/node/files.js'
 import type { Progress } from '../../../config/options.js'
 import { type LocalContext, withClusterLock } from '../../../context.js'
@@ -19,7 +20,7 @@ import { finishRestore, membersOf, restoreMembers, stagingPrefix } from './resto
 /** Returns the data directories of all members, the running ones first. */
 export function memberDirectories(context: LocalContext, cluster: ProcessCluster): SurvivorDirectory[] {
   const rank = ({ name }: { name: string }): number => (cluster.processes.running(name) ? 0 : 1)
-  const program = ownEtcd(context, cluster.state) ?? process.env.QUORATE_ETCD ?? 'etcd'
+  const program = ownEtcd(context, cluster.state) ?? etcdProgram()
   return membersOf(cluster)
     .toSorted((a, b) => rank(a) - rank(b))
     .map((member) => survivorDirectory(member, program, context.clock))
