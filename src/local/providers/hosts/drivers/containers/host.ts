@@ -113,10 +113,15 @@ export class ContainerHost extends CommandHost implements Host {
   async #release(files: readonly DiskFile[]): Promise<void> {
     try {
       if (files.length > 0) await this.must(['bash', '-ec', writeScript], { stdin: await volumeFilesArchive(files) })
-      await this.must(['bash', '-ec', releaseScript], { stdin: archiveOf(await this.#bootFiles()) })
+      await this.must(['bash', '-ec', releaseScript], { stdin: archiveOf(await this.#filesReadAfterHold()) })
     } catch (error) {
       throw error instanceof QuorateError && error.code === 'NotRunning' ? await this.#bootFailure() : error
     }
+  }
+
+  /** They include no script, because the boot may not have reached its hold, and would fail if a script was replaced as it ran. */
+  async #filesReadAfterHold(): Promise<ImageFile[]> {
+    return [formerAddressesFile(this.#lab.state, await this.#network.facts()), await this.#partitionFile(readPartitions(this.#lab))]
   }
 
   /** A host that this command has not started may be off, or may be finishing the shutdown of an interrupted command. */
@@ -164,12 +169,8 @@ export class ContainerHost extends CommandHost implements Host {
     const { state, isNew } = this.#lab
     const { nodeApiPort, isApiRelayed } = containerSettings(state)
     if (!isNew && !isApiRelayed && publishesApi(state, this.#entry)) await checkApiPort(this.#lab, nodeApiPort)
-    await this.#container.copyIn([...(await this.#bootFiles()), ...files])
+    await this.#container.copyIn([...(await this.#scripts()), await this.#partitionFile(readPartitions(this.#lab)), ...files])
     await this.#container.apply('start')
-  }
-
-  async #bootFiles(): Promise<ImageFile[]> {
-    return [...(await this.#scripts()), await this.#partitionFile(readPartitions(this.#lab))]
   }
 
   async #scripts(): Promise<ImageFile[]> {
