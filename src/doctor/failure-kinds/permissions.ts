@@ -216,6 +216,8 @@ export const permissionRules: readonly Rule[] = [
         cause,
         remedy: accessTo(error, path),
         commands: [podFields(error, 'securityContext', 'containers[*].securityContext', 'containers[*].volumeMounts')],
+        // Programs probe for devices that they can do without.
+        canPass: isDevice(path),
       }
     },
   },
@@ -264,10 +266,12 @@ export const permissionRules: readonly Rule[] = [
   },
 ]
 
+const isDevice = (path = ''): boolean => /^\/dev\/(?!shm|std)/.test(path)
+
 /** Returns the steps that give a pod's user access to a path. They depend on the kind of storage that holds it. */
 function accessTo(error: LoggedError, path: string | undefined): string {
   // A new owner of a device would affect the whole node.
-  if (path && /^\/dev\/(?!shm|std)/.test(path))
+  if (isDevice(path))
     return inPod(error, "provide the device with a device plugin, or add the device's group ID to securityContext.supplementalGroups.")
   const holder = holderOf(error, path)
   const inImage = 'set runAsUser to its owner, change its owner in the Dockerfile, or mount an emptyDir at a directory that it writes to.'

@@ -6,20 +6,14 @@ import { errorPattern } from '../../logs/phrases.js'
 import type { TimedLine } from '../../reads/logs.js'
 import { repeatsMin } from '../explained.js'
 
-/**
- * - `exited` and `failing`: the text shows that the error does harm.
- * - `unresolved`: a short text ends with an error that only a change can end. The program may work all the same.
- * - `logged`: the text does not show whether the error lasts.
- * - `past`: the program kept working.
- */
-export type Course = 'exited' | 'failing' | 'unresolved' | 'logged' | 'past'
+/** "logged" means that the text does not show whether the error does harm, and "past" that the program kept working. */
+export type Course = 'exited' | 'failing' | 'logged' | 'past'
 
 /**
- * - `cause`: the table of messages knows that the error keeps its program from working.
  * - `lasting`: only a change ends the error, as with a denied permission.
  * - `passing`: working programs also log the error, as they do with a refused connection.
  */
-export type Nature = 'cause' | 'lasting' | 'passing' | 'unknown'
+export type Nature = 'lasting' | 'passing' | 'unknown'
 
 /** A text this short is a selection. That shows that an error worries someone, but not that it lasts. */
 const selectionLines = 50
@@ -28,8 +22,6 @@ const end = { lines: 50, countMin: 10 }
 const shutdown = /shut|stop|exit|clos|terminat|retr|wait/i
 
 export const isFailure = (course: Course): boolean => course === 'exited' || course === 'failing'
-
-export const mayBeFailure = (course: Course): boolean => isFailure(course) || course === 'unresolved'
 
 /** The requests of one attempt fail within this time. */
 const attemptMs = 3_000
@@ -66,12 +58,6 @@ function printsOn(log: readonly TimedLine[], at: number): boolean {
   return later.length >= repeatsMin && !later.some(({ text }) => errorPattern.test(bounded(text)) || shutdown.test(bounded(text)))
 }
 
-/** A program that has a logger prints an error without it only as it exits. */
-function bypassesLogger(log: readonly TimedLine[], at: number): boolean {
-  const [previous, last] = log.slice(-2).map(({ text }) => levelOf(bounded(text)))
-  return at > 0 && at === log.length - 1 && previous === 'info' && last === undefined
-}
-
 /** `occurrences` are the lines of the log that have the error. */
 export function courseOf(log: readonly TimedLine[], occurrences: readonly TimedLine[], nature: Nature): Course {
   const all = new Set(occurrences)
@@ -82,7 +68,5 @@ export function courseOf(log: readonly TimedLine[], occurrences: readonly TimedL
   const goesOn = log.slice(lastAt + 1).some(isRoutine) || printsOn(log, lastAt)
   if (nature === 'unknown' || errors.size === 0 || goesOn) return 'logged'
   const fillsEnd = log.slice(-end.lines).filter((line) => errors.has(line)).length >= end.countMin
-  if (fillsEnd) return 'failing'
-  if (nature === 'passing' || log.length > selectionLines) return 'logged'
-  return nature === 'cause' || bypassesLogger(log, lastAt) ? 'failing' : 'unresolved'
+  return fillsEnd || (nature === 'lasting' && log.length <= selectionLines) ? 'failing' : 'logged'
 }

@@ -140,7 +140,8 @@ describe('the verdict', () => {
     ['a fatal error before a shutdown', [logged('FATAL', odd), routine(15)]],
     ['an exception of the main thread', [`Exception in thread "main" shop.OvenException: ${odd}`]],
     ['a failed start as the last entry', [routine(3, 0), logged('ERROR', `Failed to initialize the bakery: ${odd}`)]],
-    ['a lasting error that fills the end of a log', times(10, logged('ERROR', denied))],
+    ['a lasting error in an excerpt', [routine(49, 0), logged('ERROR', denied, 9)]],
+    ['a lasting error before a shutdown', [logged('ERROR', denied), logged('INFO', 'shutting down')]],
     ['a passing error that fills the end of a log', [routine(60, 0), times(10, logged('ERROR', refused, 9))]],
   ])('%s is a failure', async (_, lines) => {
     expect((await firstOf(lines)).verdict).toBe('unhealthy')
@@ -149,6 +150,7 @@ describe('the verdict', () => {
   test.each([
     ['a passing error in a few lines', [routine(8, 0), logged('ERROR', refused), logged('ERROR', refused, 4)]],
     ['a passing error alone', [logged('ERROR', refused)]],
+    ['a device that may be optional', [logged('ERROR', 'open /dev/oven: permission denied')]],
     ['a missing file that may be optional', [logged('ERROR', 'open /srv/bakery/extras.json: no such file or directory')]],
   ])('%s shows no failure', async (_, lines) => {
     expect((await firstOf(lines)).verdict).toBe('inconclusive')
@@ -164,8 +166,7 @@ describe('the verdict', () => {
     ['a failed start of one part', [logged('ERROR', `Failed to start the timer: ${odd}`), routine(1)]],
     ['a lasting error before routine work', [logged('ERROR', denied), routine(1)]],
     ['a lasting error that is only a warning', [logged('WARN', denied)]],
-    ['a lasting error alone', [logged('ERROR', denied)]],
-    ['a lasting error at the end of a log', [routine(9, 0), logged('ERROR', denied, 9)]],
+    ['one lasting error in a long log', [routine(50, 0), logged('ERROR', denied, 9)]],
     ['one passing error in a longer text', [routine(9, 0), logged('ERROR', refused), logged('ERROR', refused, 4)]],
     ['one failed attempt after a start', [routine(2, 0), logged('ERROR', refused), logged('ERROR', refused, 3)]],
     ['an event that cannot be recorded', [logged('ERROR', 'events is forbidden: User "a" cannot create resource "events"')]],

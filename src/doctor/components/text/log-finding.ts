@@ -8,7 +8,7 @@ import { componentSubject, machineSubject, type Subject } from '../../subject.js
 import { type Component, displayName, isService, isStaticPod, logScript } from '../component.js'
 import { withoutExitPrefix } from '../decisive-line.js'
 import { knownStatement, type Place, type Statement } from '../statement.js'
-import { type Course, isFailure } from './course.js'
+import { isFailure } from './course.js'
 import type { Reading } from './reading.js'
 import type { SavedStream } from './saved-texts.js'
 
@@ -62,11 +62,11 @@ function placeOf({ writer, program, node, container, distribution }: SavedStream
   return { who: node && !match?.row.cause.includes('{node}') ? `${name} on ${node}` : name, component, node, distribution }
 }
 
-const symptoms: Partial<Record<Course, string>> = { exited: 'exits with an error', past: 'has logged an error' }
+const symptoms = { exited: 'exits with an error', failing: 'logs an error', logged: 'logs an error', past: 'has logged an error' }
 
 function generalStatement({ course, line, kind }: Reading, { who }: Place): Statement {
   return {
-    cause: `${kind?.subject ?? who} ${kind?.cause ?? symptoms[course] ?? 'logs an error'}`,
+    cause: `${kind?.subject ?? who} ${kind?.cause ?? symptoms[course]}`,
     message: briefMessage(withoutExitPrefix(line.text)),
     remedy: kind?.remedy ?? 'The doctor cannot explain this error. Fix the problem that it names.',
     script: undefined,

@@ -1,7 +1,7 @@
 /** Diagnoses logs that come without the objects of their cluster. */
 import type { Check } from '../../check.js'
 import { distinctBy } from '../../workloads.js'
-import { isFailure, mayBeFailure } from './course.js'
+import { isFailure } from './course.js'
 import { findingOf } from './log-finding.js'
 import { type Reading, readingOf } from './reading.js'
 import type { SavedStream } from './saved-texts.js'
@@ -47,6 +47,6 @@ function readLog(stream: SavedStream, takenMs: number): ReadLog | undefined {
   const isAbandoned = endMs !== undefined && endMs - (stream.lines.at(-1)?.ms ?? 0) > abandonedMs
   const course = isAbandoned ? 'past' : reading.course
   // Every long log has errors, so those that do no harm now matter only if the user asks about this file.
-  const isNoise = !stream.isNamed && (!mayBeFailure(course) || (stream.isBackground && course !== 'exited' && !reading.isCertain))
+  const isNoise = !stream.isNamed && (!isFailure(course) || (stream.isBackground && course !== 'exited' && !reading.isCertain))
   return isNoise ? undefined : { stream, reading: { ...reading, course } }
 }

@@ -15,7 +15,7 @@ import { type Match, matchesIn } from '../matches.js'
 import { isGeneral } from '../messages.js'
 import { isNoise } from '../messages/noise.js'
 import { isAboutUnit, isUnitFailure } from '../milestones.js'
-import { type Course, courseOf, isFailure, isOneAttempt, isPassing, mayBeFailure, type Nature } from './course.js'
+import { type Course, courseOf, isFailure, isOneAttempt, isPassing, type Nature } from './course.js'
 import type { SavedStream } from './saved-texts.js'
 
 export interface Reading extends Omit<Explained, 'state'> {
@@ -50,9 +50,7 @@ export function readingOf(stream: SavedStream, endMs: number | undefined): Readi
   if (!ranked) return known
   const reason = reasonBehind(stream, known.match)
   if (reason) return { ...reason, course: isFailure(known.course) ? known.course : reason.course }
-  if (!isOutranked(stream, known, known.match, ranked)) return known
-  // The known effect shows the harm that the error alone does not.
-  return ranked.course === 'unresolved' && isFailure(known.course) ? { ...ranked, course: known.course } : ranked
+  return isOutranked(stream, known, known.match, ranked) ? ranked : known
 }
 
 const isOwnError = ({ line }: Reading): boolean => !isAboutUnit(line.text) && !isNoise(line.text)
@@ -96,7 +94,7 @@ function isOutranked(stream: SavedStream, known: Reading, match: Match, ranked: 
   if (isSpecific(ranked.kind) && (!fitsWriter(stream, match) || (isGeneral(match.id) && !namesCause(match)))) return true
   if (!namesCause(match) && ranked.course === 'exited' && known.course !== 'exited') return true
   if (namesCause(match) || match.lines.some(({ text }) => text.trim() === ranked.line.text)) return false
-  if (isFailure(known.course) && !mayBeFailure(ranked.course)) return false
+  if (isFailure(known.course) && !isFailure(ranked.course)) return false
   return ranked.kind !== undefined && !ranked.kind.canPass
 }
 
@@ -123,7 +121,7 @@ function courseOfMessage(stream: SavedStream, match: Match, others: readonly Mat
   if (match.row.is === 'warning' || occurrences.every(({ text }) => isAboutTelemetry(text))) return 'logged'
   // Only the table knows which messages show that a component does not work.
   if (isComponent && (match.row.from !== undefined || namesCause(match))) return 'failing'
-  return courseOf(stream.lines, occurrences, namesCause(match) ? 'cause' : 'passing')
+  return courseOf(stream.lines, occurrences, namesCause(match) ? 'lasting' : 'passing')
 }
 
 const isAboutTelemetry = (text: string): boolean => digestOf([{ ms: 0, text }]).entries[0]?.kind === 'telemetry'
@@ -144,8 +142,7 @@ function rankedReading(stream: SavedStream, hasCrashed: boolean): Reading | unde
   const occurrences = errors.filter(isSame).flatMap(({ at }) => lines[at] ?? [])
   const nature = best.isTolerated ? 'unknown' : natureOf(stream, kind, occurrences)
   const own = hasCrashed && !isNoise(best.text) ? 'exited' : courseOf(lines, occurrences, nature)
-  const explainsCrash =
-    (own === 'logged' || own === 'unresolved') && stream.isNextToCrash && (kind !== undefined || best.weight >= errorWeight)
+  const explainsCrash = own === 'logged' && stream.isNextToCrash && (kind !== undefined || best.weight >= errorWeight)
   const course = explainsCrash ? 'failing' : own
   // Another line than the crash's own may have nothing to do with it.
   const isCertain = hasCrashed && !kind && !match && statesCrash(best.text)
