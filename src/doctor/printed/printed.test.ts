@@ -78,6 +78,35 @@ describe.each(['v1.17', 'v1.34'])('the output of kubectl %s', (version) => {
     )
   })
 
+  test.each([
+    ['0/2 nodes', /no node has the label disk=ssd/],
+    ['0/3 nodes', /no usable node matches its nodeSelector/],
+  ])('two described nodes are all nodes only if the scheduler counts them: %s', async (count, headline) => {
+    const pod = outputOf('describe pod picky -n shop').replaceAll('0/2 nodes', count)
+
+    expect(await headlinesOf(`${pod}\n${outputOf('describe nodes')}`)).toEqual([expect.stringMatching(headline)])
+  })
+
+  test.each([
+    ['TCP', []],
+    ['UDP', [expect.stringMatching(/^port 80 of Service shop\/web forwards UDP/)]],
+  ])('a described Service that forwards %s is compared with its described pods', async (protocol, headlines) => {
+    const service = outputOf('describe service web -n shop')
+      .replace('app=webb', 'app=web')
+      .replace(/^Port: .*/m, `Port:  http  80/${protocol}`)
+      .replace(/^Endpoints:.*/m, 'Endpoints:  10.244.1.2:80')
+    const pod = outputOf('describe pod -l app=web -n shop').replace(':http/ready', ':8080/ready')
+
+    expect(await headlinesOf(`${service}\n${pod}`)).toEqual(headlines)
+  })
+
+  test('a named target port without endpoints is not taken for a number', async () => {
+    const service = outputOf('describe service web -n shop').replace('app=webb', 'app=web').replace('8080/TCP', 'http/TCP')
+    const pod = outputOf('describe pod -l app=web -n shop').replace(':http/ready', ':8080/ready')
+
+    expect(await headlinesOf(`${service}\n${pod}`)).toEqual(['Service shop/web has no endpoints'])
+  })
+
   const lists = ['get events -n shop', 'get events -n shop -o wide', 'get events -A --field-selector=type=Warning', 'events -n shop']
   test.each(lists.filter((command) => transcript.includes(`kubectl ${command}\n`)))(
     '%s has the causes, but its heading is optional',

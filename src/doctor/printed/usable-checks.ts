@@ -3,7 +3,7 @@
  * any other list only if it is whole. A check that reports each object of such a list on its own gets the partial list in addition.
  */
 import type { KubeObject, UnknownObject } from '../../api/object.js'
-import type { Service } from '../../api/types/core-v1.js'
+import type { Pod, Service } from '../../api/types/core-v1.js'
 import { objectsOfKind } from '../../copy/copy.js'
 import { DependencyGraph } from '../../dependencies/graph.js'
 import type { Check } from '../check.js'
@@ -16,11 +16,11 @@ export const partialKinds: ReadonlySet<string> = new Set(
   'Pod Event Deployment ReplicaSet StatefulSet DaemonSet Job CronJob HorizontalPodAutoscaler'.split(' '),
 )
 
-/** These checks report the state, the events or the log of an object, or compare fields of one pod. */
+/** These checks report the state, the events or the log of an object, or compare fields of one pod with each other or with its Service. */
 const ofSingleObjects = `image-pull crash-loop missing-config not-ready init-blocked sandbox-failed tiny-memory unschedulable
-  create-refused autoscaler mount-failed claim-pending load-balancer node-not-ready node-pressure node-network`.split(/\s+/)
+  create-refused autoscaler mount-failed claim-pending load-balancer node-not-ready node-pressure node-network service-ports`.split(/\s+/)
 /** These checks compare pods with each other, with Services and with workloads. */
-const ofWholeNamespaces = `logged-failures access-denied server-limits pod-settings listening-address service-selector service-ports
+const ofWholeNamespaces = `logged-failures access-denied server-limits pod-settings listening-address service-selector
   service-foreign-pods service-clients proxy-routes`.split(/\s+/)
 
 /** The list whose objects a check reports, if the snapshot may lack it. */
@@ -44,11 +44,9 @@ function viewFor({ id }: Check, cluster: Snapshot, objects: readonly UnknownObje
   // Without the requests, selectors and tolerations of a pod, only the scheduler's message can say why no node fits.
   if (id === 'unschedulable' && cluster.pods.some((pod) => !pod.spec?.nodeName && hasUnknownSpec(pod)))
     return withList(cluster, 'nodes', undefined)
-  if (id === 'load-balancer' && !cluster.known.services) {
-    const services = objectsOfKind<Service>(objects, 'v1', 'Service')
-    const graph = new DependencyGraph({ pods: cluster.pods, services })
-    return Object.create(withList(cluster, 'services', services), { graph: { value: graph } })
-  }
+  const services = objectsOfKind<Service>(objects, 'v1', 'Service')
+  if (id === 'load-balancer' && !cluster.known.services) return withServices(cluster, services, cluster.pods)
+  if (id === 'service-ports') return withServices(cluster, services.filter(hasSpec), cluster.pods.filter(hasSpec))
   const [list, kind] = ownLists[id] ?? []
   if (!list) return cluster
   // A node without conditions would count as one that has never reported.
@@ -58,6 +56,12 @@ function viewFor({ id }: Check, cluster: Snapshot, objects: readonly UnknownObje
     list,
     objects.filter((object) => object.kind === kind && isUsable(object)),
   )
+}
+
+const hasSpec = (object: KubeObject): boolean => !hasUnknownSpec(object)
+
+function withServices(cluster: Snapshot, services: readonly Service[], pods: readonly Pod[]): Snapshot {
+  return Object.create(withList(cluster, 'services', services), { graph: { value: new DependencyGraph({ pods, services }) } })
 }
 
 const isReadyCondition = ({ type }: { readonly type: string }): boolean => type === 'Ready'

@@ -19,6 +19,13 @@ export function withoutDeleted(parts: readonly Part[], entries: readonly Entry[]
   return entries.filter((entry) => entry.isPrinted || !isNamedByEvent(entry) || !isListed(tables, entry.kind, entry.namespace))
 }
 
+/** A rejection by the scheduler counts the cluster's nodes, so it shows whether the text describes them all. */
+function describesAllNodes(entries: readonly Entry[]): boolean {
+  const nodes = entries.filter(({ kind }) => kind === 'Node')
+  const counts = entries.flatMap(({ events }) => events.flatMap(({ message }) => /^0\/(\d+) nodes are available/.exec(message)?.[1] ?? []))
+  return counts.length > 0 && counts.every((count) => Number(count) === nodes.length) && nodes.every(({ isWhole }) => isWhole)
+}
+
 /**
  * Returns the kinds for which the text has a whole table in each namespace that has a described pod, and a whole description of every
  * object in those tables. The checks need only the name of a Secret.
@@ -32,5 +39,6 @@ export function wholeKinds(parts: readonly Part[], entries: readonly Entry[]): R
     const scopes = isClusterScoped(kind) ? [''] : [...namespaces]
     return !incomplete.has(kind) && scopes.length > 0 && scopes.every((scope) => isListed(tables, kind, scope))
   }
-  return new Set(tables.flatMap(({ kind }) => (kind && isWhole(kind) ? kind : [])))
+  const listed = tables.flatMap(({ kind }) => (kind && isWhole(kind) ? kind : []))
+  return new Set(describesAllNodes(entries) ? [...listed, 'Node'] : listed)
 }

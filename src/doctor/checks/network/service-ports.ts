@@ -9,6 +9,7 @@ import type { Check, Finding } from '../../check.js'
 import { kubectlOn } from '../../kubectl.js'
 import type { Snapshot } from '../../snapshot.js'
 import { subjectOf } from '../../subject.js'
+import { isPrinted } from '../../unknown-spec.js'
 import { grouped, podsText } from '../../workloads.js'
 import type { Conclusion } from '../conclusion.js'
 import { containersOf, declared, mentions, numberOf, portsText, probedPorts } from './container-ports.js'
@@ -61,6 +62,8 @@ function forwardedTo({ graph }: Snapshot, pod: Pod, target: number): readonly st
 function unknownName(cluster: Snapshot, { service, pods }: ServiceWithPods, port: ServicePort): Conclusion | undefined {
   if (pods.some((pod) => targetPort(pod, port))) return undefined
   const names = declared(pods[0]).flatMap(({ name, protocol = 'TCP' }) => (name ? [`${name}/${protocol}`] : []))
+  // The descriptions of older kubectl versions lack the names.
+  if (names.length === 0 && isPrinted(pods[0])) return undefined
   return {
     why: `targets port "${port.targetPort}" (${port.protocol ?? 'TCP'}), which is not among the ports of ${cluster.ownerText(pods[0])}${names.length > 0 ? ` (${names.join(', ')})` : ''}`,
     remedy: 'Declare a container port with that name, or correct targetPort. If these are the wrong pods, correct the selector.',

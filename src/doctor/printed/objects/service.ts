@@ -29,8 +29,8 @@ export function describedService(lines: readonly string[]): Shown {
 function portOf(text: string, details: Fields): ServicePort[] {
   const [, name, port, protocol] = /^(?:(\S+) +)?(\d+)\/(\w+)$/.exec(text) ?? []
   // Before v1.34, a description has no names of container ports, so a named target counts by the number in its endpoints.
-  const targetPort =
-    numberIn(details.value('TargetPort'), /^(\d+)\b/) ?? numberIn(details.value('Endpoints'), /:(\d+)(?:,|$)/) ?? Number(port)
+  const target = details.value('TargetPort')
+  const targetPort = numberIn(target, /^(\d+)(?:\/|$)/) ?? numberIn(details.value('Endpoints'), /:(\d+)(?:,|$)/) ?? target?.split('/')[0]
   const nodePort = numberIn(details.value('NodePort'), /\b(\d+)\//)
   if (!port) return []
   return [
