@@ -62,7 +62,12 @@ export const limitRules: readonly Rule[] = [
   {
     id: 'memory-maps',
     patterns: [/vm\.max_map_count.{0,40}too low/],
-    explain: (error) => ({ cause: 'needs more memory maps than the node allows', ...nodeSysctl(error, 'vm.max_map_count', '262144') }),
+    explain: (error) => ({
+      cause: 'needs more memory maps than the node allows',
+      ...nodeSysctl(error, 'vm.max_map_count', '262144'),
+      // Elasticsearch and OpenSearch quote the value, and exit. MongoDB only warns.
+      canPass: !/max_map_count \[\d/.test(error.line),
+    }),
   },
   {
     id: 'shared-memory',

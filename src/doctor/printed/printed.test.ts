@@ -87,6 +87,16 @@ describe.each(['v1.17', 'v1.34'])('the output of kubectl %s', (version) => {
     expect(await headlinesOf(`${pod}\n${outputOf('describe nodes')}`)).toEqual([expect.stringMatching(headline)])
   })
 
+  test('the nodes do not hide the reason of a pod whose PVC is not described', async () => {
+    const pod = outputOf('describe pod picky -n shop')
+      .replace(/^Volumes:\n/m, 'Volumes:\n  data:\n    Type:  PersistentVolumeClaim\n    ClaimName:  data\n')
+      .replace(/(0\/2 nodes are available: ).*/, '$1pod has unbound immediate PersistentVolumeClaims.')
+
+    expect(await headlinesOf(`${pod}\n${outputOf('describe nodes')}`)).toEqual([
+      expect.stringMatching(/PersistentVolumeClaim is not bound/),
+    ])
+  })
+
   test.each([
     ['TCP', []],
     ['UDP', [expect.stringMatching(/^port 80 of Service shop\/web forwards UDP/)]],

@@ -41,8 +41,7 @@ export function usableChecks(objects: readonly UnknownObject[], whole: ReadonlyS
 }
 
 function viewFor({ id }: Check, cluster: Snapshot, objects: readonly UnknownObject[]): Snapshot {
-  // Without the requests, selectors and tolerations of a pod, only the scheduler's message can say why no node fits.
-  if (id === 'unschedulable' && cluster.pods.some((pod) => !pod.spec?.nodeName && hasUnknownSpec(pod)))
+  if (id === 'unschedulable' && cluster.pods.some((pod) => !pod.spec?.nodeName && hasUnknownNeeds(cluster, pod)))
     return withList(cluster, 'nodes', undefined)
   const services = objectsOfKind<Service>(objects, 'v1', 'Service')
   if (id === 'load-balancer' && !cluster.known.services) return withServices(cluster, services, cluster.pods)
@@ -56,6 +55,12 @@ function viewFor({ id }: Check, cluster: Snapshot, objects: readonly UnknownObje
     list,
     objects.filter((object) => object.kind === kind && isUsable(object)),
   )
+}
+
+/** Without the requests, selectors, tolerations and PVCs of a pod, only the scheduler's message can say why no node fits. */
+function hasUnknownNeeds({ known }: Snapshot, pod: Pod): boolean {
+  const hasClaims = pod.spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim) ?? false
+  return hasUnknownSpec(pod) || (hasClaims && !known.persistentVolumeClaims)
 }
 
 const hasSpec = (object: KubeObject): boolean => !hasUnknownSpec(object)

@@ -141,6 +141,7 @@ describe('the verdict', () => {
     ['an exception of the main thread', [`Exception in thread "main" shop.OvenException: ${odd}`]],
     ['a failed start as the last entry', [routine(3, 0), logged('ERROR', `Failed to initialize the bakery: ${odd}`)]],
     ['a lasting error in an excerpt', [routine(49, 0), logged('ERROR', denied, 9)]],
+    ['a required number of memory maps', ['[1]: max virtual memory areas vm.max_map_count [65530] is too low']],
     ['a lasting error before a shutdown', [logged('ERROR', denied), logged('INFO', 'shutting down')]],
     ['a passing error that fills the end of a log', [routine(60, 0), times(10, logged('ERROR', refused, 9))]],
   ])('%s is a failure', async (_, lines) => {
@@ -150,6 +151,7 @@ describe('the verdict', () => {
   test.each([
     ['a passing error in a few lines', [routine(8, 0), logged('ERROR', refused), logged('ERROR', refused, 4)]],
     ['a passing error alone', [logged('ERROR', refused)]],
+    ['advice about memory maps', ['vm.max_map_count is too low']],
     ['a device that may be optional', [logged('ERROR', 'open /dev/oven: permission denied')]],
     ['a missing file that may be optional', [logged('ERROR', 'open /srv/bakery/extras.json: no such file or directory')]],
   ])('%s shows no failure', async (_, lines) => {
