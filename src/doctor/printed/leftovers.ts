@@ -1,11 +1,14 @@
 /** Reports the warnings and failing states that no check has explained, because a user who pastes them asks about them. */
 import { humanDuration } from '../../api/tables/human-duration.js'
-import type { ContainerStateTerminated, Pod } from '../../api/types/core-v1.js'
+import type { Deployment } from '../../api/types/apps-v1.js'
+import type { ContainerStateTerminated, Pod, Service } from '../../api/types/core-v1.js'
 import { sh } from '../../base/shell-word.js'
+import { selectsPod } from '../../dependencies/graph.js'
 import { msSince, startMs } from '../age.js'
 import type { Advice, Found } from '../check.js'
 import { quoted } from '../checks/conclusion.js'
 import { probeFailureIn, warningAdvice } from '../checks/application/warning-advice.js'
+import { withoutReplicas } from '../checks/network/service-selector.js'
 import { kubectlOn, logCommand } from '../kubectl.js'
 import { type Subject, subjectText } from '../subject.js'
 import { clipped } from '../text.js'
@@ -43,7 +46,7 @@ export function withLeftovers(checked: readonly Found[], objects: readonly Built
     if (specific && !vagueMessage.test(specific.message)) return [warningFinding(built, specific)]
     if (keys.some((key) => reported.has(key))) return []
     if (specific) return [{ ...warningFinding(built, specific), isFallback: true }]
-    if (entry.problem && !isStarting(built, nowMs)) return [stateFinding(built, failing)]
+    if (entry.problem && !isStarting(built, nowMs)) return [stoppedBackend(built, objects) ?? stateFinding(built, failing)]
     const harmless = mostTelling(history.harmless)
     if (!harmless && lastExitOf(built) && !remarked.has(subjectText(subjectOf(built))))
       return [{ ...stateFinding(built, failing), isObservation: true }]
@@ -107,6 +110,17 @@ function warningFinding(built: Built, { reason, message, count = 1, ageMs, compo
       commands: subject.kind === unknownKind ? [] : [kubectlOn('describe', subject)],
     }),
   }
+}
+
+/** Explains a Service without endpoints by a described workload that it selects, and that has no replicas. */
+function stoppedBackend({ entry, object }: Built, objects: readonly Built[]): Found | undefined {
+  if (entry.kind !== 'Service' || !object) return undefined
+  const isStoppedBackend = ({ entry: { kind, namespace }, object: workload }: Built): boolean => {
+    const spec = kind === 'Deployment' || kind === 'StatefulSet' ? (workload as Deployment | undefined)?.spec : undefined
+    return spec?.replicas === 0 && selectsPod(object as Service, { metadata: { ...spec.template?.metadata, namespace } })
+  }
+  const stopped = objects.find(isStoppedBackend)
+  return stopped && { ...common, ...withoutReplicas(object as Service, subjectOf(stopped)) }
 }
 
 function lastExitOf({ entry, object }: Built): ContainerStateTerminated | undefined {

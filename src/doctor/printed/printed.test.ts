@@ -110,6 +110,18 @@ describe.each(['v1.17', 'v1.34'])('the output of kubectl %s', (version) => {
     expect(await headlinesOf(`${service}\n${pod}`)).toEqual(headlines)
   })
 
+  test.each([
+    ['app=web', 0, 'Service shop/web has no pods, because Deployment shop/web has 0 replicas'],
+    ['app=web', 1, 'Service shop/web has no endpoints'],
+    ['app=other', 0, 'Service shop/web has no endpoints'],
+  ])('a Service with the selector %s next to a Deployment with %i replicas', async (selector, count, headline) => {
+    const service = outputOf('describe service web -n shop').replace('app=webb', selector)
+    const [deployment] = /^Name: +web$.*/ms.exec(outputOf('describe deployments -n shop'))
+    const replicas = `Replicas:  ${count} desired | ${count} updated | ${count} total | ${count} available | 0 unavailable`
+
+    expect(await headlinesOf(`${service}\n${deployment.replace(/^Replicas:.*/m, replicas)}`)).toEqual([headline])
+  })
+
   test('a named target port without endpoints is not taken for a number', async () => {
     const service = outputOf('describe service web -n shop').replace('app=webb', 'app=web').replace('8080/TCP', 'http/TCP')
     const pod = outputOf('describe pod -l app=web -n shop').replace(':http/ready', ':8080/ready')

@@ -72,14 +72,17 @@ function scaledToZero({ graph }: Snapshot, service: Service, templates: readonly
   const stopped = templates.filter(
     ({ workload, replicas, pod }) => replicas === 0 && workload.kind !== 'ReplicaSet' && selectsPod(service, pod),
   )
-  return stopped.map(({ workload }) => ({
+  return stopped.map(({ workload }) => ({ ...withoutReplicas(service, workload), isLatent: true }))
+}
+
+export function withoutReplicas(service: Service, workload: Subject): Finding {
+  return {
     cause: `Service ${keyOf(service)} has no pods, because ${subjectText(workload)} has 0 replicas`,
     about: [subjectOf('Service', service), workload],
     evidence: [],
     remedy: 'Scale it up, or stop its clients.',
     commands: [kubectlOn('scale --replicas=1', workload)],
-    isLatent: true,
-  }))
+  }
 }
 
 /**
