@@ -112,15 +112,18 @@ function warningFinding(built: Built, { reason, message, count = 1, ageMs, compo
   }
 }
 
-/** Explains a Service without endpoints by a described workload that it selects, and that has no replicas. */
+/** Explains a Service without endpoints if none of the described workloads that it selects has replicas. */
 function stoppedBackend({ entry, object }: Built, objects: readonly Built[]): Found | undefined {
   if (entry.kind !== 'Service' || !object) return undefined
-  const isStoppedBackend = ({ entry: { kind, namespace }, object: workload }: Built): boolean => {
-    const spec = kind === 'Deployment' || kind === 'StatefulSet' ? (workload as Deployment | undefined)?.spec : undefined
-    return spec?.replicas === 0 && selectsPod(object as Service, { metadata: { ...spec.template?.metadata, namespace } })
-  }
-  const stopped = objects.find(isStoppedBackend)
-  return stopped && { ...common, ...withoutReplicas(object as Service, subjectOf(stopped)) }
+  const specOf = (workload: Built): Deployment['spec'] => (workload.object as Deployment | undefined)?.spec
+  const backends = objects.filter((each) => {
+    const { kind, namespace } = each.entry
+    const metadata = { ...specOf(each)?.template?.metadata, namespace }
+    return ['Deployment', 'StatefulSet'].includes(kind) && selectsPod(object as Service, { metadata })
+  })
+  const [first] = backends
+  if (!first || backends.some((each) => specOf(each)?.replicas !== 0)) return undefined
+  return { ...common, ...withoutReplicas(object as Service, subjectOf(first)) }
 }
 
 function lastExitOf({ entry, object }: Built): ContainerStateTerminated | undefined {

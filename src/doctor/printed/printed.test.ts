@@ -111,15 +111,20 @@ describe.each(['v1.17', 'v1.34'])('the output of kubectl %s', (version) => {
   })
 
   test.each([
-    ['app=web', 0, 'Service shop/web has no pods, because Deployment shop/web has 0 replicas'],
-    ['app=web', 1, 'Service shop/web has no endpoints'],
-    ['app=other', 0, 'Service shop/web has no endpoints'],
-  ])('a Service with the selector %s next to a Deployment with %i replicas', async (selector, count, headline) => {
+    ['app=web', [0], 'Service shop/web has no pods, because Deployment shop/web-0 has 0 replicas'],
+    ['app=web', [1], 'Service shop/web has no endpoints'],
+    ['app=web', [0, 1], 'Service shop/web has no endpoints'],
+    ['app=other', [0], 'Service shop/web has no endpoints'],
+  ])('a Service with the selector %s next to Deployments with %j replicas', async (selector, counts, headline) => {
     const service = outputOf('describe service web -n shop').replace('app=webb', selector)
-    const [deployment] = /^Name: +web$.*/ms.exec(outputOf('describe deployments -n shop'))
-    const replicas = `Replicas:  ${count} desired | ${count} updated | ${count} total | ${count} available | 0 unavailable`
+    const [described] = /^Name: +web$.*/ms.exec(outputOf('describe deployments -n shop'))
+    const deployments = counts.map((count, at) =>
+      described
+        .replace(/^Name: .*/, `Name:  web-${at}`)
+        .replace(/^Replicas:.*/m, `Replicas:  ${count} desired | ${count} updated | ${count} total | ${count} available | 0 unavailable`),
+    )
 
-    expect(await headlinesOf(`${service}\n${deployment.replace(/^Replicas:.*/m, replicas)}`)).toEqual([headline])
+    expect(await headlinesOf([service, ...deployments].join('\n'))).toEqual([headline])
   })
 
   test('a named target port without endpoints is not taken for a number', async () => {
