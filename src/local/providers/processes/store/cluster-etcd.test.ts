@@ -56,6 +56,13 @@ describe('a new cluster', () => {
     expect(server.requests).toEqual([])
   })
 
+  it('uses the installed etcd if QUORATE_ETCD is empty', async () => {
+    const { context, options, lines } = await setUp('3.4.23')
+    vi.stubEnv('QUORATE_ETCD', '')
+    expect(await provideEtcd(context, options)).toBeUndefined()
+    expect(lines).toEqual([])
+  })
+
   it('names the alternatives to a download while it is offline', async () => {
     const { context, options, server } = await setUp()
     server.handlers.set(`/${release}/SHA256SUMS`, (response) => response.destroy())

@@ -54,7 +54,8 @@ export function ownEtcd(context: LocalContext, { etcdRelease, settings }: EtcdCh
 
 /** Returns the version of the etcd that a member would run now. Throws QuorateError EtcdMissing or EtcdUnusable. */
 export function etcdToRun(context: LocalContext, choice: EtcdChoice): EtcdVersion {
-  return installedEtcd(context.platform, versionText, ownEtcd(context, choice) ?? process.env.QUORATE_ETCD)
+  const selected = process.env.QUORATE_ETCD || undefined
+  return installedEtcd(context.platform, versionText, ownEtcd(context, choice) ?? selected)
 }
 
 let lastVersion: { readonly file: string; readonly text: string } | undefined
