@@ -1,6 +1,7 @@
 /** The README's table, which compares a few of Quorate's medians with those of its peers. */
 import type { Run, Runs } from './format.js'
 import { formatMedian, markdownTable } from './tables.js'
+import { measuredVersion } from './versions.js'
 
 interface Row {
   readonly title: string
@@ -40,5 +41,6 @@ export function readmeTable(runs: Runs): string {
     if (!run) return []
     return [[title, medianOf(run, figure, 'Quorate'), `${peer}: ${medianOf(run, figure, 'Upstream')}`]]
   })
-  return markdownTable(['Measurement', 'Quorate', 'Peer'], cells)
+  const versions = new Set(rows.flatMap(({ benchmark }) => runs[benchmark] ?? []).map(measuredVersion))
+  return markdownTable(['Measurement', `Quorate ${[...versions].join(' or ')}`, 'Peer'], cells)
 }
