@@ -62,7 +62,7 @@ export function runsWithoutCluster(root: string): Promise<string[]> {
   return runScript(root, async ({ record, home }) => {
     writeFileSync(join(home, 'bad.yaml'), 'kind: Unknown\n')
     const json = ['version', 'list', 'doctor --list', 'drill list', 'config images list', 'design', 'design --zones 3 --etcd external']
-    for (const line of [...json, 'envtest']) await record(`${line} -o json`)
+    for (const line of [...json, 'design --zones 3 --platform eks --write infra', 'envtest']) await record(`${line} -o json`)
     const others = ['--help', '--version', 'unknown', 'up --unknown', 'up --workers x', 'status', 'doctor', 'delete', 'token generate']
     for (const line of [...others, 'kube-scheduler --unknown', 'config validate --config bad.yaml']) await record(line)
     cpSync(join(import.meta.dirname, 'testdata/rehearsal.yaml'), join(home, 'rehearsal.yaml'))
@@ -99,7 +99,7 @@ export function runsWithEtcd(root: string): Promise<string[]> {
   return runScript(root, async ({ record }) => {
     await record('up --control-planes 1 --workers 0 --etcd stacked')
     for (const line of ['status', 'health', 'members', 'snapshot save etcd.db']) await record(`etcd ${line} -c default -o json`)
-    await record('etcd snapshot status etcd.db -o json')
+    for (const line of ['status', 'test']) await record(`etcd snapshot ${line} etcd.db -o json`)
 
     for (const line of ['delete default', 'up --control-planes 3 --workers 0 --etcd stacked', 'kill cp-2', 'kill cp-3']) await record(line)
     for (const flags of ['--dry-run -o json', '-o json']) await record(`etcd recover -c default ${flags}`, 'no quorum')

@@ -39,7 +39,7 @@ const parts: Record<string, (root: string) => string[] | Promise<string[]>> = {
 const obsolete = new Set(['NotImplemented'])
 
 /** These commands need containers or a lab, so their JSON keys are not recorded. */
-const notRecorded = ['load', 'crictl', 'partition', 'heal']
+const notRecorded = ['load', 'crictl', 'partition', 'heal', 'build-node-image', 'etcd unfence']
 
 function recorded(part: string): { release: string; fact: string }[] {
   return readdirSync(records).flatMap((release) => {
