@@ -26,7 +26,13 @@ describe.skipIf(!canRun)('the dashboard with stacked etcd (needs chromium, etcd 
   let cluster: TestCluster
   let dashboard: Dashboard
   let page: Page
-  const status = async () => JSON.parse(await cluster.quorate('status', '-o', 'json'))
+  /** On a busy machine, the API can miss the command's time limit. The status then has no leaders. */
+  const status = () =>
+    vi.waitFor(async () => {
+      const current = JSON.parse(await cluster.quorate('status', '-o', 'json'))
+      expect(Object.keys(current.leaders)).toHaveLength(2)
+      return current
+    }, patience)
   const step = (title: string) => region(page, 'Failover timeline').getByRole('listitem').filter({ hasText: title })
   const measured = /\d s$/
   let cartNode = ''
@@ -122,7 +128,7 @@ describe.skipIf(!canRun)('the dashboard with stacked etcd (needs chromium, etcd 
 
   it('kills the leader and a worker, and follows each step until they recover', async () => {
     // The status has no leader if the API is slow to respond.
-    const leader = await vi.waitUntil(async () => (await status()).leaders['kube-controller-manager'], patience)
+    const leader = (await status()).leaders['kube-controller-manager']
     await control(page, leader, 'Kill')
     await shows(step('The kube-controller-manager Lease expires'), /--leader-elect-lease-duration=15s \d+ s left/)
     await control(page, cartNode, 'Kill')
