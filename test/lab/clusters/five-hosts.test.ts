@@ -145,7 +145,9 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     await vi.waitFor(async () => {
       expect((await cluster.tryKubectl('create', 'configmap', 'light')).stderr).toMatch(/^$|exists/)
     }, patient)
-    expect(await lostWrites(cluster, await load.stop())).toEqual([])
+    const report = await load.stop()
+    // An API server whose member is still starting responds with 503. The first list that succeeds must have every write.
+    expect(await vi.waitFor(() => lostWrites(cluster, report), patient)).toEqual([])
     // The status of nodes and pods may be stale, so only new pods prove that the cluster works.
     await cluster.kubectl('rollout', 'restart', 'deployment/app')
     await cluster.kubectl('rollout', 'status', 'deployment/app', '--timeout=110s')
