@@ -8,10 +8,12 @@ import { root } from '../../docs/pages.js'
 
 it('runs the benchmarks that the manual lists, and the long ones only on request', () => {
   const page = readFileSync(join(root, 'docs/internals/benchmarks.md'), 'utf8')
-  const listed = (row: RegExp): string[] => (page.match(row) ?? []).flatMap((line) => line.match(/(?<=`)[a-z-]+(?=`)/g) ?? []).sort()
-  expect(selectBenchmarks(root, []).sort()).toEqual(listed(/^\| `.*\| Yes \|/gm))
-  expect(selectBenchmarks(root, ['all']).sort()).toEqual(listed(/^\| `.*\| (Yes|No) \|/gm))
-  expect([...releaseComparisons].sort()).toEqual(listed(/^\| `.*(A loss|than the release) \|/gm))
+  const listed = (row: RegExp): string[] => (page.match(row) ?? []).flatMap((line) => line.match(/(?<=`)[a-z-]+(?=`)/g) ?? [])
+  const all = listed(/^\| `.*\| \d+( each)? \|/gm)
+  const [first, last] = listed(/^By default, the benchmarks from .*/gm)
+  expect(selectBenchmarks(root, []).sort()).toEqual(all.slice(all.indexOf(first), all.indexOf(last) + 1).sort())
+  expect(selectBenchmarks(root, ['all']).sort()).toEqual(all.toSorted())
+  expect([...releaseComparisons].sort()).toEqual(listed(/^\| `.*(A loss|than the release) \|/gm).sort())
 })
 
 it('runs each named benchmark once, and the lab first', () => {
