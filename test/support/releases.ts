@@ -26,6 +26,7 @@ export const releaseHistory: readonly ListedRelease[] = [
   { name: '0.3.0', commit: '3d5f0e0c' },
   { name: '0.4.0', commit: 'ff0735b7' },
   { name: '0.5.0', commit: '655013a1', build: '89f3b39d' },
+  { name: '0.6.0', commit: '5b95eb22', build: '3cf4a7cb' },
 ]
 
 /** The commits of all releases, oldest first. */
