@@ -89,14 +89,4 @@ format: setup ## Format the code
 	@npx --no-install biome format --write .
 
 clean: ## Remove build output, test caches and npm packages
-	rm -rf dist node_modules coverage .conformance .upstream .vm .engines .fuzz .vitest
-
-# Aliases of `make suite NAME=...`, which the help leaves out.
-aliases := $(addprefix test-,unit lab flannel faults mutants interrupted stock vm arm install runtimes distribution versions) conformance differential soak fuzz
-.PHONY: $(aliases) test-upstream
-
-$(aliases):
-	@node scripts/suite.mjs run $(@:test-%=%)
-
-test-upstream:
-	@node scripts/suite.mjs run upstream-e2e
+	rm -rf dist .dist-* node_modules coverage .conformance .upstream .vm .engines .fuzz .vitest

@@ -2,13 +2,14 @@
 // It also builds the dashboard's page into dist/dashboard.
 // With --types also dist/types, the library's declarations: only a package that is published or installed needs them.
 import { spawnSync } from 'node:child_process'
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import { buildIdOf } from './build-id.mjs'
 import { writeDeclarations } from './declarations.mjs'
 import { noticesOf } from './notices.mjs'
+import { replaceFiles } from './replace-files.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'))
@@ -42,14 +43,21 @@ export const bundling = {
   logLevel: 'warning',
 }
 
-/** @returns {void} */
-function buildDashboard() {
-  const { status } = spawnSync(process.execPath, [`${root}node_modules/vite/bin/vite.js`, 'build'], {
-    cwd: `${root}src/dashboard/web`,
-    // With any other value, Vite bundles React's development build.
-    env: { ...process.env, NODE_ENV: 'production' },
-    stdio: 'inherit',
-  })
+/**
+ * @param {string} directory
+ * @returns {void}
+ */
+function buildDashboard(directory) {
+  const { status } = spawnSync(
+    process.execPath,
+    [`${root}node_modules/vite/bin/vite.js`, 'build', '--outDir', directory, '--emptyOutDir'],
+    {
+      cwd: `${root}src/dashboard/web`,
+      // With any other value, Vite bundles React's development build.
+      env: { ...process.env, NODE_ENV: 'production' },
+      stdio: 'inherit',
+    },
+  )
   if (status !== 0) process.exit(status ?? 1)
 }
 
@@ -63,8 +71,11 @@ function escapeNonAscii(file) {
   writeFileSync(file, escaped)
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  rmSync(`${root}dist`, { recursive: true, force: true })
+/**
+ * @param {string} out
+ * @returns {Promise<void>}
+ */
+async function buildInto(out) {
   const command = await build({
     ...bundling,
     metafile: true,
@@ -72,7 +83,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
       quorate: `${root}src/cli/main.ts`,
       ...Object.fromEntries(standalone.map((name) => [`quorate-${name}`, `${root}src/cli/standalone/${name}.ts`])),
     },
-    outdir: `${root}dist`,
+    outdir: out,
     outExtension: { '.js': '.cjs' },
     format: 'cjs',
     // The file includes the CommonJS wrapper function, so that bin/code-cache.js need not copy the source to wrap it.
@@ -84,12 +95,12 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
     // A script from V8's code cache has no callback for import(), so external modules (lmdb) are loaded with require().
     supported: { 'dynamic-import': false },
   })
-  for (const name of readdirSync(`${root}dist`).filter((each) => each.endsWith('.cjs'))) escapeNonAscii(`${root}dist/${name}`)
+  for (const name of readdirSync(out).filter((each) => each.endsWith('.cjs'))) escapeNonAscii(`${out}/${name}`)
   const sdk = await build({
     ...bundling,
     metafile: true,
     entryPoints: { index: `${root}src/sdk/index.ts` },
-    outdir: `${root}dist`,
+    outdir: out,
     format: 'esm',
     // The doctor and the kubelet API are loaded only by the tests that need them.
     splitting: true,
@@ -100,16 +111,24 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   await build({
     ...bundling,
     entryPoints: [`${root}src/sdk/index.ts`],
-    outfile: `${root}dist/index.cjs`,
+    outfile: `${out}/index.cjs`,
     format: 'cjs',
     minifyWhitespace: true,
     lineLimit: 160,
     sourcemap: false,
     supported: { 'dynamic-import': false },
   })
-  writeFileSync(`${root}dist/THIRD-PARTY-NOTICES.txt`, noticesOf([command.metafile, sdk.metafile]))
-  buildDashboard()
+  writeFileSync(`${out}/THIRD-PARTY-NOTICES.txt`, noticesOf([command.metafile, sdk.metafile]))
+  buildDashboard(`${out}/dashboard`)
+  if (process.argv.includes('--types')) writeDeclarations(`${out}/types`)
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  // Clusters and tests may be running from dist/, so it stays complete during a build and after a failed one.
+  const staging = mkdtempSync(`${root}.dist-`)
+  process.once('exit', () => rmSync(staging, { recursive: true, force: true }))
+  await buildInto(staging)
+  replaceFiles(staging, `${root}dist`)
   // Create the code cache now, so that the first cluster does not wait for it.
   spawnSync(process.execPath, [`${root}bin/quorate.js`, 'help'], { stdio: 'ignore' })
-  if (process.argv.includes('--types')) writeDeclarations(`${root}dist/types`)
 }

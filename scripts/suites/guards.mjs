@@ -181,6 +181,7 @@ export const guards = {
   'package-lock.json': [install, whole('arm')],
   'scripts/': [wine],
   'scripts/build.mjs': [install, wine],
+  'scripts/replace-files.mjs': [install, wine],
   'scripts/release/': onlyCi,
   'scripts/suites/': onlyCi,
   'docs/guides/installing.md': [install],

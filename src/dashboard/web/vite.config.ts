@@ -5,8 +5,6 @@ export default defineConfig({
   base: './',
   logLevel: 'warn',
   build: {
-    outDir: '../../../dist/dashboard',
-    emptyOutDir: true,
     assetsDir: '',
     assetsInlineLimit: 0,
     modulePreload: false,

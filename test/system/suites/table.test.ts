@@ -75,13 +75,4 @@ describe.skipIf(!isOnPath('make'))('the make targets (needs make)', () => {
   it('lists at most 18 in the help', async () => {
     expect((await make('help')).match(/^ {2}make /gm)?.length).toBeLessThanOrEqual(18)
   })
-
-  it('keeps the aliases of the suites', async () => {
-    const prefixed = 'unit lab flannel faults mutants interrupted stock vm arm install runtimes distribution versions'.split(' ')
-    const plain = ['conformance', 'differential', 'soak', 'fuzz']
-    const commands = await make('--dry-run', ...prefixed.map((name) => `test-${name}`), ...plain, 'test-upstream')
-    const started = commands.match(/(?<=suite\.mjs run )\S+/g) ?? []
-    expect(started).toEqual([...prefixed, ...plain, 'upstream-e2e'])
-    expect(names).toEqual(expect.arrayContaining(started))
-  })
 })
