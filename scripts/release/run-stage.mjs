@@ -9,7 +9,7 @@ import { closeScratch, openScratch } from './scratch.mjs'
 const root = join(import.meta.dirname, '../..')
 
 /** Inherited values of these variables would narrow a stage, or point it at another build. MAKEFLAGS repeats make's arguments. */
-const cleared = new Set([...suites.flatMap(selectingOptions), 'MAKEFLAGS', 'QUORATE_CHECKOUT', 'QUORATE_RECORD', 'QUORATE_TEST_LAB'])
+const cleared = new Set([...suites.flatMap(selectingOptions), 'MAKEFLAGS', 'QUORATE_RECORD', 'QUORATE_TEST_LAB'])
 
 /**
  * Returns the number of skipped tests, and the reason if the stage failed.

@@ -1,20 +1,12 @@
 /** The commands, flags and error codes that a script can depend on. */
 import { readdirSync, readFileSync } from 'node:fs'
-import { basename, join, sep } from 'node:path'
+import { basename, join } from 'node:path'
 import type { Command, Option } from 'commander'
-import { vi } from 'vitest'
-import { sourceFolder } from './source-folder.js'
-
-const ownSource = join(import.meta.dirname, '../../src', sep)
-
-/** The bundle of the tests has only this checkout's source, so Vitest compiles that of another checkout. */
-function load<T>(path: string, loadOwn: () => Promise<T>): Promise<T> {
-  return path.startsWith(ownSource) ? loadOwn() : vi.importActual<T>(path)
-}
+import { createProgram } from '../../src/cli/program.js'
+import { componentMain, componentPurposes } from '../../src/component-base/components/mains.js'
 
 /** Returns every command, alias, argument and flag, hidden ones included, with the values that it accepts. */
-export async function commandNames(root: string): Promise<string[]> {
-  const { createProgram } = await load(join(root, 'src/cli/program.ts'), () => import('../../src/cli/program.js'))
+export async function commandNames(): Promise<string[]> {
   return namesOf(await createProgram(), 'quorate')
 }
 
@@ -41,14 +33,12 @@ function formsOf({ short, long, required, optional, argChoices = [], envVar }: O
 
 /** Returns the flags that components implement, and the upstream flags that they accept at their default. */
 export async function componentFlags(root: string): Promise<string[]> {
-  const base = sourceFolder(root, 'component-base')
-  const mains = await load(join(base, 'components/mains.ts'), () => import('../../src/component-base/components/mains.js'))
   const form = (type: string | undefined) => (type === undefined || type === 'bool' ? '' : ' VALUE')
-  const implemented = Object.keys(mains.componentPurposes).map(async (component) => {
-    const help = (await mains.componentMain(component))?.help() ?? ''
+  const implemented = Object.keys(componentPurposes).map(async (component) => {
+    const help = (await componentMain(component))?.help() ?? ''
     return [...help.matchAll(/^ {6}(--\S+)(?: ([^\s(]\S*))?/gm)].map(([, flag, type]) => `${component} ${flag}${form(type)}`)
   })
-  const tables = join(base, 'flags/data')
+  const tables = join(root, 'src/component-base/flags/data')
   const known = readdirSync(tables).flatMap((file) => {
     const flags = JSON.parse(readFileSync(join(tables, file), 'utf8')) as { name: string; short?: string; type: string }[]
     return flags.flatMap(({ name, short, type }) =>

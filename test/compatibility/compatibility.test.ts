@@ -1,25 +1,22 @@
 /**
- * Programs written for a release keep working. Each folder in releases/ lists the public interface of one release, one fact a line, and
- * this build must still provide every line. Never edit these files: add a new name and keep the old one.
+ * A program that follows the last release's user docs keeps working. last-release/ lists the names and exit codes that those docs show,
+ * one fact a line. This build must provide each, unless breaks.ts names it with its upgrade step.
  *
  * To record a release, build it and run:
  *
- *   QUORATE_RECORD=VERSION npx vitest run test/compatibility
- *
- * QUORATE_CHECKOUT names another built checkout to record or to test instead of this one.
+ *   QUORATE_RECORD=1 npx vitest run test/compatibility
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { root } from '../docs/pages.js'
 import { isOnPath } from '../support/programs.js'
-import { releases } from '../support/releases.js'
+import { breaks } from './breaks.js'
 import { commandNames, componentFlags, errorCodes } from './cli-names.js'
 import { runsOfTools, runsWithEmbeddedStore, runsWithEtcd, runsWithoutCluster, runsWithProcessRuntime } from './command-runs.js'
+import { documentedNames, isDocumented } from './documented.js'
 import { declaredNames, runtimeNames } from './sdk-names.js'
 
-const root = resolve(process.env.QUORATE_CHECKOUT ?? join(import.meta.dirname, '../..'))
-const records = join(import.meta.dirname, 'releases')
-const recording = process.env.QUORATE_RECORD
 const timeoutMs = 180_000
 
 const parts: Record<string, (root: string) => string[] | Promise<string[]>> = {
@@ -35,42 +32,51 @@ const parts: Record<string, (root: string) => string[] | Promise<string[]>> = {
   'runs-of-tools': runsOfTools,
 }
 
-/** Error codes that cannot occur because the feature whose absence they reported exists. */
-const obsolete = new Set(['NotImplemented'])
-
 /** These commands need containers or a lab, so their JSON keys are not recorded. */
 const notRecorded = ['load', 'crictl', 'partition', 'heal', 'build-node-image', 'etcd unfence']
 
-function recorded(part: string): { release: string; fact: string }[] {
-  return readdirSync(records).flatMap((release) => {
-    const file = join(records, release, `${part}.txt`)
-    const facts = existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split(/\r?\n/) : []
-    return facts.map((fact) => ({ release, fact }))
-  })
+const fileOf = (part: string): string => join(import.meta.dirname, 'last-release', `${part}.txt`)
+const recorded = (part: string): string[] => readFileSync(fileOf(part), 'utf8').trimEnd().split(/\r?\n/)
+
+function record(part: string, facts: ReadonlySet<string>): void {
+  const names = documentedNames()
+  const promised = [...facts].filter((fact) => isDocumented(fact, names))
+  writeFileSync(fileOf(part), `${promised.sort().join('\n')}\n`)
 }
 
-test.for(Object.entries(parts))('%s of every release still holds', { timeout: timeoutMs }, async ([part, collect], { skip }) => {
+test.for(Object.entries(parts))('%s of the last release still holds', { timeout: timeoutMs }, async ([part, collect], { skip }) => {
   skip(part === 'runs-with-etcd' && !isOnPath('etcd'), 'etcd is not installed')
   const current = new Set(await collect(root))
-  if (recording) {
-    mkdirSync(join(records, recording), { recursive: true })
-    writeFileSync(join(records, recording, `${part}.txt`), `${[...current].sort().join('\n')}\n`)
-  }
-  const expected = recorded(part)
+  if (process.env.QUORATE_RECORD) record(part, current)
+  const expected = recorded(part).filter((fact) => !breaks.some(({ facts }) => facts.test(fact)))
   expect(expected.length).toBeGreaterThan(0)
-  expect(
-    expected.filter(({ fact }) => !current.has(fact) && !obsolete.has(fact)).map(({ release, fact }) => `${release}: ${fact}`),
-  ).toEqual([])
+  expect(expected.filter((fact) => !current.has(fact))).toEqual([])
+})
+
+test('every break concerns the last release, and has its upgrade step in the changelog', () => {
+  const all = Object.keys(parts).flatMap(recorded)
+  const sections = readFileSync(join(root, 'CHANGELOG.md'), 'utf8').split(/^## /m)
+  const unreleased = sections.find((section) => section.startsWith('Unreleased')) ?? ''
+  expect(breaks.filter(({ facts }) => !all.some((fact) => facts.test(fact)))).toEqual([])
+  expect(breaks.filter(({ upgradeStep }) => !unreleased.includes(upgradeStep))).toEqual([])
 })
 
 test('every released command that has -o json is run or listed as not recorded', () => {
-  const runs = Object.keys(parts).flatMap((part) => (part.startsWith('runs-') ? recorded(part).map(({ fact }) => fact) : []))
-  const commands = recorded('commands').flatMap(({ fact }) => /^(.*) -o = json$/.exec(fact)?.[1] ?? [])
-  const notRun = commands.filter((command) => !runs.some((run) => run.startsWith(`${command} `) && /-o json.*: [.[]/.test(run)))
+  const runs = Object.keys(parts).flatMap((part) => (part.startsWith('runs-') ? recorded(part) : []))
+  const commands = recorded('commands').flatMap((fact) => /^(.*) -o = json$/.exec(fact)?.[1] ?? [])
+  const notRun = commands.filter((command) => !runs.some((run) => run.startsWith(`${command} `) && /-o json.*: /.test(run)))
   expect(notRun.filter((command) => !notRecorded.some((name) => `${command} `.startsWith(`quorate ${name} `)))).toEqual([])
 })
 
-// A release is recorded before its commit exists, so there can be one more record.
-test('every release is recorded', () => {
-  expect(readdirSync(records).length - releases.length).toBeOneOf([0, 1])
+test.for([
+  ['quorate up --workers VALUE', true],
+  ['quorate up --hidden VALUE', false],
+  ['quorate up argument 1 is optional', true],
+  ['quorate up example -o json (down): .nodes[].name string', true],
+  ['quorate up example -o json (down): .nodes[].hidden string', false],
+  ['quorate up example: exit 2', true],
+  ['startCluster(0).nodes', true],
+  ['startCluster(0).nodes = "hidden"', false],
+] as const)('the fact "%s" is promised: %s', ([fact, isPromised]) => {
+  expect(isDocumented(fact, new Set(['quorate', 'up', '--workers', 'nodes', 'name', 'startCluster']))).toBe(isPromised)
 })

@@ -2,7 +2,6 @@
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { API, type Checker, SignatureKind, type Symbol as Declared, SymbolFlags, type Type } from 'typescript/unstable/sync'
-import { sourceFolder } from './source-folder.js'
 
 /** The Kubernetes API types follow upstream, and Node's and the language's types are not Quorate's. */
 const foreign = /\/src\/api\/types\/|\/node_modules\/|^bundled:/
@@ -17,7 +16,7 @@ export function declaredNames(root: string): string[] {
   const api = new API({ cwd: root })
   try {
     const [project] = api.updateSnapshot({ openProjects: [join(root, 'tsconfig.build.json')] }).getProjects()
-    const entry = project?.program.getSourceFile(join(sourceFolder(root, 'sdk'), 'index.ts'))
+    const entry = project?.program.getSourceFile(join(root, 'src/sdk/index.ts'))
     const module = entry && project?.checker.getSymbolAtLocation(entry)
     if (!project || !module) throw new Error(`cannot load the SDK's entry point in ${root}`)
     const { checker } = project

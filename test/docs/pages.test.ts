@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { parseAllDocuments } from 'yaml'
+import { exportedKinds } from '../compatibility/documented.js'
 import { declaredNames } from '../compatibility/sdk-names.js'
 import { commandLines, usageError } from './command-lines.js'
 import { parsePage, readManual, root } from './pages.js'
@@ -63,8 +64,7 @@ it('docs/reference/sdk.md names the exports of the SDK with their members and op
     return [...new Set(names.flatMap(identifiers))].filter((name) => !found.has(name))
   }
   const { spans, blocks } = parsePage('docs/reference/sdk.md')
-  // The page describes the types of Kubernetes' kinds with one rule, because they have their kinds' names.
-  const kinds = new Set(readFileSync(join(root, 'src/sdk/kinds.ts'), 'utf8').match(/\b[A-Z]\w+(?=,| })/g))
+  const kinds = exportedKinds()
   const declared = declaredNames(root).filter((name) => !kinds.has(name))
   expect(declared).toContain('startCluster')
   expect(missingFrom(spans, declared)).toEqual([])

@@ -14,7 +14,7 @@ export interface ListedRelease {
   readonly build?: string
 }
 
-/** The release with which the compatibility promises start. */
+/** The oldest release whose stored data must open. */
 export const firstRelease = '7360ecb'
 
 /** All releases, oldest first. */
