@@ -26,9 +26,24 @@ it.each([
   expect(await omitted(fileWith(object))).toEqual([{ subject: `${object.kind} shop/a`, namespace: 'shop' }])
 })
 
+it.each([
+  ['apps/v1', 'DEPLOYMENT', 'Write the kind as Deployment.'],
+  ['v1', 'service', 'Write the kind as Service.'],
+  ['storage.k8s.io/v1', 'Storageclass', 'Write the kind as StorageClass.'],
+  ['policy/v1', 'PodDisruptionBugdet', 'Correct the kind.'],
+])('the misspelled kind in %s, %s, is an omission that blames no operator', async (apiVersion, kind, remedy) => {
+  const copy = await readFileCopy([fileWith(node), fileWith(manifest(apiVersion, kind, { replicas: 1 }))])
+  const gaps = copy.gaps.filter((gap) => gap.omitted)
+  expect(gaps).toMatchObject([{ message: expect.stringContaining('has no such kind'), omitted: [{ subject: `${kind} shop/a` }] }])
+  expect(gaps[0]?.message).toContain(remedy)
+})
+
 it('objects that decide nothing, or whose pods the source has, are routine', async () => {
   const objects = [
     custom('ServiceMonitor', { endpoints: [{ port: 80 }] }),
+    custom('NODE', {}),
+    manifest('policy/v1beta1', 'PodSecurityPolicy', {}),
+    manifest('v1', 'Route', {}),
     custom('Certificate', { privateKey: { size: 2048 } }),
     custom('KafkaTopic', { replicas: 3 }),
     custom('ScaledObject', { scaleTargetRef: {}, fallback: { replicas: 2 } }),

@@ -20,6 +20,11 @@ const decidingKinds: ReadonlySet<string> = new Set([
 
 export const isDecidingKind = (kind: string): boolean => decidingKinds.has(kind)
 
+/** Returns the deciding kind that differs from `kind` only in case. */
+export function decidingKindLike(kind: string): string | undefined {
+  return [...decidingKinds].find((each) => each !== kind && each.toLowerCase() === kind.toLowerCase())
+}
+
 /** Returns true for a gap that is no omission, although the objects that it concerns could change a verdict. */
 export function isCaveat({ kind, omitted }: Gap): boolean {
   // A mutating policy is assumed to admit pods, and a file that was not read can hold any kind.

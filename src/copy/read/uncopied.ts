@@ -3,7 +3,7 @@ import { keyOf, type KubeObject, parseApiVersion, type UnknownObject } from '../
 import { removedApi, successorOf } from '../../api/removals/removals.js'
 import { kubernetesMinor } from '../../api/version.js'
 import { isRecord } from '../../base/record.js'
-import { asOmission, canDecideOutcome } from '../omissions.js'
+import { asOmission, canDecideOutcome, decidingKindLike } from '../omissions.js'
 import { builtinOf } from './kinds.js'
 import { irrelevant, type Ledger, unread } from './ledger.js'
 
@@ -20,6 +20,8 @@ const groupsWithoutPods =
   notification.toolkit.fluxcd.io`.split(/\s+/)
 const countFields = /^(?:replicas?(?:Count)?|instances|numberOfInstances|members|servers|nodes|count|size|clusterSize)$/
 const podFields = /^(?:containers|podTemplates?|podSpec)$/
+/** No CRD can add a kind to these groups. The core group is not among them, because kubeconfigs and OpenShift's files also say `v1`. */
+const workloadGroups = /^(?:apps|autoscaling|batch|policy)$/
 const unservedVersion = [
   'These objects have an API version that Quorate does not serve',
   'Use the API versions of v1.31 and later.',
@@ -38,7 +40,9 @@ export class UncopiedObjects {
     const { apiVersion, kind, metadata } = object
     const { name = metadata.generateName, namespace, uid } = metadata
     const reference = { apiVersion, kind, metadata: { name, namespace, uid } }
+    const spelling = spellingRemedy(object)
     if (canDecideOutcome(object)) this.#unserved.push(reference)
+    else if (spelling) this.#addOmitted(reference, 'Kubernetes has no such kind in the API version of these objects', spelling)
     else if (runsPods(object)) this.#withPods.push(reference)
     else this.#addRoutine(object)
   }
@@ -95,6 +99,15 @@ function removalOf({ apiVersion, kind = '' }: Omit<KubeObject, 'metadata'>): rea
   const successor = successorOf(api, kind, kubernetesMinor)?.apiVersion
   const problem = `Kubernetes v1.${api.minor} removed the API version of these ${kind} objects, so a copy cannot load them`
   return [problem, successor ? `Migrate them to ${successor}.` : 'No other API version has that kind.']
+}
+
+/** Returns the remedy for an object whose kind is a misspelled built-in one. */
+function spellingRemedy(object: KubeObject): string | undefined {
+  const { apiVersion = '', kind = '' } = object
+  const meant = decidingKindLike(kind)
+  if (meant && canDecideOutcome({ ...object, kind: meant })) return `Write the kind as ${meant}.`
+  const isKnown = builtinOf(object) !== undefined || removalOf(object) !== undefined
+  return workloadGroups.test(parseApiVersion(apiVersion).group) && !isKnown ? 'Correct the kind.' : undefined
 }
 
 function ownerKeysOf({ metadata: { namespace, ownerReferences } }: KubeObject): string[] {

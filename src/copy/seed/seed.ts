@@ -10,6 +10,7 @@ import { withStandIns } from '../stand-ins/stand-ins.js'
 import { Draft, typeOf } from './draft.js'
 import { annotated } from './inferred.js'
 import { seedNodes, simulatedNode } from './nodes.js'
+import { checkPodLimit } from './pod-limit.js'
 import { seedPods } from './pods.js'
 import { seedPrerequisites } from './prerequisites.js'
 import { seedReplicaSets } from './replica-sets.js'
@@ -37,6 +38,7 @@ const writingBytesPerObject = 400
 export function seedOf(copy: ClusterCopy, { keepsPolicyBindings = false }: SeedOptions = {}): Seed {
   const { memory } = inputBudget(copy.source)
   const { objects, manifests, gaps } = selectObjects(copy, keepsPolicyBindings)
+  checkPodLimit(copy.source, [...objects, ...manifests])
   const draft = new Draft(objects, copy.takenAtMs, memory)
   seedVolumes(draft, manifests)
   seedNodes(draft)
