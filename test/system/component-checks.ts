@@ -43,8 +43,8 @@ async function haveNamesAndLimits(host: Host): Promise<void> {
   expect(Number(await procFile(host, 'coredns', 'oom_score_adj'))).toBeGreaterThan(900)
   // CoreDNS has only NET_BIND_SERVICE, and none of the host's credentials.
   expect(await procFile(host, 'coredns', 'status')).toMatch(/CapEff:\s*0+400\n[\s\S]*NoNewPrivs:\s*1/)
-  const inCoreDns = 'test ! -e /etc/kubernetes && ! touch /usr/written /quorate/dist/written 2>&1'
-  expect((await kubectl(host, 'exec', 'deployment/coredns', '--', 'sh', '-c', inCoreDns)).match(/Read-only file system/g)).toHaveLength(2)
+  const inCoreDns = 'test ! -e /etc/kubernetes && test ! -e /usr/local/etc && ! (echo > /quorate/dist/written) 2>&1'
+  expect(await kubectl(host, 'exec', 'deployment/coredns', '--', 'sh', '-c', inCoreDns)).toContain('Read-only file system')
 }
 
 async function outliveTheKubelet(host: Host): Promise<void> {

@@ -110,7 +110,7 @@ export class ContainerStarts {
     const recordEvent: RecordEvent = (reason, message, warning) =>
       this.#deps.recordEvent(uid, { container: container.name, reason, message, warning })
     const sandboxConfig = await this.#deps.sandboxes.configOf(pod, sandbox.attempt)
-    const component = this.#componentOf(container)
+    const component = this.#componentOf(pod, container)
     const ensured = component
       ? this.#rootImage(container, sandbox.id)
       : this.#deps.images.ensure(pod, container, sandboxConfig, recordEvent)
@@ -123,10 +123,10 @@ export class ContainerStarts {
     await untilAborted(this.#postStart(entry, criId, { pod, container }, recordEvent), canceled)
   }
 
-  #componentOf({ image = '' }: AnyContainer): ComponentImage | undefined {
+  #componentOf(pod: Pod, { image = '' }: AnyContainer): ComponentImage | undefined {
     const { components } = this.#options
     const name = componentOf(image)
-    return components && name !== undefined ? componentImage(name, components) : undefined
+    return components && name !== undefined ? componentImage(name, pod, components) : undefined
   }
 
   async #rootImage({ image }: AnyContainer, sandboxId: string): Promise<EnsuredImage> {

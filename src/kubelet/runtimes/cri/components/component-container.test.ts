@@ -1,7 +1,7 @@
-import { readFileSync, mkdtempSync, rmSync } from 'node:fs'
+import { readFileSync, mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { join, resolve } from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import type { ContainerConfig } from '../api/types.js'
 import { type ComponentImage, componentImage, withCommandScript, withComponent } from './component-container.js'
 import { withSubmounts } from './installation.js'
@@ -46,7 +46,7 @@ it('mounts the file systems under a host directory separately, so that they are 
 
 it('runs no command of Quorate that is not a component', () => {
   const options = { node: '', entry: '', names: ['coredns'], nodeFlags: [], environment: {} }
-  expect(() => componentImage('reset', options)).toThrow('"reset" is not a Quorate component')
+  expect(() => componentImage('reset', { metadata: {} }, options)).toThrow('"reset" is not a Quorate component')
 })
 
 it("mounts a script that runs the component under its program's name", () => {
@@ -56,5 +56,29 @@ it("mounts a script that runs the component under its program's name", () => {
     -1,
   )!
   expect(containerPath).toBe('/quorate/commands/kube-proxy')
-  expect(readFileSync(hostPath, 'utf8')).toBe(`#!/bin/sh\nexec '/my node' --lazy kube-proxy "$@"\n`)
+  expect(readFileSync(hostPath, 'utf8')).toBe(`#!/quorate/commands/sh\nexec '/my node' --lazy kube-proxy "$@"\n`)
+})
+
+describe.runIf(process.platform === 'linux')('the mounts of a component', () => {
+  const options = { node: process.execPath, entry: resolve('bin/quorate.js'), names: ['coredns', 'etcd'], nodeFlags: [], environment: {} }
+  const directoriesOf = (name: string, hostNetwork: boolean): string[] =>
+    componentImage(name, { metadata: {}, spec: { containers: [], hostNetwork } }, options)
+      .binds.filter(({ hostPath }) => statSync(hostPath).isDirectory())
+      .map(({ containerPath }) => containerPath)
+
+  it("include no directory but Quorate's and Node.js's own in a pod that Pod Security's baseline level can admit", () => {
+    expect(directoriesOf('coredns', false).filter((path) => !/^\/quorate\/(bin|dist)$|\/nodejs\//.test(path))).toEqual([])
+  })
+
+  it("include the host's programs, but not its configuration, in the host's network", () => {
+    const directories = directoriesOf('coredns', true)
+    expect(directories).toContain('/usr/bin')
+    expect(directories.filter((path) => ['/usr', '/usr/local', '/usr/local/etc', '/usr/share'].includes(path))).toEqual([])
+  })
+
+  it('include lmdb and its dependencies for the embedded store, and no other package', () => {
+    const packages = directoriesOf('etcd', false).filter((path) => path.includes('node_modules'))
+    expect(packages).toEqual(expect.arrayContaining(['/quorate/node_modules/lmdb', '/quorate/node_modules/msgpackr']))
+    expect(packages.filter((path) => /node_modules(\/vitest)?$/.test(path))).toEqual([])
+  })
 })

@@ -1,6 +1,6 @@
 /**
  * Turns a container with the image `quorate/NAME` into one that a CRI runtime can run. No such image exists: the root file system is the
- * runtime's sandbox image, and the programs are mounted from the host. Everything else in the pod's spec applies as for any image.
+ * runtime's sandbox image, and its programs are mounted from the host. Everything else in the pod's spec applies as for any image.
  */
 import { basename, join } from 'node:path'
 import { isWithin } from '../../../../base/is-within.js'
@@ -8,10 +8,20 @@ import { writeFileAtomically } from '../../../../base/node/files.js'
 import { shellWord } from '../../../../base/shell-word.js'
 import { timeoutScaleEnvironment } from '../../../../base/timeout-scale.js'
 import { etcdEnvironment } from '../../../../base/etcd-environment.js'
+import type { Pod } from '../../../../api/types/core-v1.js'
 import { RuntimeError } from '../../../runtime.js'
 import type { ContainerConfig } from '../api/types.js'
 import { annotation, label } from '../names.js'
-import { type Bind, containerEntry, hostBinds, hostEtcdPath, type Installation } from './installation.js'
+import {
+  type Bind,
+  commandDirectory,
+  containerEntry,
+  containerShell,
+  hostBinds,
+  hostEtcdPath,
+  type Installation,
+  trustEnvironment,
+} from './installation.js'
 
 export interface ComponentOptions extends Installation {
   /** The names of Quorate's components. */
@@ -32,17 +42,26 @@ export interface ComponentImage {
   readonly binds: readonly Bind[]
 }
 
-const commandDirectory = '/quorate/commands'
+/** The components that can open the embedded store. */
+const storeUsers = ['etcd', 'kube-apiserver']
 const searchPath = `${commandDirectory}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`
 
 /** Throws a RuntimeError if there is no such component, or if its program is not installed. */
-export function componentImage(name: string, options: ComponentOptions): ComponentImage {
+export function componentImage(name: string, pod: Pod, options: ComponentOptions): ComponentImage {
   const { node, names, nodeFlags } = options
   if (!names.includes(name))
     throw new RuntimeError('ErrImagePull', `image names that start with quorate/ are reserved, and "${name}" is not a Quorate component`)
-  const environment = { PATH: searchPath, ...timeoutScaleEnvironment(), ...options.environment }
+  const environment = { PATH: searchPath, ...trustEnvironment(), ...timeoutScaleEnvironment(), ...options.environment }
+  // Pod Security's baseline level forbids hostNetwork, so a pod that it admits never gets the host's tools.
+  const needs = { hostTools: pod.spec?.hostNetwork === true, embeddedStore: storeUsers.includes(name) }
   if (name !== 'etcd-host')
-    return { name, command: name, entrypoint: [node, ...nodeFlags, containerEntry, name], environment, binds: hostBinds(node, options) }
+    return {
+      name,
+      command: name,
+      entrypoint: [node, ...nodeFlags, containerEntry, name],
+      environment,
+      binds: hostBinds(node, options, needs),
+    }
   const etcd = hostEtcdPath(process.env)
   if (!etcd) throw new RuntimeError('CreateContainerError', "cannot find etcd in the kubelet's PATH. Install etcd on this host.")
   return {
@@ -50,14 +69,17 @@ export function componentImage(name: string, options: ComponentOptions): Compone
     command: 'etcd',
     entrypoint: [etcd],
     environment: { ...environment, ...etcdEnvironment() },
-    binds: hostBinds(etcd, options),
+    binds: hostBinds(etcd, options, needs),
   }
 }
 
 /** Returns the image with its program on the PATH, for `kubectl exec` and shells. It writes that script to a directory of the host. */
 export function withCommandScript(image: ComponentImage, directory: string): ComponentImage {
   const hostPath = join(directory, image.command)
-  writeFileAtomically(hostPath, `#!/bin/sh\nexec ${image.entrypoint.map(shellWord).join(' ')} "$@"\n`, { mode: 0o755, ignoreUmask: true })
+  writeFileAtomically(hostPath, `#!${containerShell}\nexec ${image.entrypoint.map(shellWord).join(' ')} "$@"\n`, {
+    mode: 0o755,
+    ignoreUmask: true,
+  })
   return { ...image, binds: [...image.binds, { hostPath, containerPath: `${commandDirectory}/${image.command}` }] }
 }
 

@@ -1,10 +1,13 @@
-/** Finds the host files that Quorate's components need in a container: Node.js, the package, and the host's programs and libraries. */
+/**
+ * Finds the host files that stand in for the image of a component: its program with its libraries, a shell, and Quorate's package. Any
+ * command in the container can read them, so a directory of the host is never mounted for the sake of one file in it.
+ */
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { isWithin } from '../../../../base/is-within.js'
 import { parseMountInfo } from '../../../../base/mount-info.js'
-import { ownLibraries } from '../../../../base/node/shared-libraries.js'
 import { etcdProgram } from '../../../../base/etcd-environment.js'
+import { builtinModuleDirectories, installedPackages, libraryFiles } from './dependencies.js'
 
 /** A host path that is mounted read-only in the container of a component. */
 export interface Bind {
@@ -22,30 +25,53 @@ export interface Installation {
 /** The package has the same path in every container, so the permissions of its parent directories on the host do not matter. */
 const packagePath = '/quorate'
 export const containerEntry = `${packagePath}/bin/quorate.js`
+export const commandDirectory = `${packagePath}/commands`
+/** The shell has a path of its own, because /bin/sh can be a link to another program of the sandbox image. */
+export const containerShell = `${commandDirectory}/sh`
 
-const systemDirectories = ['/usr', '/bin', '/sbin', '/lib', '/lib64']
-/** The files that the dynamic loader, the resolver, nft, ip and TLS clients read, and the CNI plugins. */
-const systemFiles = [
-  '/etc/ld.so.cache',
+/** The parts of the host that only some containers get. */
+export interface Needs {
+  /** The directories of the host's programs and libraries, for nft, ip, etcdctl and the like. */
+  readonly hostTools?: boolean
+  /** The packages that the embedded store loads. */
+  readonly embeddedStore?: boolean
+}
+
+/** The host's programs and libraries, and the files that the resolver, nft and ip read. */
+const toolPaths = [
+  ...['/', '/usr/', '/usr/local/'].flatMap((prefix) => ['bin', 'sbin', 'lib', 'lib64'].map((name) => `${prefix}${name}`)),
+  '/usr/libexec',
+  '/usr/share/iproute2',
+  '/opt/cni/bin',
+  '/etc/iproute2',
   '/etc/nsswitch.conf',
   '/etc/protocols',
   '/etc/services',
-  '/etc/iproute2',
-  '/etc/ssl/certs',
-  '/opt/cni/bin',
 ]
 
+const caBundle = '/etc/ssl/certs/ca-certificates.crt'
+
+/** Returns the variable that points a distribution's Node.js, which has no CAs of its own, to the mounted ones. */
+export function trustEnvironment(): Record<string, string> {
+  return existsSync(caBundle) ? { SSL_CERT_FILE: caBundle } : {}
+}
+
 /** Returns the mounts for a container that runs `program`, which is Node.js or etcd. */
-export function hostBinds(program: string, { node, entry }: Installation): Bind[] {
-  const libraries = program === node ? ownLibraries(node).map(({ target }) => target) : []
-  const elsewhere = [program, ...libraries].filter((path) => !systemDirectories.some((dir) => isWithin(path, dir)))
+export function hostBinds(program: string, { node, entry }: Installation, { hostTools, embeddedStore }: Needs = {}): Bind[] {
+  const tools = hostTools ? toolPaths : []
+  const files = [program, ...libraryFiles(program), ...libraryFiles('/bin/sh'), ...(program === node ? builtinModuleDirectories() : [])]
   const root = dirname(dirname(entry))
-  const modules = dependenciesOf(root)
+  const paths = new Set([...tools, ...files.filter((path) => !tools.some((dir) => isWithin(path, dir))), '/etc/ld.so.cache', caBundle])
   const binds = [
-    ...[...systemDirectories, ...systemFiles, ...elsewhere].map((path) => ({ hostPath: path, containerPath: path })),
+    ...[...paths].map((path) => ({ hostPath: path, containerPath: path })),
+    { hostPath: '/bin/sh', containerPath: containerShell },
     // Mount only these entries, because the directory may be a clone of the repository with other files in it.
     ...['bin', 'dist', 'package.json'].map((name) => ({ hostPath: join(root, name), containerPath: join(packagePath, name) })),
-    ...(modules ? [{ hostPath: modules, containerPath: join(packagePath, 'node_modules') }] : []),
+    // Only lmdb is not bundled.
+    ...[...(embeddedStore ? installedPackages('lmdb', root) : [])].map(([name, hostPath]) => ({
+      hostPath,
+      containerPath: join(packagePath, 'node_modules', name),
+    })),
   ]
   const present = binds.filter(({ hostPath }) => existsSync(hostPath)).map((bind) => ({ ...bind, hostPath: realpathSync(bind.hostPath) }))
   const mountPoints = parseMountInfo(readFileSync('/proc/self/mountinfo', 'utf8')).map(({ path }) => path)
@@ -67,11 +93,4 @@ export function hostEtcdPath(env: Readonly<Record<string, string | undefined>>):
   const candidates = name.includes('/') ? [name] : (env.PATH ?? '').split(delimiter).map((dir) => join(dir, name))
   const found = candidates.find((path) => existsSync(path))
   return found && realpathSync(found)
-}
-
-/** Only lmdb is not bundled. npm installs it inside the package or in a node_modules directory above it. */
-function dependenciesOf(directory: string): string | undefined {
-  const modules = join(directory, 'node_modules')
-  if (existsSync(join(modules, 'lmdb'))) return modules
-  return directory === dirname(directory) ? undefined : dependenciesOf(dirname(directory))
 }
