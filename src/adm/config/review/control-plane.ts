@@ -85,8 +85,7 @@ function hostPathOf(path: string, { volumeMounts = [] }: Container, volumes: Pod
   const [mount] = volumeMounts
     .filter(({ mountPath }) => isWithin(path, posix.resolve(mountPath)))
     .toSorted((a, b) => b.mountPath.length - a.mountPath.length)
-  // A component's container shares these directories with the host.
-  if (!mount) return isWithin(path, '/usr') || isWithin(path, '/lib') ? path : undefined
+  if (!mount) return undefined
   const source = volumes?.find(({ name }) => name === mount.name)?.hostPath?.path
   return source && posix.join(source, mount.subPath ?? '', posix.relative(mount.mountPath, path))
 }
