@@ -1,5 +1,5 @@
 /** Updates a component's flag table from its --help. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import type { FlagDefinition } from '../../../../src/component-base/flags/flags.js'
 
 const sectionLine = /^(\S.*) flags:$/
@@ -27,11 +27,7 @@ export function parseHelp(help: string): FlagDefinition[] {
   })
 }
 
-/** A flag that Kubernetes has removed stays in the table, because command lines that worked with an earlier release must keep working. */
 export function updateFlags(file: string, help: string): void {
-  const current = parseHelp(help)
-  const previous = JSON.parse(readFileSync(file, 'utf8')) as FlagDefinition[]
-  const names = new Set(current.map(({ name }) => name))
-  const removed = previous.filter(({ name }) => !names.has(name)).map((flag) => ({ ...flag, deprecated: true }))
-  writeFileSync(file, `[\n${[...current, ...removed].map((flag) => JSON.stringify(flag)).join(',\n')}\n]\n`)
+  const lines = parseHelp(help).map((flag) => JSON.stringify(flag))
+  writeFileSync(file, `[\n${lines.join(',\n')}\n]\n`)
 }
