@@ -5,7 +5,7 @@ import apiServerFlags from '../../../../component-base/flags/data/kube-apiserver
 import controllerManagerFlags from '../../../../component-base/flags/data/kube-controller-manager.json' with { type: 'json' }
 import schedulerFlags from '../../../../component-base/flags/data/kube-scheduler.json' with { type: 'json' }
 import { type FlagDefinition, FlagError, parseFlags } from '../../../../component-base/flags/flags.js'
-import { apiServerOwnFlags, controllerManagerOwnFlags } from '../../../../component-base/flags/own-flags.js'
+import { apiServerOwnFlags, controllerManagerOwnFlags, permissiveConfigFlag } from '../../../../component-base/flags/own-flags.js'
 import { errorLine } from '../../../log-lines.js'
 import { nearestWord } from '../../../typos.js'
 import { replaceText } from '../edits.js'
@@ -17,7 +17,7 @@ import { type Problem, type Rule, type Site, wrongFlag } from './rule.js'
 const definitions: Readonly<Record<ComponentName, readonly FlagDefinition[]>> = {
   'kube-apiserver': [...apiServerFlags, ...apiServerOwnFlags],
   'kube-controller-manager': [...controllerManagerFlags, ...controllerManagerOwnFlags],
-  'kube-scheduler': schedulerFlags,
+  'kube-scheduler': [...schedulerFlags, permissiveConfigFlag],
   etcd: [],
 }
 

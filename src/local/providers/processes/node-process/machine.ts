@@ -52,7 +52,7 @@ export function startMachine(config: MachineConfig, deps: ComponentDeps): Runnin
   return running(async (fail) => {
     const upstream = await startUpstream(config, hosted)
     const { kubeletFlags, kubeletVersion } = config
-    const kubelet = startKubeletComponent(kubeletFlags, { ...hosted, kubeletVersion, otherProgram: upstream?.program })
+    const kubelet = startKubeletComponent(kubeletFlags, { ...hosted, kubeletVersion, isLocalNode: true, otherProgram: upstream?.program })
     kubelet.done.catch(fail)
     let upstreamStopped: Promise<void> | undefined
     const stopUpstream = (how?: { crash?: boolean }): Promise<void> | undefined => (upstreamStopped ??= upstream?.stop(how))
