@@ -92,7 +92,7 @@ export class WriteQueue {
     if (this.#stopped) return
     if (!isTransient(error)) {
       this.#failures.delete(key)
-      this.#logger.warn(task.failure, { key, error: messageOf(error) })
+      this.#logger.error(task.failure, { key, error: messageOf(error) })
       return
     }
     const failures = (this.#failures.get(key) ?? 0) + 1

@@ -10,6 +10,7 @@ import type { Cancel } from '../base/clock.js'
 import type { ComponentDeps } from '../base/component.js'
 import { messageOf } from '../base/errors.js'
 import type { Metrics } from '../base/metrics.js'
+import { retried, warning } from '../base/warning.js'
 import type { Client } from '../client/client.js'
 import { eventRecorder } from '../client/event-recorder/recorder.js'
 import type { EventRecorder } from '../client/event-recorder.js'
@@ -127,7 +128,12 @@ class Agent implements NetworkAgent {
     try {
       this.#confDir.watchOthers(() => this.#routeLoop.trigger(), signal)
     } catch (error) {
-      logger.warn('Cannot watch the CNI configuration directory, checking it periodically instead', { error: messageOf(error) })
+      logger.warn(
+        warning('Cannot watch the CNI configuration directory, checking it periodically instead', {
+          changesNoResult: 'the periodic check finds the same changes',
+        }),
+        { error: messageOf(error) },
+      )
     }
   }
 
@@ -191,7 +197,7 @@ class Agent implements NetworkAgent {
     this.#yieldedTo = undefined
     const local = this.#nodes.get(network.nodeName)
     if (!local || local.podCidrs.length === 0) {
-      logger.warn('The node has no pod CIDR yet. kube-controller-manager assigns one when --allocate-node-cidrs is set', {
+      logger.warn(warning('The node has no pod CIDR yet. kube-controller-manager assigns one when --allocate-node-cidrs is set', retried), {
         node: network.nodeName,
       })
       return
@@ -268,7 +274,10 @@ class Agent implements NetworkAgent {
     if (message === this.#lastWarning) return
     this.#lastWarning = message
     const { logger, network } = this.#options
-    logger.warn('Found the CNI configuration of another pod network', { consequence: message })
+    logger.warn(
+      warning('Found the CNI configuration of another pod network', { chosenWith: 'the CNI configuration of another pod network' }),
+      { consequence: message },
+    )
     const node = { apiVersion: 'v1', kind: 'Node', metadata: { name: network.nodeName, uid: this.#nodeUid } }
     this.#events.event(node, 'Warning', 'OtherPodNetwork', message)
   }
@@ -290,5 +299,10 @@ export async function removeNetwork({ host, network, logger }: Pick<NetworkAgent
   await confDir.remove(closedConflistName)
   await removeTable(host)
   if (!(await removeIdleBridge(host, network.bridge)))
-    logger.warn('Keeping the bridge because pods are still connected to it', { bridge: network.bridge })
+    logger.warn(
+      warning('Keeping the bridge because pods are still connected to it', {
+        changesNoResult: 'the bridge goes away with the next cleanup or reboot, and routes nothing until then',
+      }),
+      { bridge: network.bridge },
+    )
 }

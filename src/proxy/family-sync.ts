@@ -12,6 +12,7 @@ import type { Clock } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
 import type { Logger } from '../base/logger.js'
 import { nextTurn } from '../base/next-turn.js'
+import { warning } from '../base/warning.js'
 import { deleteStaleFlows } from './conntrack/conntrack.js'
 import { FamilyRules } from './family-rules.js'
 import type { ProxyHealth } from './health/proxy-health.js'
@@ -164,7 +165,7 @@ export class FamilySync {
     if (missing.length > 0)
       logger.info('Using fallbacks for nftables expressions that the kernel lacks', { family, expressions: missing.join(',') })
     if (missing.includes('fib') && rules.nodePortAddresses !== 'primary')
-      logger.warn('NodePorts will not accept traffic on addresses that are added later, because the kernel lacks an option', {
+      logger.error('NodePorts will not accept traffic on addresses that are added later, because the kernel lacks an option', {
         option: `CONFIG_NFT_FIB_${family.toUpperCase()}`,
       })
     return missing
@@ -222,7 +223,10 @@ export class FamilySync {
     try {
       await this.#source.run('nft', ['list', 'chain', dialectOf(family).ip, tableName, 'services'])
     } catch (error) {
-      this.#settings.logger.warn('Cannot find the nftables table, recreating it', { family, error: messageOf(error) })
+      this.#settings.logger.warn(
+        warning('Cannot find the nftables table, recreating it', { changesNoResult: 'the table is created again' }),
+        { family, error: messageOf(error) },
+      )
       this.requestReplacement()
     }
   }

@@ -25,7 +25,7 @@ describe('settings of connection tracking', () => {
     const logged: unknown[] = []
     const logger = {
       ...silentLogger,
-      warn: (_message: string, fields?: Readonly<Record<string, unknown>>) => void logged.push(fields?.['name']),
+      error: (_message: string, fields?: Readonly<Record<string, unknown>>) => void logged.push(fields?.['name']),
     }
     const settings = { max: 131_072, tcpEstablishedMs: 86_400_000, tcpCloseWaitMs: 0, tcpBeLiberal: false, udpMs: 0, udpStreamMs: 0 }
     await setConntrack(settings, logger, dir)

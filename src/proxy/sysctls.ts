@@ -4,6 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { runProgram } from '../base/node/run-program.js'
 import { messageOf } from '../base/errors.js'
 import type { Logger } from '../base/logger.js'
+import { warning } from '../base/warning.js'
 
 export interface ConntrackSettings {
   /** In every field, 0 leaves the kernel's setting unchanged. */
@@ -21,7 +22,10 @@ const directory = '/proc/sys/net/netfilter'
 export async function loadConntrack(logger: Logger): Promise<void> {
   if (existsSync(`${directory}/nf_conntrack_count`)) return
   await runProgram('modprobe', ['nf_conntrack']).catch((error: unknown) =>
-    logger.warn('Failed to load a kernel module', { module: 'nf_conntrack', error: messageOf(error) }),
+    logger.warn(
+      warning('Failed to load a kernel module', { changesNoResult: 'the first rule that tracks connections also loads the module' }),
+      { module: 'nf_conntrack', error: messageOf(error) },
+    ),
   )
 }
 
@@ -45,7 +49,7 @@ export async function setConntrack(settings: ConntrackSettings, logger: Logger, 
       if (name === 'nf_conntrack_max' && Number(current) > value) continue
       if (current !== String(value)) await writeFile(file, String(value))
     } catch (error) {
-      logger.warn('Failed to set a kernel parameter', { name, value, error: messageOf(error) })
+      logger.error('Failed to set a kernel parameter', { name, value, error: messageOf(error) })
     }
   }
 }

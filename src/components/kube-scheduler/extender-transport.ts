@@ -10,6 +10,7 @@ import { partialChainTrust, systemCertificates } from '../../base/node/trust.js'
 import { pemCertificates } from '../../base/pem.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { readFlagPath } from '../../component-base/flags/flag-files.js'
+import { warning } from '../../base/warning.js'
 import { ConfigError } from '../../scheduler/config/config.js'
 import { type ExtenderConfig, timeoutMsOf, usesTls } from '../../scheduler/config/extenders.js'
 import type { Post } from '../../scheduler/extenders/extender.js'
@@ -70,10 +71,12 @@ function tlsOptionsOf({ urlPrefix, enableHTTPS, tlsConfig }: ExtenderConfig, hos
   if (ca !== undefined && tlsConfig?.insecure) throw invalid('specifying a root certificates file with the insecure flag is not allowed')
   if (ca !== undefined && pemCertificates(ca).length === 0) throw invalid('the CA has no PEM certificate')
   if (!cert !== !key) throw invalid('a client certificate and its key must be specified together')
-  // Upstream skips the verification with enableHTTPS and no CA, and existing configurations rely on that.
+  // Kubernetes also skips the verification with enableHTTPS and no CA.
   const isInsecure = Boolean(tlsConfig?.insecure || (enableHTTPS && ca === undefined))
   if (isInsecure)
-    logger.warn('The certificate of an extender is not verified. To verify it, set tlsConfig.caFile.', { extender: urlPrefix })
+    logger.warn(warning('The certificate of an extender is not verified. To verify it, set tlsConfig.caFile.', { sameAs: 'Kubernetes' }), {
+      extender: urlPrefix,
+    })
   const name = tlsConfig?.serverName || host
   try {
     const trust = isInsecure ? {} : { ca: ca ?? systemCertificates(), ...partialChainTrust }

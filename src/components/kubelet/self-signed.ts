@@ -9,6 +9,7 @@ import { messageOf } from '../../base/errors.js'
 import { backupPath } from '../../base/node/backup-path.js'
 import { renameSync } from '../../base/node/busy-files.js'
 import { readTextFile } from '../../base/node/text-file.js'
+import { warning } from '../../base/warning.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import type { KeyPair } from '../../pki/certificates.js'
 import { isValidAt } from '../../pki/key-pair-store.js'
@@ -35,13 +36,23 @@ export async function selfSignedPair(
   try {
     const problem = files.some((file) => existsSync(file)) ? problemOf(...files, nowMs) : undefined
     if (problem !== undefined) {
-      logger.warn('Replacing the serving certificate with a new self-signed one', { path: files[0], reason: problem })
+      logger.warn(
+        warning('Replacing the serving certificate with a new self-signed one', {
+          changesNoResult: 'the old pair is unusable, and is kept as a backup',
+        }),
+        { path: files[0], reason: problem },
+      )
       // An administrator may have put the pair here.
       for (const file of files) if (existsSync(file)) renameSync(file, backupPath(file))
     }
     return await ownCertificate({ directory: certDir, name: 'kubelet', names, nowMs })
   } catch (error) {
-    logger.warn('Cannot store the self-signed serving certificate, so it will change at the next start', { error: messageOf(error) })
+    logger.warn(
+      warning('Cannot store the self-signed serving certificate, so it will change at the next start', {
+        changesNoResult: 'no client can verify a self-signed certificate that was never stored',
+      }),
+      { error: messageOf(error) },
+    )
     return ownCertificate({ directory: '', name: 'kubelet', names, nowMs })
   }
 }

@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs'
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { writeFileAtomically } from '../../base/node/files.js'
+import { retried, warning } from '../../base/warning.js'
 import type { KeyPair } from '../../pki/certificates.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
@@ -54,7 +55,7 @@ async function requestClientCertificate(options: KubeletBootstrap, deps: HostedD
     } catch (error) {
       if (signal.aborted) throw error
       if (error instanceof QuorateError && error.code === 'RequestDenied') throw error
-      logger.warn('Failed to get a client certificate, retrying', { error: messageOf(error) })
+      logger.warn(warning('Failed to get a client certificate, retrying', retried), { error: messageOf(error) })
       await clock.sleep(Math.min(1_000 * 2 ** failures, 10_000), signal)
     } finally {
       await client.close()

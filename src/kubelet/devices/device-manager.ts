@@ -4,6 +4,7 @@ import type { Pod, ResourceStatus } from '../../api/types/core-v1.js'
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { warning } from '../../base/warning.js'
 import { shareOf } from '../pods/node-usage.js'
 import type { PodFailure } from '../pods/status.js'
 import { RuntimeError } from '../runtime.js'
@@ -109,9 +110,9 @@ export class DeviceManager implements PluginHandler {
         resource.devices = devices
         this.#changed()
       }
-      logger.warn('A device plugin disconnected', { resource: name })
+      logger.warn(warning('A device plugin disconnected', { sameAs: 'Kubernetes' }), { resource: name })
     } catch (error) {
-      logger.warn('Cannot reach a device plugin', { resource: name, error: messageOf(error) })
+      logger.error('Cannot reach a device plugin', { resource: name, error: messageOf(error) })
     }
     if (resource.plugin !== plugin) return
     plugin.close()

@@ -8,6 +8,7 @@ import type { ResourceClaim } from '../../api/types/resource-v1.js'
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { retried, warning } from '../../base/warning.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { RuntimeError } from '../runtime.js'
@@ -50,7 +51,7 @@ export class DynamicResources {
       const gone = new Set([...this.#claims.values()].flatMap(({ pods }) => [...pods]).filter((uid) => !isActive(uid)))
       for (const uid of gone)
         this.unprepare(uid).catch((error: unknown) =>
-          this.#options.logger.warn('Failed to release the devices of an inactive pod', { uid, error: messageOf(error) }),
+          this.#options.logger.warn(warning('Failed to release the devices of an inactive pod', retried), { uid, error: messageOf(error) }),
         )
       this.start(isActive)
     })

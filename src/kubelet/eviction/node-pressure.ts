@@ -2,6 +2,7 @@ import type { Pod } from '../../api/types/core-v1.js'
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { retried, warning } from '../../base/warning.js'
 import { healthyStates, type NodeState } from '../nodes/node-object.js'
 import type { PodFailure } from '../pods/status.js'
 import type { EvictionManager } from './eviction-manager.js'
@@ -107,7 +108,9 @@ export class NodePressure {
       if (this.#stillWaits()) return this.#schedule(cleanupPollMs)
       this.#waitingFor = undefined
       void this.synchronize()
-        .catch((error: unknown) => this.#options.logger.warn('Failed to check the node for resource pressure', { error: messageOf(error) }))
+        .catch((error: unknown) =>
+          this.#options.logger.warn(warning('Failed to check the node for resource pressure', retried), { error: messageOf(error) }),
+        )
         .finally(() => this.#schedule(this.#waitingFor ? cleanupPollMs : this.#options.clock.roughly(intervalMs)))
     })
   }
@@ -121,7 +124,7 @@ export class NodePressure {
     const { pressures, reclaim: short } = manager.observe(observations, clock.now())
     this.#updateConditions(pressures, host)
     if (short) {
-      logger.warn('The node is low on a resource', { signal: short.signal })
+      logger.warn(warning('The node is low on a resource', { sameAs: 'Kubernetes' }), { signal: short.signal })
       host.event('Warning', 'EvictionThresholdMet', `Attempting to reclaim ${short.resource}`)
       if (pressureOf(short.signal) === 'DiskPressure' && reclaim) {
         await reclaim(short.signal)
@@ -131,7 +134,7 @@ export class NodePressure {
     const pods = await candidates(short && pressureOf(short.signal))
     for (const { pod, message, graceSeconds, signal } of manager.evictions(pods, observations)) {
       const uid = pod.metadata.uid ?? ''
-      logger.warn('Evicting a pod', { pod: `${pod.metadata.namespace}/${pod.metadata.name}`, message })
+      logger.warn(warning('Evicting a pod', { sameAs: 'Kubernetes' }), { pod: `${pod.metadata.namespace}/${pod.metadata.name}`, message })
       host.evict(uid, { reason: 'Evicted', message, graceSeconds, disruption: message })
       onEviction?.(signal)
       this.#waitingFor = { uid, untilMs: clock.now() + cleanupMs }

@@ -10,6 +10,7 @@ import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { readTextFile } from '../../base/node/text-file.js'
+import { warning } from '../../base/warning.js'
 import { staticPodOf } from './static-pod.js'
 
 export interface ManifestDirectoryOptions {
@@ -126,7 +127,7 @@ export class ManifestDirectory {
       if (!stats.isFile()) throw new Error(`${file} is not a regular file`)
       text = readTextFile(file, yamlFileMaxBytes)
       if (this.#files.get(name)?.text === text) return false
-      const warn = (problem: string) => logger.warn('Ignoring part of a manifest', { problem })
+      const warn = (problem: string) => logger.warn(warning('Ignoring part of a manifest', { sameAs: 'Kubernetes' }), { problem })
       const pod = staticPodOf(text, { nodeName, file, seenAtMs: clock.now(), warn })
       this.#files.set(name, { text, pod: adapt?.(pod, stats) ?? pod })
       this.errors.delete(name)

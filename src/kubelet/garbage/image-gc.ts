@@ -1,6 +1,7 @@
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { retried, warning } from '../../base/warning.js'
 
 /**
  * Garbage-collects unused images. Above the high threshold, it removes the least recently used images until usage reaches the low
@@ -144,13 +145,13 @@ export class ImageCollector {
       this.#seen.delete(id)
       return true
     } catch (error) {
-      this.#options.logger.warn('Failed to remove an image', { image: id, error: messageOf(error) })
+      this.#options.logger.warn(warning('Failed to remove an image', retried), { image: id, error: messageOf(error) })
       return false
     }
   }
 
   #reportFailure(message: string): void {
-    this.#options.logger.warn('Image garbage collection failed', { error: message })
+    this.#options.logger.warn(warning('Image garbage collection failed', retried), { error: message })
     this.#options.onWarning?.('FreeDiskSpaceFailed', message)
   }
 }

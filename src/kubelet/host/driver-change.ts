@@ -4,6 +4,7 @@
  */
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { warning } from '../../base/warning.js'
 import { type CgroupDriver, cgroupName } from '../cgroups/names.js'
 import type { CgroupTree } from '../machine/cgroup-tree.js'
 import { SystemdSlices } from '../machine/systemd-slices.js'
@@ -16,7 +17,7 @@ export interface DriverChange {
   readonly driver: CgroupDriver
   /** The cgroupRoot setting. */
   readonly root: string
-  readonly logger: Pick<Logger, 'warn'>
+  readonly logger: Pick<Logger, 'warn' | 'error'>
 }
 
 /** The default grace period of a pod. */
@@ -32,14 +33,17 @@ export async function leaveOtherDriver({ cri, tree, driver, root, logger }: Driv
     const hasOldCgroup = ({ id }: { readonly id: string }) => groups.some((name) => name.includes(id))
     const sandboxes = (await cri.listPodSandboxes()).filter(hasOldCgroup)
     if (sandboxes.length > 0)
-      logger.warn('Restarting pods because the cgroup driver changed', { pods: sandboxes.length, from: other, to: driver })
+      logger.warn(
+        warning('Restarting pods because the cgroup driver changed', { chosenWith: 'the cgroup driver of the container runtime' }),
+        { pods: sandboxes.length, from: other, to: driver },
+      )
     await Promise.all((await cri.listContainers()).filter(hasOldCgroup).map(({ id }) => cri.stopContainer(id, graceSeconds)))
     for (const { id } of sandboxes) await cri.stopPodSandbox(id)
     // This fails if another runtime has processes in these cgroups. Stopping the slice first would kill them.
     await tree.remove(path)
     if (other === 'systemd') await new SystemdSlices(tree).stop(path)
   } catch (error) {
-    logger.warn('Failed to remove the cgroups of the previous cgroup driver. Reboot the node to remove them', {
+    logger.error('Failed to remove the cgroups of the previous cgroup driver. Reboot the node to remove them', {
       path,
       error: messageOf(error),
     })

@@ -1,6 +1,7 @@
 /** Applies the kubelet's swap settings to a host (KEP-2400). */
 import { QuorateError } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { warning } from '../../base/warning.js'
 import type { KubeletConfiguration } from '../configuration/kubelet-fields.js'
 import type { LinuxMachine } from '../machine/linux.js'
 
@@ -22,6 +23,9 @@ export async function nodeSwap(
       remedy: 'Turn swap off with "swapoff -a", or set failSwapOn to false.',
     })
   if (await machine.canLimitSwap()) return { capacity, forContainers: memorySwap.swapBehavior === 'LimitedSwap' ? capacity : 0 }
-  if (capacity > 0) logger.warn('Cannot enforce memorySwap.swapBehavior, because it needs cgroup v2 with swap accounting')
+  if (capacity > 0)
+    logger.warn(
+      warning('Cannot enforce memorySwap.swapBehavior, because it needs cgroup v2 with swap accounting', { sameAs: 'Kubernetes' }),
+    )
   return { capacity, forContainers: undefined }
 }

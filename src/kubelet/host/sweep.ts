@@ -1,5 +1,6 @@
 /** Periodically removes the containers and files of pods that no longer exist, such as pods deleted while the kubelet was down. */
 import { messageOf } from '../../base/errors.js'
+import { retried, warning } from '../../base/warning.js'
 import type { Kubelet } from '../kubelet.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import type { OtherRuntime } from './other-runtime.js'
@@ -28,7 +29,7 @@ export function sweepRegularly(real: OtherRuntime, kubelet: Kubelet, { clock, lo
     cancel = clock.timer(clock.roughly(sweepMs), () => {
       const sweep = kubelet.synced ? real.sweep(new KnownPods(kubelet)) : Promise.resolve()
       sweep
-        .catch((error: unknown) => logger.warn('Failed to clean up after deleted pods', { error: messageOf(error) }))
+        .catch((error: unknown) => logger.warn(warning('Failed to clean up after deleted pods', retried), { error: messageOf(error) }))
         .then(() => {
           if (!stopped) next()
         })

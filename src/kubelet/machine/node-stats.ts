@@ -1,6 +1,7 @@
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { retried, warning } from '../../base/warning.js'
 import type { NodeStats } from '../server/stats-summary.js'
 import type { CgroupTree } from './cgroup-tree.js'
 import type { FileSystem, LinuxMachine } from './linux.js'
@@ -36,7 +37,7 @@ export class NodeSampler {
   start(): void {
     const { clock, logger } = this.#options
     void this.sample()
-      .catch((error: unknown) => logger.warn('Failed to collect node statistics', { error: messageOf(error) }))
+      .catch((error: unknown) => logger.warn(warning('Failed to collect node statistics', retried), { error: messageOf(error) }))
       .finally(() => {
         if (!this.#stopped) this.#cancel = clock.timer(clock.roughly(periodMs), () => this.start())
       })

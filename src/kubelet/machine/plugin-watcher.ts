@@ -117,7 +117,7 @@ export class PluginWatcher {
     for (const [path, inode] of present) {
       if (this.#sockets.has(path) || this.#stopped) continue
       await this.#register(path, inode).catch((error: unknown) =>
-        logger.warn('Failed to register a plugin', { socket: path, error: messageOf(error) }),
+        logger.error('Failed to register a plugin', { socket: path, error: messageOf(error) }),
       )
     }
   }

@@ -2,6 +2,7 @@ import type { Pod } from '../../api/types/core-v1.js'
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { warning } from '../../base/warning.js'
 import type { NodeState } from '../nodes/node-object.js'
 import type { PodFailure } from '../pods/status.js'
 import {
@@ -78,7 +79,7 @@ export class ShutdownManager {
 
   async #end(host: ShutdownHost): Promise<void> {
     const { clock, logger, notice, periods } = this.#options
-    logger.warn('The host is shutting down, terminating its pods')
+    logger.warn(warning('The host is shutting down, terminating its pods', { sameAs: 'Kubernetes' }))
     host.event('Shutdown manager detected shutdown event')
     for (const { pods, graceSeconds } of shutdownGroups(host.pods(), periods)) {
       if (!this.#isEnding) return

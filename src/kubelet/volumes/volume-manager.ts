@@ -5,6 +5,7 @@ import type { Pod, Service, Volume, VolumeMount } from '../../api/types/core-v1.
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { retried, warning } from '../../base/warning.js'
 import { sameJson } from '../../api/same-json.js'
 import type { Client } from '../../client/client.js'
 import { makeEnvironmentVariables } from '../environment/environment.js'
@@ -261,7 +262,7 @@ export class VolumeManager implements PodResources {
   async #removeOrphan(uid: string): Promise<void> {
     this.#orphans.delete(uid)
     await this.remove(uid).catch((error: unknown) =>
-      this.#options.logger.warn('Failed to clean up the directory of an orphaned pod', { uid, error: messageOf(error) }),
+      this.#options.logger.warn(warning('Failed to clean up the directory of an orphaned pod', retried), { uid, error: messageOf(error) }),
     )
   }
 
@@ -416,7 +417,7 @@ export class VolumeManager implements PodResources {
       if (!mounter) throw new Error('subPath requires a kubelet that has permission to mount (root or CAP_SYS_ADMIN)')
       return await bindSubPath({ volume: path, subPath, target, mounter })
     } catch (error) {
-      logger.warn('Failed to bind mount a subPath', { pod: pod.metadata.name, volume: mount.name, error: messageOf(error) })
+      logger.error('Failed to bind mount a subPath', { pod: pod.metadata.name, volume: mount.name, error: messageOf(error) })
       const what = `failed to prepare subPath for volumeMount "${mount.name}" of container "${container.name}"`
       throw configError(mounter ? what : `${what}: ${messageOf(error)}`, error)
     }
@@ -465,7 +466,7 @@ export class VolumeManager implements PodResources {
         if (!type.follows && !type.requiresRemount?.(spec)) continue
         await this.#setUpOne(state.pod, { ...spec, volume: volumeOf(state.pod, spec) }, type).catch((error: unknown) => {
           const { onWarning, logger } = this.#options
-          logger.warn('Failed to update the files of a volume', { pod: state.pod.metadata.name, error: messageOf(error) })
+          logger.error('Failed to update the files of a volume', { pod: state.pod.metadata.name, error: messageOf(error) })
           onWarning?.(state.pod, 'FailedMount', messageOf(error))
         })
       }

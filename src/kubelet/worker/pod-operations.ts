@@ -1,4 +1,5 @@
 import { messageOf } from '../../base/errors.js'
+import { retried, warning } from '../../base/warning.js'
 import type { PodWorkersOptions } from './options.js'
 import { podText } from './pod-events.js'
 import { recordStartFailure, type PodRecord, scheduleSync } from './pod-record.js'
@@ -45,7 +46,7 @@ export class PodOperations {
     if (failure && failure.retryAtMs > clock.now()) return scheduleSync(record, failure.retryAtMs)
     const failed = (error: unknown) => {
       const message = messageOf(error)
-      logger.warn('A pod cleanup step failed, will retry', { pod: podText(record.pod), reason, error: message })
+      logger.warn(warning('A pod cleanup step failed, will retry', retried), { pod: podText(record.pod), reason, error: message })
       recordStartFailure(record, key, startFailed(failure, { reason, message }, clock.now()))
     }
     this.start(record, key, run, failed, () => void record.startFailures?.delete(key))

@@ -1,4 +1,5 @@
 import { messageOf } from '../../base/errors.js'
+import { warning } from '../../base/warning.js'
 import { keyOf } from '../../api/object.js'
 import { isMirrorPod } from '../../api/pods/pod-state.js'
 import { sameJson } from '../../api/same-json.js'
@@ -370,7 +371,7 @@ export class PodWorkers {
     record.unmounting = record.pod.spec?.volumes?.some((each) => each.persistentVolumeClaim ?? each.ephemeral ?? each.csi) ?? false
     if (record.unmounting) return
     void this.#options.runtime.endPod(record.uid).catch((error: unknown) => {
-      this.#options.logger.warn('Failed to stop a pod sandbox', { pod: podText(record.pod), error: messageOf(error) })
+      this.#options.logger.error('Failed to stop a pod sandbox', { pod: podText(record.pod), error: messageOf(error) })
     })
   }
 
@@ -397,7 +398,10 @@ export class PodWorkers {
     this.#resizes.forget(record)
     this.#freeResources(record)
     await this.#options.runtime.removePod(record.uid).catch((error: unknown) => {
-      this.#options.logger.warn('Failed to remove a pod from the runtime', { pod: podText(record.pod), error: messageOf(error) })
+      this.#options.logger.warn(
+        warning('Failed to remove a pod from the runtime', { changesNoResult: 'the periodic sweep removes it later' }),
+        { pod: podText(record.pod), error: messageOf(error) },
+      )
     })
     this.#options.onForget?.(record)
   }

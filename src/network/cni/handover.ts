@@ -6,6 +6,7 @@
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { warning } from '../../base/warning.js'
 import type { ConfDir } from './conf-dir.js'
 import { closedConflist, closedConflistName, conflistName } from './conflist.js'
 import type { CniConfig } from './other-network.js'
@@ -99,6 +100,9 @@ async function stopPods({ runtime, confDir, clock, logger, network }: HandoverOp
   // More pods may have started before the runtime loaded the file.
   const pods = await findPods(runtime, filter)
   if (pods.length === 0) return
-  logger.warn('Restarting pods because the pod network of this node changes', { pods: pods.map(({ pod }) => pod).join(',') })
+  logger.warn(
+    warning('Restarting pods because the pod network of this node changes', { chosenWith: 'the CNI configuration of another pod network' }),
+    { pods: pods.map(({ pod }) => pod).join(',') },
+  )
   await Promise.all(pods.map((pod) => runtime.stop(pod)))
 }

@@ -87,7 +87,7 @@ export class RouteKeeper {
     const text = problems.join('; ')
     if (text === this.#loggedProblems) return
     this.#loggedProblems = text
-    for (const problem of problems) this.#options.logger.warn('Cannot route to the pods of a node', { problem })
+    for (const problem of problems) this.#options.logger.error('Cannot route to the pods of a node', { problem })
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import type { Logger } from '../../../base/logger.js'
 import { isRecord } from '../../../base/record.js'
+import { warning } from '../../../base/warning.js'
 import type { CgroupDriver } from '../../cgroups/names.js'
 import type { CriClient } from './api/client.js'
 
@@ -32,7 +33,12 @@ export function chooseDriver(reported: ReportedDriver | undefined, configured: C
   const { driver, source } = reported
   const message = 'Using the cgroup driver of the container runtime'
   if (driver === configured) logger.info(message, { cgroupDriver: driver, source })
-  else logger.warn(`${message}, which differs from the kubelet configuration`, { cgroupDriver: driver, source, configured })
+  else
+    logger.warn(warning(`${message}, which differs from the kubelet configuration`, { sameAs: 'Kubernetes' }), {
+      cgroupDriver: driver,
+      source,
+      configured,
+    })
   return driver
 }
 

@@ -208,11 +208,11 @@ export class ContainerStarts {
     try {
       linkLog(logLinksDir, { pod: entry.name, namespace: entry.namespace, container: name, id: criId }, made.logPath)
     } catch (error) {
-      logger.warn("Failed to create the link to a container's log", { pod: entry.name, container: name, error: messageOf(error) })
+      logger.error("Failed to create the link to a container's log", { pod: entry.name, container: name, error: messageOf(error) })
     }
     await this.#dropOld(entry, name)
     if (failure === undefined) return
-    logger.warn('Failed to start a container', { pod: entry.name, container: name, error: messageOf(failure) })
+    logger.error('Failed to start a container', { pod: entry.name, container: name, error: messageOf(failure) })
     throw new RuntimeError('RunContainerError', runtimeMessage(failure), { cause: failure })
   }
 

@@ -2,6 +2,7 @@ import type { AnyContainer } from '../../../api/pods/containers.js'
 import type { Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
+import { retried, warning } from '../../../base/warning.js'
 import type { Notice } from '../../runtime.js'
 import type { CriClient } from './api/client.js'
 import { runHook } from './lifecycle-hooks.js'
@@ -111,7 +112,7 @@ export class ContainerStops {
       await client.stopContainer(criId, Math.ceil(graceMs / 1000))
       await stopped(stop.uid, stop.entry)
     } catch (error) {
-      logger.warn('Failed to stop a container, will retry', { container: view.name, error: messageOf(error) })
+      logger.warn(warning('Failed to stop a container, will retry', retried), { container: view.name, error: messageOf(error) })
       clock.timer(retryMs, () => void this.#signal(stop))
     }
   }

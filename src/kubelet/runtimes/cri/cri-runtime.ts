@@ -223,7 +223,7 @@ export class CriRuntime implements Runtime {
     // Resume updating the volumes of a pod that was running before a kubelet restart.
     if (first && this.#cache.get(uid)?.view.containers.some(({ state }) => state !== 'exited') && !resources.mounted(uid))
       resources.setUp(pod).catch((error: unknown) => {
-        logger.warn('Failed to set up the volumes of a pod that was already running', { pod: pod.metadata.name, error: messageOf(error) })
+        logger.error('Failed to set up the volumes of a pod that was already running', { pod: pod.metadata.name, error: messageOf(error) })
       })
     resources.observed(pod)
   }

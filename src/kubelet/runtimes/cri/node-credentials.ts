@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
 import { readTextFileIfPresent } from '../../../base/node/text-file.js'
+import { warning } from '../../../base/warning.js'
 import { type Credential, credentialsOf } from './credentials.js'
 
 export interface CredentialDirectories {
@@ -32,7 +33,7 @@ export function nodeCredentials(files: readonly string[], logger: Logger): Crede
       const text = readTextFileIfPresent(path)
       if (text !== undefined) return parse(text, path.endsWith('.dockercfg'))
     } catch (error) {
-      logger.warn('Ignoring a registry credentials file', { path, error: messageOf(error) })
+      logger.warn(warning('Ignoring a registry credentials file', { sameAs: 'Kubernetes' }), { path, error: messageOf(error) })
     }
   }
   return []

@@ -57,7 +57,7 @@ export class CsiDrivers implements PluginHandler {
       const info = await driver?.info()
       if (driver && this.#drivers.has(driver)) await this.#options.csiNode.setDriver(name, info)
     } catch (error) {
-      this.#options.logger.warn('Failed to update a CSI driver in the CSINode object', { driver: name, error: messageOf(error) })
+      this.#options.logger.error('Failed to update a CSI driver in the CSINode object', { driver: name, error: messageOf(error) })
     }
   }
 
@@ -106,7 +106,7 @@ export class CsiDrivers implements PluginHandler {
     await csiNode
       .setDriver(driver.name, undefined)
       .catch((error: unknown) =>
-        logger.warn('Failed to remove a CSI driver from the CSINode object', { driver: driver.name, error: messageOf(error) }),
+        logger.error('Failed to remove a CSI driver from the CSINode object', { driver: driver.name, error: messageOf(error) }),
       )
   }
 }

@@ -1,6 +1,7 @@
 /** The runtime's sandbox (pause) image, which is also the root file system of Quorate's components. */
 import { messageOf } from '../../../../base/errors.js'
 import type { Logger } from '../../../../base/logger.js'
+import { warning } from '../../../../base/warning.js'
 import { RuntimeError } from '../../../runtime.js'
 import type { CriClient } from '../api/client.js'
 import type { CriImage } from '../api/types.js'
@@ -24,7 +25,12 @@ export async function withSandboxImage<T>(run: () => Promise<T>, importImage: (n
   } catch (error) {
     const [, image] = pullFailure.exec(messageOf(error)) ?? []
     if (image === undefined) throw error
-    logger.warn("Importing Quorate's built-in pause image because the sandbox image cannot be pulled", { image, error: messageOf(error) })
+    logger.warn(
+      warning("Importing Quorate's built-in pause image because the sandbox image cannot be pulled", {
+        changesNoResult: 'a sandbox image only holds the namespaces of its pod',
+      }),
+      { image, error: messageOf(error) },
+    )
     await importImage(image).catch((cause: unknown) => {
       logger.error('Failed to import the built-in pause image', { error: messageOf(cause) })
       throw error
