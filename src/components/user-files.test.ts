@@ -43,9 +43,9 @@ function configFlag(definitions: unknown, content: string | Buffer) {
 }
 
 /** The scheduler stops at an invalid value, which shows what it read. */
-async function schedulerError(content: string | Buffer): Promise<unknown> {
+async function schedulerError(content: string | Buffer, ...flags: string[]): Promise<unknown> {
   try {
-    const { ready, done } = kubeScheduler.start([`--config=${write(content)}`, '--secure-port=0'], deps)
+    const { ready, done } = kubeScheduler.start([`--config=${write(content)}`, '--secure-port=0', ...flags], deps)
     done.catch(() => undefined)
     return await ready
   } catch (error) {
@@ -108,10 +108,16 @@ it('the fleet registers the nodes of a file in every encoding, and logs unknown 
 })
 
 describe('no part of a file is dropped silently', () => {
-  it('unknown fields of kube-proxy and the scheduler are logged', async () => {
+  it('unknown fields of kube-proxy are logged, as in Kubernetes', () => {
     kubeProxyConfig(configFlag(proxyFlags, `${proxyHead}nftables: { masqueradAll: true }\n`), deps)
-    await schedulerError(`${schedulerHead}percentageOfNodesToScore: 101\nprofiles: [{ plugin: {} }]\n`)
-    expect(warnings).toEqual([{ fields: 'nftables.masqueradAll' }, { fields: 'profiles[0].plugin' }])
+    expect(warnings).toEqual([{ fields: 'nftables.masqueradAll' }])
+  })
+
+  it('unknown fields of the scheduler are errors, unless it has --permissive-config', async () => {
+    const content = `${schedulerHead}profiles: [{ plugin: {} }]\n`
+    expect(await schedulerError(content)).toContain('profiles[0].plugin is not honored: the scheduler has no such field.')
+    expect(await schedulerError(content, '--permissive-config')).toContain('kubeconfig file is required')
+    expect(await schedulerError(`${schedulerHead}parallelism: 4\n`)).toContain('kubeconfig file is required')
   })
 
   it('a boolean in quotes is rejected', () => {

@@ -33,6 +33,8 @@ export interface KubeletOptions extends ComponentDeps {
   readonly probe?: (target: ProbeTarget) => Promise<string | void>
   /** --register-node */
   readonly registerNode?: boolean
+  /** The duration of the node's Lease. */
+  readonly leaseSeconds?: number
   /** Returns the reason to reject a pod, such as node pressure or shutdown. */
   readonly admissionCheck?: (pod: Pod) => PodFailure | undefined
   /** The DRA claims, which are unprepared before a pod's termination is reported. */
@@ -132,6 +134,7 @@ export function startKubelet(options: KubeletOptions): Kubelet {
     recorder,
     writes,
     leaseWrites,
+    leaseSeconds: options.leaseSeconds,
     onRegistered() {
       informers.retryNow()
       statics.syncMirrors()

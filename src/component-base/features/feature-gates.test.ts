@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { silentLogger } from '../../base/logger.js'
 import { Metrics } from '../../base/metrics.js'
 import { parseFlags } from '../flags/flags.js'
-import { featureGates, featuresOf } from './feature-gates.js'
+import { changesResult } from '../ignored/ignored-settings.js'
+import { featureGates, featuresOf, ignoredConfiguredGates } from './feature-gates.js'
 
 const definitions = [{ name: 'feature-gates', type: 'colonSeparatedMultimapStringString' }]
 const features = (...values: string[]) => {
@@ -26,13 +27,17 @@ describe('--feature-gates', () => {
     expect(page.match(/^kubernetes_feature_enabled\{/gm)).toHaveLength(featureGates.size)
   })
 
-  it('accepts the settings of earlier releases, and ignores them', () => {
-    // Their defaults were false, a gate was removed, and another became locked.
-    const { isEnabled } = features(
-      'HPAScaleToZero=false,ClusterTrustBundle=false,CPUCFSQuotaPeriod=true,DeclarativeValidationTakeover=true',
+  it("accepts the API server's gates on other components, with a warning", () => {
+    const ignored = ignoredConfiguredGates(
+      { WatchList: false, AtomicFIFO: false, PodLevelResources: false, AllBeta: false },
+      { component: 'a' },
     )
-    expect(['HPAScaleToZero', 'ClusterTrustBundle', 'DeclarativeValidationTakeover'].map(isEnabled)).toEqual([true, true, false])
-    expect(() => features('CPUCFSQuotaPeriod=false')).toThrow('unrecognized feature gate')
+    expect(ignored.filter(({ impact }) => impact === changesResult).map(({ setting }) => setting)).toEqual([
+      'featureGates.PodLevelResources',
+      'featureGates.AllBeta',
+    ])
+    expect(ignored).toHaveLength(4)
+    expect(() => features('APIServerIdentity=false')).not.toThrow()
   })
 
   it.each<[string, string]>([
@@ -41,6 +46,10 @@ describe('--feature-gates', () => {
     ['WatchList=maybe', 'invalid value of WatchList=maybe'],
     ['NodeSwap=false', 'cannot set feature gate NodeSwap to false, feature is locked to true'],
     ['KMSv1=true', 'not implemented in Quorate'],
+    ['HPAScaleToZero=false', 'not implemented in Quorate'],
+    ['AllBeta=false', 'not implemented in Quorate'],
+    ['ComponentSLIs=true', 'unrecognized feature gate: ComponentSLIs'],
+    ['DeclarativeValidationTakeover=true', 'feature is locked to false'],
     ['constructor=true', 'unrecognized feature gate'],
   ])('rejects %s', (value, why) => expect(() => features(value)).toThrow(why))
 })

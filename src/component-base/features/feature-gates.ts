@@ -1,16 +1,16 @@
 /**
  * Parses --feature-gates by the rules of upstream's component-base, with the gates of the served Kubernetes release. If Quorate cannot
- * switch a gate, the flag accepts only its default value. In a configuration file, another value is only reported, because earlier releases
- * started with it.
+ * switch a gate, the flag accepts only its default value. For a configuration file, the other value is returned as an ignored
+ * setting that changes a result.
  */
 import { kubernetesVersion } from '../../api/version.js'
 import type { Logger } from '../../base/logger.js'
 import type { Metrics } from '../../base/metrics.js'
 import { isRecord } from '../../base/record.js'
 import { useUpstream } from '../../base/use-upstream.js'
+import { warning } from '../../base/warning.js'
 import { FlagError, type Flags } from '../flags/flags.js'
-import { changesResult, type IgnoredSetting, tuning } from '../ignored/ignored-settings.js'
-import earlierGroups from './earlier-gates.json' with { type: 'json' }
+import { changesResult, type IgnoredSetting, tuning, unusedInKubernetes } from '../ignored/ignored-settings.js'
 import groups from './gates.json' with { type: 'json' }
 
 export interface FeatureGate {
@@ -32,15 +32,11 @@ function gatesOf(table: Readonly<Record<string, readonly string[]>>): FeatureGat
 
 export const featureGates: ReadonlyMap<string, FeatureGate> = new Map(gatesOf(groups).map((gate) => [gate.name, gate]))
 
-/** Gates as earlier releases defined them, before Kubernetes removed them, locked them or changed their defaults. */
-const earlierGates = gatesOf(earlierGroups)
-
 /** Gates for Kubernetes internals, such as caching, queuing and logging, and for Windows nodes. Either value is accepted, but has no effect. */
 export const gatesWithoutEffect: ReadonlySet<string> = new Set([
   'APIServingWithRoutine',
   'ConcurrentWatchObjectDecode',
   'DeclarativeValidationBeta',
-  'DeclarativeValidationTakeover',
   'DetectCacheInconsistency',
   'EtcdRangeStream',
   'HPAOptimizedSelectorStore',
@@ -48,7 +44,6 @@ export const gatesWithoutEffect: ReadonlySet<string> = new Set([
   'WatchListCompression',
   'ListFromCacheSnapshot',
   'StorageNamespaceIndex',
-  'WatchCacheInitializationPostStartHook',
   'AtomicFIFO',
   'ClientsAllowTLSCacheGC',
   'InOrderInformersBatchProcess',
@@ -63,6 +58,19 @@ export const gatesWithoutEffect: ReadonlySet<string> = new Set([
   'WindowsGracefulNodeShutdown',
   'WindowsHostNetwork',
 ])
+
+/** The gates that kube-apiserver switches and no other component reads. Users often give one list of gates to all components. */
+export const apiServerGates: ReadonlySet<string> = new Set([
+  'APIResponseCompression',
+  'APIServerIdentity',
+  'AuthorizePodWebsocketUpgradeCreatePermission',
+  'MutatingAdmissionPolicy',
+  'PodTopologyLabelsAdmission',
+  'WatchList',
+])
+
+/** Either value of this gate changes the default of some beta gates. */
+const allBeta = 'AllBeta'
 
 export interface GateOptions {
   readonly component: string
@@ -90,9 +98,12 @@ export function featuresOf(flags: Flags, { logger, configured, ...options }: Swi
     if (!gate || typeof value !== 'boolean' || !accepts(gate, value, options)) continue
     const isStable = gate.stage === ''
     if (isStable || gate.stage === 'DEPRECATED')
-      logger.warn(`Setting ${isStable ? 'GA' : 'deprecated'} feature gate. It will be removed in a future release`, {
-        gate: `${name}=${value}`,
-      })
+      logger.warn(
+        warning(`Setting ${isStable ? 'GA' : 'deprecated'} feature gate. It will be removed in a future release`, { sameAs: 'Kubernetes' }),
+        {
+          gate: `${name}=${value}`,
+        },
+      )
     given.set(name, value)
   }
   const isEnabled = (name: string) => given.get(name) ?? featureGates.get(name)?.enabled ?? false
@@ -133,14 +144,15 @@ function configuredGates(configured: unknown): GateSetting[] {
 function flagGates(flags: Flags, options: GateOptions): GateSetting[] {
   return flags.list('feature-gates').map((text) => {
     const { name, value } = parse(text)
-    const definitions = [featureGates.get(name), ...earlierGates.filter((earlier) => earlier.name === name)]
-    if (!definitions.some((gate) => gate && accepts(gate, value, options))) throw rejection(name, value, options.component)
+    const gate = featureGates.get(name)
+    if (!gate || !accepts(gate, value, options)) throw rejection(name, value, options.component)
     return { setting: `--feature-gates=${text}`, name, value }
   })
 }
 
 function accepts({ name, enabled, locked }: FeatureGate, value: boolean, { switched = [] }: GateOptions): boolean {
-  return value === enabled || (!locked && (switched.includes(name) || gatesWithoutEffect.has(name)))
+  if (name === allBeta) return false
+  return value === enabled || (!locked && (switched.includes(name) || gatesWithoutEffect.has(name) || apiServerGates.has(name)))
 }
 
 function ignoredGate({ setting, name, value }: GateSetting, { component, switched = [] }: GateOptions): IgnoredSetting | [] {
@@ -152,10 +164,11 @@ function ignoredGate({ setting, name, value }: GateSetting, { component, switche
       impact: changesResult,
     }
   if (typeof value !== 'boolean') return { setting, reason: 'the value must be true or false', impact: changesResult }
-  if (value === gate.enabled) return []
+  if (value === gate.enabled && name !== allBeta) return []
   if (gate.locked)
     return { setting, reason: `the feature gate is locked to ${gate.enabled}. ${useOtherVersion(component)}`, impact: changesResult }
   if (switched.includes(name)) return []
+  if (apiServerGates.has(name)) return { setting, reason: 'only kube-apiserver reads this gate', impact: unusedInKubernetes }
   return {
     setting,
     reason: `changing this gate is not implemented in Quorate's ${component}. ${useUpstream(component)}`,
@@ -173,7 +186,7 @@ function rejection(name: string, value: boolean, component: string): FlagError {
   if (gate.locked) return invalidArgument(`cannot set feature gate ${name} to ${value}, feature is locked to ${gate.enabled}`, remedy)
   return new FlagError(
     `cannot set feature gate ${name}=${value}: changing it is not implemented in Quorate's ${component}`,
-    `Remove the gate from --feature-gates, or set it to ${gate.enabled}. ${useUpstream(component)}.`,
+    `Remove the gate from --feature-gates. ${useUpstream(component)}.`,
   )
 }
 

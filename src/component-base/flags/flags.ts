@@ -1,11 +1,12 @@
 /**
  * Parses component flags with the syntax of Go's pflag: --name=value, --name value, a bare boolean, and lists that are repeated or
  * comma-separated. The tables in data/ hold every flag of the Kubernetes components. A flag that Quorate does not implement is accepted
- * only at its default value.
+ * only at its default value, unless it changes no result.
  */
 import { goDuration, parseDurationMs } from '../../base/duration.js'
 import { QuorateError } from '../../base/errors.js'
 import { useUpstream } from '../../base/use-upstream.js'
+import { flagsWithoutEffect } from '../ignored/flags-without-effect.js'
 
 /** One flag of a component. */
 export interface FlagDefinition {
@@ -25,8 +26,10 @@ export interface FlagDefinition {
 export interface FlagTable {
   readonly component: string
   readonly definitions: readonly FlagDefinition[]
-  /** The names of the flags that may have any value. The other flags must have their default. */
+  /** The names of the flags that the component acts on. */
   readonly implemented: ReadonlySet<string>
+  /** The flags that change no result, in addition to `flagsWithoutEffect`. All remaining flags must have their default. */
+  readonly withoutEffect?: ReadonlySet<string>
   /** Whether -name means the same as --name, as in programs that use Go's flag package. */
   readonly allowsSingleDash?: boolean
 }
@@ -102,7 +105,7 @@ export function parseFlags(table: FlagTable, argv: readonly string[]): Flags {
       }
     }
     checkValue(definition, value)
-    if (!table.implemented.has(definition.name) && !isNoChange(definition, value)) {
+    if (!table.implemented.has(definition.name) && !hasNoEffect(table, definition.name) && !isNoChange(definition, value)) {
       throw new FlagError(
         `cannot use --${definition.name}: the flag is not implemented in Quorate's ${table.component}`,
         `Remove the flag, or set it to its default value.${table.component.startsWith('kube') ? ` ${useUpstream(table.component)}.` : ''}`,
@@ -112,6 +115,11 @@ export function parseFlags(table: FlagTable, argv: readonly string[]): Flags {
     given.set(definition.name, listTypes.has(definition.type) ? [...values, value] : [value])
   }
   return new Flags(known, given)
+}
+
+/** Returns whether a flag is accepted with any value although the component does not act on it. */
+export function hasNoEffect({ withoutEffect }: FlagTable, name: string): boolean {
+  return Object.hasOwn(flagsWithoutEffect, name) || withoutEffect?.has(name) === true
 }
 
 /** Returns the implied value of a flag without a value, as in the type "version[=true]". Returns undefined if the flag needs a value. */

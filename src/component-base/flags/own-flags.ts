@@ -24,6 +24,14 @@ export const permissiveBackendsFlag: FlagDefinition = {
   help: 'Skip webhooks and aggregated APIs whose pods are simulated, unless a server responds in their place. Use it only for testing.',
 }
 
+/** The flag of kube-scheduler. */
+export const permissiveConfigFlag: FlagDefinition = {
+  name: 'permissive-config',
+  type: 'bool',
+  section: 'Quorate',
+  help: 'Start although the file of --config has unknown fields, or fields that the scheduler cannot honor.',
+}
+
 /** The largest cluster that Kubernetes supports. */
 export const simulatedNodesMax = 5_000
 

@@ -40,7 +40,7 @@ export function usage({ component, definitions, implemented, description, exampl
     )
   if (reference) {
     lines.push('', 'For a description of each flag, see', reference)
-    lines.push('Other Kubernetes flags are accepted only at their default values.')
+    lines.push('Other Kubernetes flags are accepted if they change no result.')
   }
   return `${lines.join('\n')}\n`
 }

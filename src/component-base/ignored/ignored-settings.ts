@@ -79,13 +79,21 @@ export const noResync: Explanation = {
 }
 export const noHiddenMetrics: Explanation = { reason: 'Quorate has no hidden metrics', impact: debugging }
 export const unknownLogFormat: Explanation = { reason: 'the log formats are text and json', impact: changesResult }
-
-const oneStream: Explanation = { reason: 'the component writes every log line to standard error, without a buffer', impact: debugging }
+export const noModuleVerbosity: Explanation = { reason: 'the verbosity cannot be set for single source files', impact: debugging }
+export const noFlexVolumes: Explanation = {
+  reason: 'Quorate does not support FlexVolume',
+  impact: { changesNoResult: 'a pod with a flexVolume fails with an error of its own' },
+}
+export const otherProxyMode: Explanation = { reason: 'kube-proxy reads only the settings of its proxy mode', impact: unusedInKubernetes }
+export const oneStream: Explanation = {
+  reason: 'the component writes every log line to standard error, without a buffer',
+  impact: debugging,
+}
 
 /** The rules for the `logging` section that the files of the kubelet and kube-proxy share. */
 export const loggingRules: Readonly<Record<string, FieldRule>> = {
   'logging.format': { ...unknownLogFormat, accepted: ['text', 'json'] },
-  'logging.vmodule': { reason: 'the verbosity cannot be set for single source files', impact: debugging },
+  'logging.vmodule': noModuleVerbosity,
   'logging.options.text.splitStream': { ...oneStream, accepted: [false] },
   'logging.options.text.infoBufferSize': { ...oneStream, accepted: ['0', 0] },
   'logging.options.json.splitStream': { ...oneStream, accepted: [false] },

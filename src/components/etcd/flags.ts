@@ -19,7 +19,7 @@ const definitions: readonly FlagDefinition[] = [
     name: 'wal-dir',
     type: 'string',
     section: 'member',
-    help: 'Accepted for compatibility with etcd and ignored, because the store has no write-ahead log.',
+    help: 'Accepted for compatibility with etcd and ignored, because the store keeps its write-ahead log in --data-dir.',
   },
   {
     name: 'listen-client-urls',

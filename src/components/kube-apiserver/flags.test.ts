@@ -151,7 +151,7 @@ describe('flags of the API server', () => {
     await expect(host.apiserver('--runtime-config=example.com/v1=true')).rejects.toThrow('unknown api groups')
     await expect(host.apiserver('--feature-gates=StorageVersionAPI=true')).rejects.toThrow("not implemented in Quorate's kube-apiserver")
     await expect(host.apiserver('--cors-allowed-origins=example.com')).rejects.toThrow('does not pin to start/end of host')
-    await expect(host.apiserver('--tls-cipher-suites=TLS_RSA_WITH_RC4_128_SHA')).rejects.toThrow('not supported')
+    await expect(host.apiserver('--tls-cipher-suites=TLS_TYPO')).rejects.toThrow('not supported')
     configure({ enforce: 'strict' })
     await expect(host.apiserver('--admission-control-config-file=/admission.yaml')).rejects.toThrow(
       /plugins\[0\]\.configuration: defaults\.enforce: Unsupported value: "strict"/,

@@ -26,7 +26,10 @@ it('--runtime-config: rejects unknown and unsupported entries', () => {
 
 it('--runtime-config: names the versions that api/all=true does not enable', () => {
   const [all] = unservedApis(['api/all=true'])
-  expect(all).toEqual({ setting: '--runtime-config=api/all=true', reason: expect.stringMatching(/resource.k8s.io\/v1alpha3.*v1beta1/) })
+  expect(all).toMatchObject({
+    setting: '--runtime-config=api/all=true',
+    reason: expect.stringMatching(/resource.k8s.io\/v1alpha3.*v1beta1/),
+  })
   expect(unservedApis(['api/all', 'api/alpha=false', 'resource.k8s.io/v1beta1=false'])[0]?.reason).not.toMatch(
     /alpha|resource.k8s.io\/v1beta1/,
   )

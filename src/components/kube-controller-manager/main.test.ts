@@ -75,7 +75,7 @@ describe('kube-controller-manager', () => {
   it.each([
     [['--controllers=*,tpyo'], /unknown controllers: tpyo/],
     [['--controllers=*,selinux-warning-controller'], /cannot enable selinux-warning-controller: not implemented/],
-    [['--kube-api-qps=5'], /--kube-api-qps: the flag is not implemented in Quorate's kube-controller-manager/],
+    [['--cloud-provider=external'], /--cloud-provider: the flag is not implemented in Quorate's kube-controller-manager/],
     [['--kubeconfig='], /--kubeconfig is required/],
     [['--leader-elect-renew-deadline=20s'], /must be greater than --leader-elect-renew-deadline/],
   ])('rejects %s', (flags, message) => {

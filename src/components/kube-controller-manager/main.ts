@@ -54,8 +54,7 @@ const table: DocumentedFlags = {
     'leader-elect-retry-period',
     'leader-elect-resource-name',
     'leader-elect-resource-namespace',
-    // These have no effect, because there are no profiling endpoints and no cloud controllers, which would use the cluster name.
-    'profiling',
+    // These have no effect, because there are no cloud controllers, which would use the cluster name.
     'configure-cloud-routes',
     'cluster-name',
     'feature-gates',

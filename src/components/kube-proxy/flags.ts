@@ -37,13 +37,7 @@ export const table: DocumentedFlags = {
     'conntrack-tcp-timeout-established',
     'conntrack-udp-timeout',
     'conntrack-udp-timeout-stream',
-    // These have no effect, because the proxy does not resync its watches or limit its request rate.
-    'config-sync-period',
-    'kube-api-burst',
-    'kube-api-qps',
     'kube-api-content-type',
-    // This has no effect, because there are no profiling endpoints.
-    'profiling',
     'feature-gates',
     'v',
     'logging-format',

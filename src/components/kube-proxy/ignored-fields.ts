@@ -1,7 +1,7 @@
 /** Finds the fields of a KubeProxyConfiguration that have no effect. */
+import type { WarningReason } from '../../base/warning.js'
 import { ignoredConfiguredGates } from '../../component-base/features/feature-gates.js'
 import {
-  changesResult,
   type FieldRule,
   type IgnoredSetting,
   ignoredFields,
@@ -10,16 +10,18 @@ import {
   noProfiler,
   noRateLimit,
   noResync,
+  otherProxyMode,
   tuning,
   unusedInKubernetes,
 } from '../../component-base/ignored/ignored-settings.js'
 import type { Document } from '../../proxy/config.js'
 
-const otherMode = (...accepted: unknown[]): FieldRule => ({
-  reason: 'kube-proxy reads only the section of its proxy mode',
-  impact: unusedInKubernetes,
-  accepted,
-})
+const otherMode = (...accepted: unknown[]): FieldRule => ({ ...otherProxyMode, accepted })
+
+/** kubeadm writes the mode iptables by default, and true is the default of its localhostNodePorts. */
+const exceptOnLocalhost: WarningReason = {
+  changesNoResult: 'Services get the same routes, except on localhost, where a connection fails with an error of its own',
+}
 
 /** kubeadm writes a zero value for every field that it leaves to kube-proxy, so zero values are accepted like the defaults. */
 const rules: Readonly<Record<string, FieldRule>> = {
@@ -32,7 +34,11 @@ const rules: Readonly<Record<string, FieldRule>> = {
   portRange: { reason: 'no proxy mode uses it', impact: unusedInKubernetes },
   showHiddenMetricsForVersion: noHiddenMetrics,
   windowsRunAsService: { reason: 'kube-proxy runs only on Linux', impact: unusedInKubernetes, accepted: [false] },
-  'iptables.localhostNodePorts': { reason: 'kube-proxy does not serve NodePorts on localhost', impact: changesResult, accepted: [false] },
+  'iptables.localhostNodePorts': {
+    reason: 'kube-proxy does not serve NodePorts on localhost',
+    impact: exceptOnLocalhost,
+    accepted: [false],
+  },
   'ipvs.excludeCIDRs': otherMode(),
   'ipvs.minSyncPeriod': otherMode('0s'),
   'ipvs.scheduler': otherMode(),
@@ -61,7 +67,7 @@ function unusedSection(name: 'iptables' | 'nftables'): Record<string, FieldRule>
 const iptablesMode: FieldRule = {
   reason:
     'kube-proxy routes Services with nftables instead of iptables, and serves no NodePorts on localhost. List its rules with `nft list table ip kube-proxy`',
-  impact: { changesNoResult: 'Services get the same routes, except on localhost, where a connection fails visibly' },
+  impact: exceptOnLocalhost,
 }
 
 export function ignoredProxyFields(document: Document): IgnoredSetting[] {

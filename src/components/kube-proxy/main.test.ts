@@ -45,7 +45,7 @@ describe('quorate kube-proxy', () => {
     kubeProxyConfig(parseFlags(proxyFlags, ['--config=/config.conf']), {
       ...deps,
       configureLogging: (settings) => seen.push(settings),
-      logger: { ...silentLogger, warn: (_, fields) => seen.push(fields?.setting) },
+      logger: { ...silentLogger, warn: (_, fields) => seen.push(fields?.setting), error: (_, fields) => seen.push(fields?.setting) },
     })
     expect(seen).toEqual([{ format: 'json', verbosity: 4 }, 'iptables.masqueradeAll', 'featureGates.KMSv1'])
   })
@@ -165,8 +165,8 @@ describe('quorate kube-proxy', () => {
   })
 
   it('rejects unimplemented flags by name, and requires a kubeconfig', () => {
-    expect(() => kubeProxy.start(['--ipvs-scheduler=rr'], deps)).toThrow(
-      "cannot use --ipvs-scheduler: the flag is not implemented in Quorate's kube-proxy",
+    expect(() => kubeProxy.start(['--master=https://127.0.0.1'], deps)).toThrow(
+      "cannot use --master: the flag is not implemented in Quorate's kube-proxy",
     )
     expect(() => kubeProxy.start(['--no-such-flag'], deps)).toThrow('unknown flag')
     expect(() => kubeProxy.start([], { ...deps, env: {} })).toThrow('--kubeconfig is required, or clientConnection.kubeconfig')

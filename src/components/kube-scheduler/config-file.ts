@@ -1,6 +1,6 @@
 /** Reads a KubeSchedulerConfiguration file, and finds the fields in it that have no effect. */
 import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
-import { silentLogger } from '../../base/logger.js'
+import { type Logger, silentLogger } from '../../base/logger.js'
 import {
   changesResult,
   type FieldRule,
@@ -47,13 +47,11 @@ const pluginArgs: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** Returns the configuration and every field without effect, including unknown ones. Throws as the scheduler would when it starts. */
-export function checkSchedulerFile(text: string, source: string): SchedulerFile {
+export function checkSchedulerFile(text: string, source: string, logger: Logger = silentLogger): SchedulerFile {
   const unknown: IgnoredSetting[] = []
   const onUnknown = (paths: string[]) =>
     unknown.push(...paths.map((setting): IgnoredSetting => ({ setting, reason: 'the scheduler has no such field', impact: changesResult })))
-  const { config, ignored } = schedulerFileOf(
-    parseShapedFile(text, source, { shape: schedulerConfigShape, logger: silentLogger, onUnknown }),
-  )
+  const { config, ignored } = schedulerFileOf(parseShapedFile(text, source, { shape: schedulerConfigShape, logger, onUnknown }))
   return { config, ignored: [...unknown, ...ignored] }
 }
 

@@ -1,6 +1,5 @@
 /** `quorate kube-scheduler` runs the scheduler with upstream's flags and configuration file. */
 import { hostname } from 'node:os'
-import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
 import { QuorateError } from '../../base/errors.js'
 import { Health } from '../../apiserver/health.js'
 import { actionRecorder, eventRecorder } from '../../client/event-recorder/recorder.js'
@@ -8,7 +7,6 @@ import { electLeader, type LeaderElection } from '../../client/leader-election/l
 import { defaultConfig, defaultSchedulerName, type SchedulerConfig } from '../../scheduler/config/config.js'
 import { hasVerb } from '../../scheduler/config/extenders.js'
 import { Extender } from '../../scheduler/extenders/extender.js'
-import { schedulerConfigShape } from '../../scheduler/config/shape.js'
 import { type RunningScheduler, runScheduler } from '../../scheduler/scheduler.js'
 import definitions from '../../component-base/flags/data/kube-scheduler.json' with { type: 'json' }
 import { silentLogger } from '../../base/logger.js'
@@ -26,10 +24,11 @@ import { componentMetrics } from '../../component-base/process-metrics.js'
 import { parseFlagPath } from '../../component-base/flags/flag-files.js'
 import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js'
 import { ignoredFlags } from '../../component-base/ignored/ignored-flags.js'
-import { logIgnored } from '../../component-base/ignored/ignored-settings.js'
+import { permissiveConfigFlag } from '../../component-base/flags/own-flags.js'
+import { logIgnored, warningsAndErrors } from '../../component-base/ignored/ignored-settings.js'
 import { type Candidacy, runCandidate, scaledElection } from '../candidate.js'
 import { tlsLimits } from '../tls-limits.js'
-import { checkSchedulerFile, schedulerFileOf } from './config-file.js'
+import { checkSchedulerFile } from './config-file.js'
 import { extenderTransport } from './extender-transport.js'
 
 const name = 'kube-scheduler'
@@ -39,7 +38,7 @@ const table: DocumentedFlags = {
   description: 'Run the Kubernetes scheduler, which assigns pods to nodes.',
   example: '--kubeconfig=/etc/kubernetes/scheduler.conf',
   reference: 'https://kubernetes.io/docs/reference/command-line-tools-reference/kube-scheduler/',
-  definitions: definitions as readonly FlagDefinition[],
+  definitions: [...(definitions as readonly FlagDefinition[]), permissiveConfigFlag],
   implemented: new Set([
     ...servingFlags,
     'config',
@@ -51,8 +50,7 @@ const table: DocumentedFlags = {
     'leader-elect-retry-period',
     'leader-elect-resource-name',
     'leader-elect-resource-namespace',
-    // This has no effect, because there are no profiling endpoints.
-    'profiling',
+    permissiveConfigFlag.name,
     'feature-gates',
     'v',
     'logging-format',
@@ -150,10 +148,10 @@ function readConfig(flags: Flags, { resolvePath, logger }: HostedDeps): Schedule
   const unschedulableMsMax = flags.durationMs('pod-max-in-unschedulable-pods-duration')
   const file = flags.string('config')
   if (file === '') return { ...defaultConfig, unschedulableMsMax }
-  const document = parseFlagPath('config', resolvePath(file), (text) =>
-    parseShapedFile(text, file, { shape: schedulerConfigShape, logger }),
-  )
-  const { config, ignored } = schedulerFileOf(document)
+  const { config, ignored } = parseFlagPath('config', resolvePath(file), (text) => checkSchedulerFile(text, file, logger))
+  const { errors } = warningsAndErrors(ignored)
+  if (errors.length > 0 && !flags.bool(permissiveConfigFlag.name))
+    throw new QuorateError('BadConfig', `--config: cannot use ${file}: ${errors.join(' ')}`, { remedy: 'Correct or remove each field.' })
   logIgnored(logger, ignored)
   return { ...config, unschedulableMsMax }
 }

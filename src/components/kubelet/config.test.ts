@@ -95,3 +95,15 @@ test('rejects an unimplemented upstream flag by name', () => {
   expect(() => kubelet.start(['--kubeconfig=x', '--runonce'], deps)).toThrow("--runonce: the flag is not implemented in Quorate's kubelet")
   expect(() => kubelet.start([], deps)).toThrow('--kubeconfig is required')
 })
+
+test('failCgroupV1 applies only if the user sets it', () => {
+  const fails = (text: string, ...argv: string[]): boolean => read(text, ...argv).hostConditions.failCgroupV1
+  expect([fails(''), fails('failCgroupV1: false'), fails('failCgroupV1: true', '--fail-cgroupv1=false')]).toEqual([false, false, false])
+  expect([fails('failCgroupV1: true'), fails('', '--fail-cgroupv1')]).toEqual([true, true])
+})
+
+test('an empty resolvConf differs from the default', () => {
+  const pathOf = (text: string, ...argv: string[]): string => read(text, ...argv).configuration.resolvConf
+  expect([pathOf(''), pathOf('resolvConf: ""'), pathOf('', '--resolv-conf=')]).toEqual(['/etc/resolv.conf', '', ''])
+  expect(pathOf('resolvConf: ""', '--resolv-conf=/own')).toBe('/own')
+})

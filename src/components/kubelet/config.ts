@@ -6,8 +6,9 @@ import type { Taint } from '../../api/types/core-v1.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { readKubeletConfiguration } from './config-sources.js'
 import type { KubeletConfiguration } from '../../kubelet/configuration/kubelet-fields.js'
-import { logIgnored } from '../../component-base/ignored/ignored-settings.js'
-import { ignoredKubeletFields } from './ignored-fields.js'
+import type { IgnoredSetting } from '../../component-base/ignored/ignored-settings.js'
+import type { HostConditions } from './host-conditions.js'
+import { ignoredKubeletFields, ignoredKubeletFlags } from './ignored-fields.js'
 
 export interface KubeletConfig {
   readonly address: string
@@ -35,13 +36,17 @@ export interface KubeletConfig {
   readonly configuration: KubeletConfiguration
   /** The document with every default, for /configz. */
   readonly document: Readonly<Record<string, unknown>>
+  /** The fields and flags that the kubelet does not act on. */
+  readonly ignored: readonly IgnoredSetting[]
+  readonly hostConditions: HostConditions
 }
 
-export function readKubeletConfig(flags: Flags, { resolvePath, logger, configureLogging }: HostedDeps): KubeletConfig {
+export function readKubeletConfig(flags: Flags, { resolvePath, configureLogging }: HostedDeps): KubeletConfig {
   const read = readKubeletConfiguration({ flags, definitions: definitions as readonly FlagDefinition[], resolvePath })
-  const { configuration, document } = read
+  // Kubernetes distinguishes an empty path from the default.
+  const hasNoResolvConf = (flags.has('resolv-conf') ? flags.string('resolv-conf') : read.given.resolvConf) === ''
+  const configuration = hasNoResolvConf ? { ...read.configuration, resolvConf: '' } : read.configuration
   configureLogging?.({ format: configuration.logging.format, verbosity: configuration.logging.verbosity })
-  logIgnored(logger, ignoredKubeletFields(read.given))
   const { authentication, authorization } = configuration
   return {
     address: configuration.address,
@@ -68,6 +73,11 @@ export function readKubeletConfig(flags: Flags, { resolvePath, logger, configure
         ? configuration.containerRuntimeEndpoint
         : undefined,
     configuration,
-    document,
+    document: read.document,
+    ignored: [...ignoredKubeletFields(read.given), ...ignoredKubeletFlags(flags)],
+    hostConditions: {
+      protectKernelDefaults: configuration.protectKernelDefaults,
+      failCgroupV1: configuration.failCgroupV1 && (flags.has('fail-cgroupv1') || read.given.failCgroupV1 === true),
+    },
   }
 }

@@ -1,6 +1,7 @@
 /** Explains the fields of a KubeletConfiguration that the kubelet does not implement, and whose absence changes no result. */
 import {
   type Explanation,
+  noFlexVolumes,
   noHiddenMetrics,
   noProfiler,
   noRateLimit,
@@ -53,9 +54,6 @@ export const harmlessFields: Readonly<Record<string, Explanation>> = {
   systemReservedCgroup: onlyWith('system-reserved in enforceNodeAllocatable'),
   topologyManagerPolicyOptions: onlyWith('topologyManagerPolicy'),
   topologyManagerScope: onlyWith('topologyManagerPolicy'),
-  volumePluginDir: {
-    reason: 'the kubelet has no FlexVolume support',
-    impact: { changesNoResult: 'a pod with a flexVolume fails with an error of its own' },
-  },
+  volumePluginDir: noFlexVolumes,
   volumeStatsAggPeriod: ownSchedule,
 }

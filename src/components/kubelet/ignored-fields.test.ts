@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest'
 import type { Field } from '../../kubelet/configuration/fields.js'
-import { kubeletFields } from '../../kubelet/configuration/kubelet-fields.js'
+import { flagPaths, kubeletFields } from '../../kubelet/configuration/kubelet-fields.js'
 import type { Document } from '../../kubelet/configuration/read.js'
 import { parseFlags } from '../../component-base/flags/flags.js'
+import { changesResult, type IgnoredSetting } from '../../component-base/ignored/ignored-settings.js'
 import { table } from './flags.js'
+import { harmlessFields } from './harmless-fields.js'
 import { ignoredKubeletFields, ignoredKubeletFlags } from './ignored-fields.js'
 import { supportedFields } from './supported-fields.js'
 
@@ -21,18 +23,15 @@ it('reports every unsupported field that differs from its default, unless the ku
   const silent = Object.entries(kubeletFields).filter(
     ([name, field]) => !supportedFields.has(name) && ignoredIn({ [name]: otherValue(field) }).length === 0,
   )
-  expect(silent.map(([name]) => name)).toEqual(['enableProfilingHandler', 'enableDebugFlagsHandler', 'failCgroupV1'])
+  expect(silent.map(([name]) => name)).toEqual(['enableProfilingHandler', 'enableDebugFlagsHandler'])
 })
 
 it.each<[Document, string[]]>([
-  [
-    { eventRecordQPS: 0, enableControllerAttachDetach: false, resolvConf: '' },
-    ['eventRecordQPS', 'enableControllerAttachDetach', 'resolvConf'],
-  ],
+  [{ eventRecordQPS: 0, enableControllerAttachDetach: false, resolvConf: '' }, ['eventRecordQPS', 'enableControllerAttachDetach']],
   [{ logging: { format: 'json', options: { json: { splitStream: true } } } }, ['logging.options.json.splitStream']],
   [{ memorySwap: { swapBehavior: 'LimitedSwap' }, failSwapOn: true }, []],
   [{ memorySwap: { swapBehavior: 'UnlimitedSwap' } }, ['memorySwap.swapBehavior']],
-  [{ tlsMinVersion: 'VersionTLS11', tlsCipherSuites: ['TLS_RSA_WITH_RC4_128_SHA'] }, ['tlsMinVersion', 'tlsCipherSuites']],
+  [{ tlsMinVersion: 'VersionTLS11', tlsCipherSuites: ['TLS_TYPO'] }, ['tlsMinVersion', 'tlsCipherSuites']],
   [{ enforceNodeAllocatable: ['pods', 'kube-reserved'] }, ['enforceNodeAllocatable']],
   [
     { featureGates: { Typo: true, NodeSwap: false, KMSv1: true, OpenAPIEnums: true, WatchList: 'no' } },
@@ -44,19 +43,35 @@ it.each<[Document, string[]]>([
   expect(ignoredIn(document)).toEqual(settings)
 })
 
-it('reports protectKernelDefaults with the kernel settings that differ', () => {
-  const sysctls: Record<string, string> = {
-    'vm.overcommit_memory': '1',
-    'vm.panic_on_oom': '0',
-    'kernel.panic': '10',
-    'kernel.panic_on_oops': '1',
-    'kernel.keys.root_maxkeys': '1000000',
-    'kernel.keys.root_maxbytes': '25000000',
+const serious = (ignored: readonly IgnoredSetting[]): string[] =>
+  ignored.filter(({ impact }) => impact === changesResult).map(({ setting }) => setting)
+
+it('rejects the fields whose absence changes a result', () => {
+  const document = { cpuManagerPolicy: 'static', readOnlyPort: 10_255, staticPodURL: 'http://127.0.0.1', reservedSystemCPUs: '0' }
+  expect(serious(ignoredKubeletFields(document)).sort()).toEqual(Object.keys(document).sort())
+})
+
+it('accepts the settings of hardening and tuning guides', () => {
+  const document = {
+    streamingConnectionIdleTimeout: '5m',
+    eventRecordQPS: 0,
+    kubeAPIQPS: 200,
+    maxParallelImagePulls: 5,
+    nodeStatusUpdateFrequency: '4s',
+    volumePluginDir: '/var/lib/kubelet/volumeplugins',
+    tlsCipherSuites: ['TLS_RSA_WITH_AES_128_CBC_SHA', 'TLS_RSA_WITH_3DES_EDE_CBC_SHA'],
+    featureGates: { RotateKubeletServerCertificate: true },
   }
-  const reasons = () => ignoredKubeletFields({ protectKernelDefaults: true }, (name) => sysctls[name]).map(({ reason }) => reason)
-  expect(reasons()).toEqual([])
-  sysctls['kernel.panic'] = '0'
-  expect(reasons()).toEqual([expect.stringMatching(/does not have kernel.panic=10$/)])
+  expect(serious(ignoredKubeletFields(document))).toEqual([])
+  const argv = ['--read-only-port=0', '--event-qps=0', '--streaming-connection-idle-timeout=5m', '--kube-api-qps=9', '--vmodule=a=4']
+  expect(serious(ignoredKubeletFlags(parseFlags(table, argv)))).toEqual([])
+  expect(serious(ignoredKubeletFlags(parseFlags(table, ['--read-only-port=10255'])))).toEqual(['--read-only-port'])
+})
+
+it('has a harmless field for each flag without effect', () => {
+  const fieldOf = (flag: string): string => flagPaths[flag] ?? flag.replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase())
+  const others = [...(table.withoutEffect ?? [])].filter((flag) => !Object.hasOwn(harmlessFields, fieldOf(flag)))
+  expect(others).toEqual(['read-only-port', 'registry-qps'])
 })
 
 it('reports flags like the fields that they stand for', () => {

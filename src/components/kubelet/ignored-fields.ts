@@ -7,7 +7,8 @@ import { type KubeletConfiguration, kubeletFields } from '../../kubelet/configur
 import { type Document, readFields } from '../../kubelet/configuration/read.js'
 import { ignoredConfiguredGates } from '../../component-base/features/feature-gates.js'
 import type { Flags } from '../../component-base/flags/flags.js'
-import { flagsWithoutEffect, ignoredFlags } from '../../component-base/ignored/ignored-flags.js'
+import { flagsWithoutEffect } from '../../component-base/ignored/flags-without-effect.js'
+import { ignoredFlags } from '../../component-base/ignored/ignored-flags.js'
 import {
   changesResult,
   debugging,
@@ -23,7 +24,6 @@ import { isCipherSuite, isTlsVersion } from '../tls-limits.js'
 import { flagDocuments } from './config-sources.js'
 import { table } from './flags.js'
 import { harmlessFields } from './harmless-fields.js'
-import { missingKernelSettings, type ReadSysctl } from './kernel-defaults.js'
 import { supportedFields } from './supported-fields.js'
 
 const component = 'kubelet'
@@ -36,11 +36,6 @@ const rules: Readonly<Record<string, FieldRule>> = {
   contentType: { ...notImplemented, impact: tuning, accepted: ['application/json', kubeletFields.contentType.default] },
   enableDebugFlagsHandler: { reason: 'the kubelet does not serve /debug/flags', impact: debugging, accepted: [false] },
   enableProfilingHandler: { ...noProfiler, accepted: [false] },
-  failCgroupV1: {
-    reason: 'the kubelet also starts on a host with cgroup v1',
-    impact: { changesNoResult: 'the kubelet works with both cgroup versions' },
-    accepted: [false],
-  },
   memoryReservationPolicy: { ...notImplemented, accepted: ['None'] },
   // Kubernetes throttles memory only if this field is set, even to the former default of 0.9.
   memoryThrottlingFactor: { ...notImplemented, accepted: [] },
@@ -58,7 +53,7 @@ const rules: Readonly<Record<string, FieldRule>> = {
 }
 
 /** `document` holds the fields that the user set. */
-export function ignoredKubeletFields(document: Document, readSysctl?: ReadSysctl): IgnoredSetting[] {
+export function ignoredKubeletFields(document: Document): IgnoredSetting[] {
   const { values } = readFields(kubeletFields, document)
   const unsupported = Object.keys(kubeletFields).filter(
     (field) => !supportedFields.has(field) && !Object.hasOwn(rules, field) && !isDeepStrictEqual(values[field], defaults[field]),
@@ -66,11 +61,7 @@ export function ignoredKubeletFields(document: Document, readSysctl?: ReadSysctl
   return [
     ...unsupported.map((setting) => ({ setting, ...(harmlessFields[setting] ?? notImplemented) })),
     ...ignoredFields(document, rules),
-    ...unsupportedValues(values as KubeletConfiguration, readSysctl),
-    // Kubernetes distinguishes an empty path from the default, and then gives pods no name servers of the host.
-    ...(document.resolvConf === ''
-      ? [{ setting: 'resolvConf', reason: 'an empty path means /etc/resolv.conf', impact: changesResult } as const]
-      : []),
+    ...unsupportedValues(values as KubeletConfiguration),
     ...ignoredConfiguredGates(document.featureGates, { component }),
   ]
 }
@@ -78,13 +69,18 @@ export function ignoredKubeletFields(document: Document, readSysctl?: ReadSysctl
 /** Throws FlagError for a value that the kubelet rejects. */
 export function ignoredKubeletFlags(flags: Flags): IgnoredSetting[] {
   const ofFields = flagDocuments(flags, table.definitions)
-    .filter(({ flag }) => table.implemented.has(flag) && flag !== 'feature-gates' && !Object.hasOwn(flagsWithoutEffect, flag))
+    .filter(
+      ({ flag }) =>
+        (table.implemented.has(flag) || table.withoutEffect?.has(flag)) &&
+        flag !== 'feature-gates' &&
+        !Object.hasOwn(flagsWithoutEffect, flag),
+    )
     .flatMap(({ flag, document }) => ignoredKubeletFields(document).map((field) => ({ ...field, setting: `--${flag}` })))
   return [...ignoredFlags(flags, { component }), ...ofFields]
 }
 
-function unsupportedValues(configuration: KubeletConfiguration, readSysctl: ReadSysctl | undefined): IgnoredSetting[] {
-  const { tlsMinVersion, tlsCipherSuites, enforceNodeAllocatable, protectKernelDefaults } = configuration
+function unsupportedValues(configuration: KubeletConfiguration): IgnoredSetting[] {
+  const { tlsMinVersion, tlsCipherSuites, enforceNodeAllocatable } = configuration
   const report = (setting: string, items: readonly string[], reason: (list: string) => string): IgnoredSetting[] =>
     items.length > 0 ? [{ setting, reason: reason(items.join(', ')), impact: changesResult }] : []
   return [
@@ -96,17 +92,12 @@ function unsupportedValues(configuration: KubeletConfiguration, readSysctl: Read
     ...report(
       'tlsCipherSuites',
       tlsCipherSuites.filter((name) => !isCipherSuite(name)),
-      (suites) => `the kubelet cannot offer ${suites}`,
+      (suites) => `Kubernetes has no suite ${suites}`,
     ),
     ...report(
       'enforceNodeAllocatable',
       enforceNodeAllocatable.filter((item) => item !== 'pods' && item !== 'none'),
       (items) => `the kubelet enforces limits for pods, but not for ${items}`,
-    ),
-    ...report(
-      'protectKernelDefaults',
-      protectKernelDefaults ? missingKernelSettings(readSysctl) : [],
-      (settings) => `this host does not have ${settings}`,
     ),
   ]
 }

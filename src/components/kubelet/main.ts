@@ -54,10 +54,13 @@ import { table } from './flags.js'
 import { componentMetrics } from '../../component-base/process-metrics.js'
 import { readFlagPath } from '../../component-base/flags/flag-files.js'
 import { usage } from '../../component-base/flags/usage.js'
-import { logIgnored } from '../../component-base/ignored/ignored-settings.js'
+import { changesResult, logIgnored } from '../../component-base/ignored/ignored-settings.js'
 import { supportedTlsLimits, tlsLimits } from '../tls-limits.js'
 import { flagDocuments } from './config-sources.js'
 import { ignoredKubeletFlags } from './ignored-fields.js'
+import { withCurrentFlags } from './earlier-manifests.js'
+import { unmetConditions } from './host-conditions.js'
+import { type SettingsGuard, settingsGuard } from './settings-guard.js'
 import { withPrefix } from './with-prefix.js'
 import { SharedEvents } from '../../client/shared-events.js'
 import type { ControlServer } from '../../base/node/control-socket.js'
@@ -107,6 +110,8 @@ interface StagedStop {
 export interface KubeletDeps extends HostedDeps {
   /** The version that the node reports instead of Quorate's. */
   readonly kubeletVersion?: string | undefined
+  /** True for a node without a host of its own. `up` checked its settings when it created the cluster. */
+  readonly isLocalNode?: boolean
   /** Returns the program of a native image that is not one of Quorate's components. */
   readonly otherProgram?: ((name: string, container: Container) => Program | undefined) | undefined
 }
@@ -171,7 +176,11 @@ async function start(
   tlsLimits(flags)
   const config = readKubeletConfig(flags, deps)
   const gates = featuresOf(flags, { component: 'kubelet', logger, configured: config.configuration.featureGates })
-  logIgnored(logger, ignoredKubeletFlags(flags))
+  const rootDir = resolvePath(flags.string('root-dir'))
+  const guard: SettingsGuard = deps.isLocalNode
+    ? (ignored) => logIgnored(logger, ignored)
+    : settingsGuard({ rootDir, certDir: resolvePath(flags.string('cert-dir')), logger })
+  guard([...config.ignored, ...(deps.isLocalNode ? [] : unmetConditions(config.hostConditions))])
   const hasServer = config.configuration.enableServer && config.port > 0
   // Check the port first, because another kubelet may be running this node's pods.
   if (hasServer) await assertPortFree({ component: 'kubelet', host: config.address, port: config.port })
@@ -207,7 +216,6 @@ async function start(
     kubeletVersion: deps.kubeletVersion,
   })
   const probes = networkProbe({ route: deps.route, hosted: deps.hostedHealth?.find })
-  const rootDir = resolvePath(flags.string('root-dir'))
   // Until the kubeconfig exists, use the bootstrap kubeconfig, which names the same server.
   const kubeconfig = resolvePath(flags.string(granted ? 'bootstrap-kubeconfig' : 'kubeconfig'))
   const isCompact = flags.bool(compactNodeFlag.name)
@@ -221,6 +229,7 @@ async function start(
     kubeconfig,
     metrics,
     starts: counted.starts,
+    cannotHonor: (setting, reason) => guard([{ setting, reason, impact: changesResult }]),
   })
   const node = real?.node ?? description
   const features = real?.features
@@ -240,6 +249,7 @@ async function start(
     probe,
     metrics: counted,
     registerNode: config.registerNode,
+    leaseSeconds: config.configuration.nodeLeaseDurationSeconds,
     restartMsMax: config.configuration.crashLoopBackOff.maxContainerRestartPeriod,
     ...(simulation ? { simulation: { isSimulated: (pod: Pod) => !inProcess(pod), permissive: flags.bool(permissivePodsFlag.name) } } : {}),
     admissionCheck: (pod: Pod) => (features ? features.admissionCheck(pod) : simulation && sysctlFailure(pod, allowedSysctls)),
@@ -417,7 +427,7 @@ function followManifests(
     nodeName,
     directory,
     rescanMs: fileCheckMs,
-    adapt: isCompact ? (pod, file) => placeOnCompactNode(pod, file, logger) : undefined,
+    adapt: (pod, file) => withCurrentFlags(isCompact ? placeOnCompactNode(pod, file, logger) : pod, logger),
     onPods: (pods) => kubelet.setStaticPods(pods),
   })
   if (staticPodPath !== '') manifests.start()

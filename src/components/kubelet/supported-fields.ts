@@ -44,6 +44,9 @@ export const runtimeFields: ReadonlySet<string> = new Set([
   'clusterDomain',
   'memorySwap',
   'failSwapOn',
+  'failCgroupV1',
+  'protectKernelDefaults',
+  'localStorageCapacityIsolation',
   'singleProcessOOMKill',
   'makeIPTablesUtilChains',
 ])
@@ -74,6 +77,6 @@ export const supportedFields: ReadonlySet<string> = new Set([
   'enableDebuggingHandlers',
   'tlsMinVersion',
   'tlsCipherSuites',
-  'protectKernelDefaults',
+  'nodeLeaseDurationSeconds',
   'featureGates',
 ])

@@ -122,7 +122,7 @@ export const kubeletFields = {
   iptablesMasqueradeBit: numberOrZero(14),
   iptablesDropBit: numberOrZero(15),
   featureGates: any<Readonly<Record<string, boolean>>>({}),
-  // Upstream's default is true, which would stop the nodes that earlier releases set up on hosts with swap.
+  // Upstream's default is true, but labs and --runtime cri run on workstations, whose swap is not theirs to turn off.
   failSwapOn: bool(false),
   memorySwap: group({ swapBehavior: text() }),
   containerLogMaxSize: text('10Mi'),

@@ -132,6 +132,8 @@ describe('the order of eviction', () => {
     const filled = pod('filled', {}, { volumes: [{ name: 'tmp', emptyDir: { sizeLimit: '1Mi' } }] })
     const candidates = [{ pod: filled, use: use({ volumes: [{ name: 'tmp', bytes: 2 * Mi }], diskBytes: 2 * Mi }) }]
     expect(node.evictions(candidates, seen({}))).toMatchObject([{ message: 'Usage of EmptyDir volume "tmp" exceeds the limit "1Mi". ' }])
+    const unisolated = new EvictionManager({ thresholds: [], transitionMs: 0, graceSecondsMax: 0, limitsLocalStorage: false })
+    expect(unisolated.evictions(candidates, seen({}))).toEqual([])
     const limited = pod('limited', {}, { containers: [{ name: 'c', image: 'i', resources: { limits: { 'ephemeral-storage': '1Mi' } } }] })
     expect(node.evictions([{ pod: limited, use: use({ diskBytes: 2 * Mi }) }], seen({}))[0]?.message).toBe(
       'Pod ephemeral local storage usage exceeds the total limit of containers 1Mi. ',

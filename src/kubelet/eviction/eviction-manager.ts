@@ -20,6 +20,8 @@ export interface EvictionManagerOptions {
   readonly graceSecondsMax: number
   /** Whether images have a dedicated file system. Defaults to false. */
   readonly imagesApart?: boolean
+  /** The localStorageCapacityIsolation setting. Defaults to true. */
+  readonly limitsLocalStorage?: boolean
 }
 
 export interface Decision {
@@ -84,7 +86,7 @@ export class EvictionManager {
       const violation = use && !isCritical(pod) ? localStorageViolation(pod, use) : undefined
       return violation ? [{ pod, ...violation, graceSeconds: hardGraceSeconds }] : []
     })
-    if (overLimit.length > 0) return overLimit
+    if (overLimit.length > 0 && this.#options.limitsLocalStorage !== false) return overLimit
     const threshold = this.#due.find((candidate) => isMet(candidate, observations, true))
     if (!threshold) return []
     const first = ranked(pods, threshold.signal, this.#options.imagesApart).find(({ pod }) => !isCritical(pod))

@@ -10,6 +10,7 @@ import type { Pod } from '../../api/types/core-v1.js'
 import type { RuntimeClass } from '../../api/types/node-v1.js'
 import { readTextFile } from '../../base/node/text-file.js'
 import { scaled } from '../../base/timeout-scale.js'
+import { retried, warning } from '../../base/warning.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { NodeMetrics } from '../metrics/node-metrics.js'
@@ -23,7 +24,7 @@ import { chooseDriver, reportedDriver } from '../runtimes/cri/cgroup-driver.js'
 import type { ComponentOptions } from '../runtimes/cri/components/component-container.js'
 import { sharedImport } from '../runtimes/cri/components/sandbox-image.js'
 import { CriRuntime } from '../runtimes/cri/cri-runtime.js'
-import { parseResolvConf } from '../runtimes/cri/dns-config.js'
+import { parseResolvConf, withoutResolvConf } from '../runtimes/cri/dns-config.js'
 import { imageFiles } from '../runtimes/cri/image-files.js'
 import { criImageStore } from '../runtimes/cri/image-store.js'
 import { credentialFiles, nodeCredentials } from '../runtimes/cri/node-credentials.js'
@@ -77,6 +78,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
   const features = await openNodeFeatures({
     counted,
     metrics,
+    cannotHonor: options.cannotHonor,
     sandboxImage: () => cri.sandboxImage(),
     deps,
     client,
@@ -115,7 +117,10 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
       dns: {
         servers: configuration.clusterDNS,
         domain: configuration.clusterDomain,
-        host: parseResolvConf(resolvConfText(resolvePath(configuration.resolvConf || '/etc/resolv.conf'), deps)),
+        host:
+          configuration.resolvConf === ''
+            ? withoutResolvConf
+            : parseResolvConf(resolvConfText(resolvePath(configuration.resolvConf), deps)),
       },
     },
     node: {
@@ -251,7 +256,7 @@ async function connected(cri: CriClient, endpoint: string, { clock, logger }: Ho
         cri.close()
         throw new QuorateError('RuntimeUnavailable', message, { cause: error })
       }
-      if (!hasLogged) logger.warn('Waiting for the container runtime to respond', { error: message })
+      if (!hasLogged) logger.warn(warning('Waiting for the container runtime to respond', retried), { error: message })
       await clock.sleep(retryMs)
     }
   }

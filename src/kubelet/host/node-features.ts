@@ -28,6 +28,7 @@ import { PluginWatcher } from '../machine/plugin-watcher.js'
 import { LinuxMachine } from '../machine/linux.js'
 import { recordRootControllers } from '../machine/root-controllers.js'
 import { SystemdSlices } from '../machine/systemd-slices.js'
+import type { OtherRuntimeOptions } from './other-runtime.js'
 import { PodUses } from '../machine/pod-use.js'
 import type { NodeMetrics } from '../metrics/node-metrics.js'
 import { VolumeMetrics } from '../metrics/volume-metrics.js'
@@ -54,7 +55,7 @@ import { openDynamicResources } from './dynamic-resources.js'
 import { type NodeSwap, nodeSwap } from './swap.js'
 import type { KubeletConfiguration } from '../configuration/kubelet-fields.js'
 
-export interface NodeFeaturesOptions {
+export interface NodeFeaturesOptions extends Pick<OtherRuntimeOptions, 'cannotHonor'> {
   readonly deps: HostedDeps
   readonly client: Client
   readonly configuration: KubeletConfiguration
@@ -127,7 +128,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
   const imagesApart = await haveOwnFileSystem(machine, rootDir, imagesDir?.())
   const hasAppArmor = machine.hasAppArmor()
   recordRootControllers()
-  const limits = await startCgroups(cgroups, configuration, deps)
+  const limits = await startCgroups(cgroups, options)
   const swap = await nodeSwap(machine, configuration, logger)
   const imagesPlace = () => imagesDir?.()
   const sampler = new NodeSampler({ clock, logger, machine, cgroups: tree, rootDir, imagesDir: imagesPlace })
@@ -196,6 +197,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
       transitionMs: configuration.evictionPressureTransitionPeriod,
       graceSecondsMax: configuration.evictionMaxPodGracePeriod,
       imagesApart,
+      limitsLocalStorage: configuration.localStorageCapacityIsolation,
     }),
     observe: () => machine.observe(),
     candidates: async (pressure) => {
@@ -327,7 +329,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
       dynamic.claims.start((uid) => !started.synced || pods.active().some(({ metadata }) => metadata.uid === uid))
       registry
         .start()
-        .catch((error: unknown) => logger.warn('Failed to watch for CSI, DRA and device plugins', { error: messageOf(error) }))
+        .catch((error: unknown) => logger.error('Failed to watch for CSI, DRA and device plugins', { error: messageOf(error) }))
     },
     async stop() {
       pressure.stop()
@@ -416,13 +418,13 @@ function podCgroups(
 }
 
 /** Creates the top-level cgroups, and returns whether the kubelet manages pod cgroups. */
-async function startCgroups(cgroups: PodCgroups, { cgroupsPerQOS }: KubeletConfiguration, { logger }: HostedDeps): Promise<boolean> {
-  if (!cgroupsPerQOS) return false
+async function startCgroups(cgroups: PodCgroups, { configuration, cannotHonor }: NodeFeaturesOptions): Promise<boolean> {
+  if (!configuration.cgroupsPerQOS) return false
   try {
     await cgroups.start()
     return true
   } catch (error) {
-    logger.warn('Failed to create the cgroups for pods, so pod-level limits are not enforced', { error: messageOf(error) })
+    cannotHonor('cgroupsPerQOS', `the kubelet cannot create the cgroups that enforce the limits of pods: ${messageOf(error)}`)
     return false
   }
 }

@@ -32,4 +32,6 @@ export interface OtherRuntimeOptions {
   readonly deps: HostedDeps
   readonly metrics: Metrics
   readonly starts: PodStarts
+  /** Reports a setting that this host cannot honor. It throws unless the node may start anyway. */
+  cannotHonor(setting: string, reason: string): void
 }

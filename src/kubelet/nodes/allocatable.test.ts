@@ -33,3 +33,8 @@ test('podsPerCore bounds maxPods', () => {
 test('bytes are written with the largest suffix that leaves no remainder', () => {
   expect([0, 1_023, 1_024, 1_536, 3 * 2 ** 30].map(binaryQuantity)).toEqual(['0', '1023', '1Ki', '1536', '3Gi'])
 })
+
+test('a node without localStorageCapacityIsolation has no ephemeral-storage', () => {
+  const { capacity, allocatable } = nodeResources(machine, { ...nothing, localStorageCapacityIsolation: false })
+  expect([...Object.keys(capacity), ...Object.keys(allocatable)]).not.toContain('ephemeral-storage')
+})

@@ -15,6 +15,8 @@ export interface Reservations {
   readonly kubeReserved: Readonly<Record<string, string>>
   readonly systemReserved: Readonly<Record<string, string>>
   readonly evictionHard: Readonly<Record<string, string>>
+  /** If false, the node has no resource ephemeral-storage. */
+  readonly localStorageCapacityIsolation?: boolean
 }
 
 export interface NodeResources {
@@ -24,7 +26,7 @@ export interface NodeResources {
 
 export function nodeResources(machine: MachineCapacity, reservations: Reservations): NodeResources {
   const { cpus, memoryBytes, ephemeralStorageBytes, hugePages } = machine
-  const { maxPods, podsPerCore, evictionHard } = reservations
+  const { maxPods, podsPerCore, evictionHard, localStorageCapacityIsolation = true } = reservations
   const pods = podsPerCore > 0 ? Math.min(podsPerCore * cpus, maxPods) : maxPods
   const kept = (resource: string, value: (text: string | undefined) => number) =>
     value(reservations.kubeReserved[resource]) + value(reservations.systemReserved[resource])
@@ -36,17 +38,18 @@ export function nodeResources(machine: MachineCapacity, reservations: Reservatio
     kept('ephemeral-storage', quantityValue) -
     thresholdBytes(evictionHard['nodefs.available'], ephemeralStorageBytes)
   const pages = Object.fromEntries(Object.entries(hugePages).map(([name, bytes]) => [name, binaryQuantity(bytes)]))
+  const storage = (amount: string): Record<string, string> => (localStorageCapacityIsolation ? { 'ephemeral-storage': amount } : {})
   return {
     capacity: {
       cpu: String(cpus),
-      'ephemeral-storage': binaryQuantity(ephemeralStorageBytes),
+      ...storage(binaryQuantity(ephemeralStorageBytes)),
       ...pages,
       memory: binaryQuantity(memoryBytes),
       pods: String(pods),
     },
     allocatable: {
       cpu: milliQuantity(cpus * 1_000 - kept('cpu', quantityMilliValue)),
-      'ephemeral-storage': String(Math.max(0, storageLeft)),
+      ...storage(String(Math.max(0, storageLeft))),
       ...pages,
       memory: binaryQuantity(Math.max(0, memoryLeft)),
       pods: String(pods),

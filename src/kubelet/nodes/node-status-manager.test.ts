@@ -14,7 +14,7 @@ import { NodeRecord } from './node-record.js'
 const identity = { kubeletVersion: 'v1', runtimeVersion: 'sim://1', architecture: 'amd64' }
 
 /** Returns the times between the Lease updates of the first node. */
-async function renewalGapsMs(nodes: number): Promise<number[]> {
+async function renewalGapsMs(nodes: number, leaseSeconds?: number): Promise<number[]> {
   const clock = new VirtualClock()
   const sentMs: number[] = []
   const transport: Transport = {
@@ -31,6 +31,7 @@ async function renewalGapsMs(nodes: number): Promise<number[]> {
     client: restClient(transport),
     writes: new WriteQueue(deps),
     leaseWrites: new WriteQueue(deps),
+    leaseSeconds,
   })
   const options = {
     registers: false,
@@ -56,4 +57,8 @@ it.each([
   { nodes: 6_000, gapMs: 20_000 },
 ])('renews a Lease every $gapMs ms with $nodes nodes', async ({ nodes, gapMs }) => {
   expect(await renewalGapsMs(nodes)).toEqual([gapMs, gapMs])
+})
+
+it('renews a Lease of another duration after a quarter of it', async () => {
+  expect(await renewalGapsMs(1, 8)).toEqual([2_000, 2_000])
 })

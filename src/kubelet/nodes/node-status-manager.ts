@@ -15,12 +15,12 @@ import { TimerQueue } from '../timer-queue.js'
 import type { WriteQueue } from '../write-queue.js'
 import { adoptedStates, adoptedStatus } from './adopted-status.js'
 import { advertisedResourcesPatch } from './advertised-resources.js'
-import { leasePath, newLease, renewBody, renewMs, renewPeriodMs, versionIn } from './lease-body.js'
+import { defaultLeaseSeconds, leasePath, newLease, renewBody, renewPeriodMs, versionIn } from './lease-body.js'
 import { annotationsOf, conditionsMatch, newNode, nodeStatusPatch, standardLabels, statusOfNode } from './node-object.js'
 import type { NodeEvent, NodeRecord } from './node-record.js'
 
 /**
- * Registers Nodes and sends their heartbeats. It renews each Lease every ten seconds. It reports the status every five minutes, and
+ * Registers Nodes and sends their heartbeats. It renews each Lease every ten seconds by default. It reports the status every five minutes, and
  * immediately if another client overwrites the conditions or advertises a resource. A fleet's heartbeats are spread over time.
  */
 export interface NodeStatusManagerOptions {
@@ -33,6 +33,8 @@ export interface NodeStatusManagerOptions {
   readonly leaseWrites: WriteQueue
   /** The client for heartbeats. Defaults to `client`. */
   readonly leaseClient?: Client | undefined
+  /** The nodeLeaseDurationSeconds setting. */
+  readonly leaseSeconds?: number | undefined
   readonly onRegistered?: (record: NodeRecord) => void
   /** Records node events. Lifecycle events are skipped in large fleets. */
   readonly recorder?: EventRecorder
@@ -107,7 +109,7 @@ export class NodeStatusManager {
     if (first) {
       record.nextStatusMs = this.#needsStatus(record, node) ? nowMs : nowMs + reportMs * (0.5 + random.next() / 2)
       // The status update counts as a heartbeat, so a fleet can spread its first renewals over a whole period.
-      record.nextRenewMs = this.#batched(nowMs + renewMs * random.next() * (this.#records.size > fewNodes ? 1 : 0))
+      record.nextRenewMs = this.#batched(nowMs + this.#renewMs * random.next() * (this.#records.size > fewNodes ? 1 : 0))
       if (record.registers) this.#recordReboot(record, node)
     } else if (!isUpToDate(record, node)) this.#queueStatus(record)
     this.#schedule(record)
@@ -175,6 +177,14 @@ export class NodeStatusManager {
     return Object.keys(patch).length > 1 || this.#missingMetadata(record, node) !== undefined
   }
 
+  get #leaseSeconds(): number {
+    return this.#options.leaseSeconds ?? defaultLeaseSeconds
+  }
+
+  get #renewMs(): number {
+    return renewPeriodMs(1, this.#leaseSeconds)
+  }
+
   #schedule(record: NodeRecord): void {
     this.#timers.set(record, Math.min(record.nextRenewMs, record.nextStatusMs))
   }
@@ -188,16 +198,16 @@ export class NodeStatusManager {
     }
     if (record.nextRenewMs <= nowMs) {
       // Schedule from the due time to preserve the spread. Missed renewals are not made up.
-      record.nextRenewMs = this.#batched(Math.max(record.nextRenewMs + this.#gapMs(record), nowMs + renewMs / 2))
+      record.nextRenewMs = this.#batched(Math.max(record.nextRenewMs + this.#gapMs(record), nowMs + this.#renewMs / 2))
       this.#options.leaseWrites.put(record.name, 'Failed to update lease', () => this.#renew(record))
     }
     this.#schedule(record)
   }
 
-  /** The first renewals are spread over `renewMs`. Half of the nodes then shorten one gap, which spreads them over a longer period too. */
+  /** The first renewals are spread over the shortest period. Half of the nodes then shorten one gap, which spreads them over a longer period too. */
   #gapMs({ leaseVersion }: NodeRecord): number {
-    const periodMs = renewPeriodMs(this.#records.size)
-    return periodMs > renewMs && leaseVersion === undefined && this.#options.random.next() < 0.5 ? periodMs / 2 : periodMs
+    const periodMs = renewPeriodMs(this.#records.size, this.#leaseSeconds)
+    return periodMs > this.#renewMs && leaseVersion === undefined && this.#options.random.next() < 0.5 ? periodMs / 2 : periodMs
   }
 
   #batched(atMs: number): number {
@@ -298,7 +308,7 @@ export class NodeStatusManager {
       method: 'PUT',
       path: `${leasePath}/${name}`,
       headers: { accept: 'application/json', 'content-type': 'application/json' },
-      body: encoder.encode(renewBody(name, node.metadata.uid ?? '', record.leaseVersion, clock.now())),
+      body: encoder.encode(renewBody(name, node.metadata.uid ?? '', record.leaseVersion, this.#leaseSeconds, clock.now())),
     })
     if (response.status === 200) {
       record.leaseVersion = versionIn(decoder.decode(response.body))
@@ -312,7 +322,7 @@ export class NodeStatusManager {
   /** Creates or updates the Lease, and stores its resource version. */
   async #ensureLease(record: NodeRecord, node: Node): Promise<void> {
     const leases = this.#leaseClient.resource<Lease>(resources.leases)
-    const lease = newLease(node, this.#options.clock.now())
+    const lease = newLease(node, this.#leaseSeconds, this.#options.clock.now())
     try {
       record.leaseVersion = (await leases.create(lease)).metadata.resourceVersion
     } catch (error) {

@@ -4,9 +4,9 @@ import { switchedGates } from '../../../src/components/kube-apiserver/flags.js'
 import { supportedFields } from '../../../src/components/kubelet/supported-fields.js'
 import { componentMain, componentPurposes } from '../../../src/component-base/components/mains.js'
 import { featureGates, gatesWithoutEffect } from '../../../src/component-base/features/feature-gates.js'
-import { equivalentValues, type FlagDefinition, parseFlags } from '../../../src/component-base/flags/flags.js'
+import { equivalentValues, type FlagDefinition, hasNoEffect, parseFlags } from '../../../src/component-base/flags/flags.js'
 import type { DocumentedFlags } from '../../../src/component-base/flags/usage.js'
-import { flagsWithoutEffect } from '../../../src/component-base/ignored/ignored-flags.js'
+import { flagsWithoutEffect } from '../../../src/component-base/ignored/flags-without-effect.js'
 import { kubernetesMinor } from '../../../src/api/version.js'
 
 const code = (text: string) => `\`${text}\``
@@ -43,15 +43,15 @@ const configuration: Record<string, string[]> = {
     'See [Securing the API server](../hosts/securing-the-api-server.md) for how to use these files.',
   ],
   'kube-scheduler': [
-    '`--config` names a KubeSchedulerConfiguration (`kubescheduler.config.k8s.io/v1`). Leader election flags override the file. [`extenders`](../guides/scheduling.md#adding-an-extender) are supported. Unknown fields get a warning, and so do `parallelism`, rate limits, profiling, `filterTimeout`, and changes to the sorting and binding plugins.',
+    '`--config` names a KubeSchedulerConfiguration (`kubescheduler.config.k8s.io/v1`). Leader election flags override the file. [`extenders`](../guides/scheduling.md#adding-an-extender) are supported. Unknown fields and changes to the sorting and binding plugins are errors, unless you pass `--permissive-config`. `parallelism`, rate limits, profiling and `filterTimeout` get a warning.',
   ],
   kubelet: [
     '`--config` names a KubeletConfiguration (`kubelet.config.k8s.io/v1beta1`). The `*.conf` files under `--config-dir` override it in name order, and flags override both. An unknown field is an error.',
-    `The supported fields are ${codes([...supportedFields].sort())}. Any other field gets a warning if it differs from the default, unless its value describes what the kubelet does anyway, such as \`failCgroupV1: false\`.`,
-    'Some values of supported fields also get a warning: `logging` fields other than `format`, `verbosity` and `flushFrequency`, TLS versions before 1.2, unsupported cipher suites, an unknown `swapBehavior`, an empty `resolvConf`, and `enforceNodeAllocatable` for anything but pods. The kubelet never changes kernel settings. With `protectKernelDefaults`, it warns about those that differ, where the kubelet of Kubernetes exits.',
+    `The supported fields are ${codes([...supportedFields].sort())}. Fields that change no result, such as rate limits and sync periods, get a warning. Any other field is an error if it differs from the default.`,
+    'TLS versions before 1.2 are errors, and so is `enforceNodeAllocatable` for anything but pods. `failSwapOn` and `failCgroupV1` are false unless you set them.',
   ],
   'kube-proxy': [
-    '`--config` names a KubeProxyConfiguration (`kubeproxy.config.k8s.io/v1alpha1`). The file replaces all configuration flags except `--hostname-override` and the logging flags. Unknown fields get a warning, and so do the fields of other proxy modes, rate limits, profiling, `configSyncPeriod` and `oomScoreAdj`.',
+    '`--config` names a KubeProxyConfiguration (`kubeproxy.config.k8s.io/v1alpha1`). The file replaces all configuration flags except `--hostname-override` and the logging flags. Unknown fields get a warning, and so do the fields of other proxy modes, rate limits, profiling, `configSyncPeriod` and `oomScoreAdj`. For a feature gate in the file that it cannot honor, kube-proxy logs an error and keeps routing.',
   ],
   coredns: ['`--conf` names a Corefile. See [Cluster DNS](dns.md) for the supported plugins.'],
   fleet: [
@@ -79,11 +79,12 @@ function flagRow({ name, type, default: standard }: FlagDefinition) {
   return [code(`--${name}`), code(type), standard && standard !== '[]' ? code(standard) : '']
 }
 
-function flagParagraphs({ definitions, implemented, reference }: DocumentedFlags) {
+function flagParagraphs(flags: DocumentedFlags) {
+  const { definitions, implemented, reference } = flags
   const accepted = definitions.filter(({ name }) => implemented.has(name) && !logFlags.includes(name))
   const others = definitions.filter(({ name }) => !implemented.has(name) && !handledByCommand.has(name)).sort(byName)
   const ignored = reference ? accepted.filter(({ name }) => withoutEffect.has(name)) : []
-  ignored.push(...others.filter(({ name }) => name in equivalentValues))
+  ignored.push(...others.filter(({ name }) => name in equivalentValues || hasNoEffect(flags, name)))
   const atDefault = others.filter((flag) => !ignored.includes(flag))
   const supported = reference
     ? [
@@ -140,19 +141,17 @@ function page() {
       components.map(({ name }) => [`[${name}](#${name})`, componentPurposes[name] ?? '']),
     ),
     'Write a flag as `--name=value` or `--name value`. A boolean flag takes its value only after `=`, and means true without one. Durations are written like `500ms` or `1h30m`. Every component accepts `--help`, and the five Kubernetes components and `etcd` also accept `--version`.',
-    `The Kubernetes components recognize every flag of Kubernetes v1.${kubernetesMinor}. If you set a flag that Quorate does not implement to a value other than its default, the component exits with an error that names the flag.`,
+    `The Kubernetes components recognize every flag of Kubernetes v1.${kubernetesMinor}. A flag that Quorate does not implement must have its default value, unless it changes no result.`,
     '## Settings without effect',
-    'Some flags, feature gates and configuration fields are accepted but have no effect. If you set one to a value that would change the behavior of Kubernetes, the component logs `Ignoring a setting`. `up`, `init`, `join`, `upgrade` and `config validate` print the same warning on the terminal.',
+    'A flag, feature gate or configuration field that changes no result, such as profiling, gets a warning. Any other setting that Quorate cannot honor is an error. A node that had such a setting under release 0.6.0 or earlier still starts, and logs `Ignoring a setting`.',
     '## Log format',
     `The tables below omit two flags: all their components accept \`--v\`, and all except ${lacking('logging-format').map(code).join(' and ')} accept \`--logging-format\`. \`--v\` is 0 by default, and 4 or more adds debug messages.`,
     'Components log text in the format of klog. `--logging-format=json` selects one JSON object for each line, and so does `logging.format` in the configuration file of the kubelet or kube-proxy. The keys are those of Kubernetes: `ts` (milliseconds), `caller`, `msg`, `err`, and `v` on every line that is not an error. `caller` is the name of the component. The error with which a component exits is always text.',
     '## Feature gates',
     'The Kubernetes components accept `--feature-gates` and recognize every gate of Kubernetes. You can set any gate to its default value. Any other value is an error, with these exceptions:',
     [
-      `- kube-apiserver implements both values of ${changeable(switchedGates)}.`,
-      '- A setting that an earlier release of Quorate accepted, such as `HPAScaleToZero=false`, is ignored with a warning.',
+      `- kube-apiserver implements both values of ${changeable(switchedGates)}. The other components accept them with a warning.`,
       `- Gates for Kubernetes internals and for Windows nodes accept the other value with a warning: ${changeable(gatesWithoutEffect)}.`,
-      '- In the `featureGates` field of a kubelet or kube-proxy configuration file, a setting that the flag would reject gets a warning instead.',
     ].join('\n'),
     ...components.flatMap(({ name, flags }) => section(name, flags)),
   ]

@@ -11,6 +11,9 @@ export interface ClusterDns {
   readonly host: DnsConfig
 }
 
+/** Stands in for the host's file if resolvConf is empty. As in Kubernetes, a pod that would use the host's name servers gets localhost. */
+export const withoutResolvConf: DnsConfig = { servers: ['127.0.0.1'], searches: [], options: [] }
+
 /** Upstream's limits. Resolvers ignore entries beyond them. */
 const serversMax = 3
 const searchesMax = 32

@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest'
+import { silentLogger } from '../../base/logger.js'
+import { withCurrentFlags } from './earlier-manifests.js'
+
+function flagsOf(image: string, ...flags: string[]): string[] | undefined {
+  const pod = { metadata: {}, spec: { containers: [{ name: 'main', image: `quorate/${image}`, command: ['program', ...flags] }] } }
+  return withCurrentFlags(pod, silentLogger).spec?.containers[0]?.command?.slice(1)
+}
+
+it.each(['v1.36.0_quorate.0.1.0', 'v1.37.0_quorate.0.6.0'])('drops only the settings that %s ignored', (tag) => {
+  const gates = '--feature-gates=ComponentSLIs=true,WatchList=false,kube:HPAScaleToZero=F,PodsAPI=true,Typo=true'
+  expect(flagsOf(`kube-apiserver:${tag}`, gates, '--v=2')).toEqual(['--feature-gates=WatchList=false,PodsAPI=true,Typo=true', '--v=2'])
+  expect(flagsOf(`kube-controller-manager:${tag}`, '--feature-gates=ComponentSLIs=true', '--concurrent-service-syncs=1')).toEqual([])
+})
+
+it('lets an earlier scheduler keep its configuration file', () => {
+  expect(flagsOf('kube-scheduler:v1.37.0_quorate.0.6.0', '--config=/a')).toEqual(['--config=/a', '--permissive-config'])
+  expect(flagsOf('kube-scheduler:v1.37.0_quorate.0.6.0', '--v=2')).toEqual(['--v=2'])
+  expect(flagsOf('kube-apiserver:v1.37.0_quorate.0.6.0', '--config=/a')).toEqual(['--config=/a'])
+})
+
+it.each(['v1.37.0_quorate.0.7.0', 'v1.37.0_quorate.0.10.0', 'v1.36.0'])('leaves a manifest with the tag %s unchanged', (tag) => {
+  const flags = ['--feature-gates=ComponentSLIs=true', '--config=/a']
+  expect(flagsOf(`kube-scheduler:${tag}`, ...flags)).toEqual(flags)
+})

@@ -1,0 +1,75 @@
+/**
+ * Reads the static pods that releases up to 0.6.0 wrote. Those releases ignored some settings that the components now reject, and a control
+ * plane whose manifests have one must still start. The list is closed, because later releases never accept such a setting.
+ */
+import type { Container, Pod } from '../../api/types/core-v1.js'
+import type { Logger } from '../../base/logger.js'
+import { parseBool } from '../../base/parse-bool.js'
+import { permissiveConfigFlag } from '../../component-base/flags/own-flags.js'
+import { changesResult, logIgnored } from '../../component-base/ignored/ignored-settings.js'
+
+const earlierImage = /^quorate\/(kube-[a-z-]+):v1\.3[67]\.\d+_quorate\.0\.[1-6]\.0\b/
+
+const ignoredGates: ReadonlySet<string> = new Set([
+  'AllBeta=false',
+  'AllowUnsafeMalformedObjectDeletion=false',
+  'ClusterTrustBundle=false',
+  'ClusterTrustBundleProjection=false',
+  'ComponentSLIs=true',
+  'CPUCFSQuotaPeriod=true',
+  'DeclarativeValidationTakeover=true',
+  'DRADeviceTaintRules=false',
+  'HPAScaleToZero=false',
+  'KubeletInUserNamespace=false',
+  'ManifestBasedAdmissionControlConfig=false',
+  'MaxUnavailableStatefulSet=false',
+  'MemoryQoS=false',
+  'NativeHistograms=false',
+  'PersistentVolumeClaimUnusedSinceTime=false',
+  'PodCertificateRequest=false',
+  'PodsAPI=false',
+  'RuntimeClassInImageCriAPI=false',
+  'SELinuxMount=false',
+  'StorageCapacityScoring=false',
+  'StorageVersionMigrator=false',
+  'VolumeLimitScaling=false',
+  'WatchCacheInitializationPostStartHook=false',
+])
+const ignoredFlag = '--concurrent-service-syncs=1'
+const gatesFlag = '--feature-gates='
+
+/** Returns the pod with a command that behaves as it did in its release. Any other pod is returned unchanged. */
+export function withCurrentFlags(pod: Pod, logger: Logger): Pod {
+  if (!pod.spec?.containers.some(({ image = '' }) => earlierImage.test(image))) return pod
+  return { ...pod, spec: { ...pod.spec, containers: pod.spec.containers.map((container) => withCurrentCommand(container, logger)) } }
+}
+
+function withCurrentCommand(container: Container, logger: Logger): Container {
+  const [, component] = earlierImage.exec(container.image ?? '') ?? []
+  if (component === undefined || !container.command) return container
+  const command = container.command.flatMap((word) => {
+    if (word === ignoredFlag) return []
+    return word.startsWith(gatesFlag) ? withoutIgnoredGates(word, logger) : word
+  })
+  if (component === 'kube-scheduler' && command.some((word) => /^--config(=|$)/.test(word))) command.push(`--${permissiveConfigFlag.name}`)
+  return { ...container, command }
+}
+
+function withoutIgnoredGates(word: string, logger: Logger): string[] {
+  const items = word.slice(gatesFlag.length).split(',')
+  const reason = 'the component no longer accepts it. Remove it from the manifest'
+  logIgnored(
+    logger,
+    items.filter(isIgnored).map((item) => ({ setting: `${gatesFlag}${item}`, reason, impact: changesResult })),
+  )
+  const others = items.filter((item) => !isIgnored(item))
+  return others.length > 0 ? [`${gatesFlag}${others.join(',')}`] : []
+}
+
+function isIgnored(item: string): boolean {
+  const [name, value = ''] = item
+    .trim()
+    .replace(/^kube:/, '')
+    .split('=')
+  return ignoredGates.has(`${name}=${parseBool(value)}`)
+}

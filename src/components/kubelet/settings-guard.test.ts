@@ -1,0 +1,33 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, it } from 'vitest'
+import { silentLogger } from '../../base/logger.js'
+import { changesResult, type IgnoredSetting, noProfiler } from '../../component-base/ignored/ignored-settings.js'
+import { settingsGuard } from './settings-guard.js'
+
+let rootDir: string
+beforeEach(() => {
+  rootDir = mkdtempSync(join(tmpdir(), 'quorate-guard-'))
+})
+afterEach(() => rmSync(rootDir, { recursive: true }))
+
+const serious = (setting: string): IgnoredSetting => ({ setting, reason: 'it is not implemented', impact: changesResult })
+const start = (...ignored: IgnoredSetting[]): void => settingsGuard({ rootDir, certDir: rootDir, logger: silentLogger })(ignored)
+
+it('starts with a setting that changes no result', () => {
+  expect(() => start({ setting: 'enableProfilingHandler', ...noProfiler })).not.toThrow()
+})
+
+it('rejects a setting that changes a result, also after the node has run', () => {
+  expect(() => start(serious('cpuManagerPolicy'))).toThrow('cpuManagerPolicy is not honored: it is not implemented.')
+  mkdirSync(join(rootDir, 'pods'))
+  expect(() => start(serious('cpuManagerPolicy'))).toThrow('cpuManagerPolicy is not honored')
+})
+
+it.each(['pods', 'kubelet.crt'])('tolerates only the settings that a node had under an earlier release, which wrote %s', (name) => {
+  writeFileSync(join(rootDir, name), '')
+  start(serious('cpuManagerPolicy'))
+  expect(() => start(serious('cpuManagerPolicy'))).not.toThrow()
+  expect(() => start(serious('cpuManagerPolicy'), serious('tracing'))).toThrow('kubelet: tracing is not honored')
+})

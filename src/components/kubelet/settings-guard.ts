@@ -1,0 +1,48 @@
+/**
+ * Stops the kubelet for a setting that it cannot honor. Releases up to 0.6.0 started with such settings, and their nodes must still start.
+ * The first start of such a node therefore records the settings that it has, and only those stay tolerated.
+ */
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { messageOf, QuorateError } from '../../base/errors.js'
+import type { Logger } from '../../base/logger.js'
+import { writeFileAtomically } from '../../base/node/files.js'
+import { changesResult, type IgnoredSetting, ignoredText, logIgnored } from '../../component-base/ignored/ignored-settings.js'
+
+/** Logs the settings, or throws BadConfiguration. */
+export type SettingsGuard = (ignored: readonly IgnoredSetting[]) => void
+
+export interface GuardOptions {
+  readonly rootDir: string
+  readonly certDir: string
+  readonly logger: Logger
+}
+
+/** Create the guard before the kubelet writes any other file, because those show that the node has run before. */
+export function settingsGuard({ rootDir, certDir, logger }: GuardOptions): SettingsGuard {
+  const file = join(rootDir, 'tolerated-settings')
+  const recorded = existsSync(file) ? readFileSync(file, 'utf8') : undefined
+  const isFromEarlierRelease = recorded === undefined && [join(rootDir, 'pods'), join(certDir, 'kubelet.crt')].some(existsSync)
+  const tolerated = new Set(recorded?.split('\n').filter(Boolean))
+  const record = (): void => {
+    try {
+      writeFileAtomically(file, [...tolerated].map((setting) => `${setting}\n`).join(''))
+    } catch (error) {
+      logger.debug('Cannot record the tolerated settings', { path: file, error: messageOf(error) })
+    }
+  }
+  if (recorded === undefined && !isFromEarlierRelease) record()
+  return (ignored) => {
+    const serious = ignored.filter(({ impact }) => impact === changesResult)
+    if (isFromEarlierRelease) {
+      for (const { setting } of serious) tolerated.add(setting)
+      record()
+    }
+    const rejected = serious.filter(({ setting }) => !tolerated.has(setting))
+    if (rejected.length > 0)
+      throw new QuorateError('BadConfiguration', `cannot start the kubelet: ${rejected.map(ignoredText).join(' ')}`, {
+        remedy: "Correct the cause, or remove each setting from the kubelet's configuration file or flags.",
+      })
+    logIgnored(logger, ignored)
+  }
+}
