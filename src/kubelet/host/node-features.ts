@@ -28,7 +28,6 @@ import { PluginWatcher } from '../machine/plugin-watcher.js'
 import { LinuxMachine } from '../machine/linux.js'
 import { recordRootControllers } from '../machine/root-controllers.js'
 import { SystemdSlices } from '../machine/systemd-slices.js'
-import type { OtherRuntimeOptions } from './other-runtime.js'
 import { PodUses } from '../machine/pod-use.js'
 import type { NodeMetrics } from '../metrics/node-metrics.js'
 import { VolumeMetrics } from '../metrics/volume-metrics.js'
@@ -55,7 +54,9 @@ import { openDynamicResources } from './dynamic-resources.js'
 import { type NodeSwap, nodeSwap } from './swap.js'
 import type { KubeletConfiguration } from '../configuration/kubelet-fields.js'
 
-export interface NodeFeaturesOptions extends Pick<OtherRuntimeOptions, 'cannotHonor'> {
+export interface NodeFeaturesOptions {
+  /** Reports a setting that this host cannot honor. It throws unless the node may start anyway. */
+  readonly cannotHonor: (setting: string, reason: string) => void
   readonly deps: HostedDeps
   readonly client: Client
   readonly configuration: KubeletConfiguration

@@ -6,7 +6,7 @@ import type { PodStarts } from '../metrics/pod-starts.js'
 import type { NodeDescription } from '../nodes/node-object.js'
 import type { Runtime } from '../runtime.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import type { NodeFeatures } from './node-features.js'
+import type { NodeFeatures, NodeFeaturesOptions } from './node-features.js'
 import type { KubeletConfiguration } from '../configuration/kubelet-fields.js'
 
 /** The runtime of all pods that are not Quorate components, with the node services that those pods need. */
@@ -32,6 +32,5 @@ export interface OtherRuntimeOptions {
   readonly deps: HostedDeps
   readonly metrics: Metrics
   readonly starts: PodStarts
-  /** Reports a setting that this host cannot honor. It throws unless the node may start anyway. */
-  cannotHonor(setting: string, reason: string): void
+  readonly cannotHonor: NodeFeaturesOptions['cannotHonor']
 }
