@@ -110,7 +110,7 @@ export class ContainerStarts {
     const recordEvent: RecordEvent = (reason, message, warning) =>
       this.#deps.recordEvent(uid, { container: container.name, reason, message, warning })
     const sandboxConfig = await this.#deps.sandboxes.configOf(pod, sandbox.attempt)
-    const component = this.#componentOf(container)
+    const component = this.#componentOf(pod, container)
     const ensured = component
       ? this.#rootImage(container, sandbox.id)
       : this.#deps.images.ensure(pod, container, sandboxConfig, recordEvent)
@@ -123,10 +123,10 @@ export class ContainerStarts {
     await untilAborted(this.#postStart(entry, criId, { pod, container }, recordEvent), canceled)
   }
 
-  #componentOf({ image = '' }: AnyContainer): ComponentImage | undefined {
+  #componentOf(pod: Pod, { image = '' }: AnyContainer): ComponentImage | undefined {
     const { components } = this.#options
     const name = componentOf(image)
-    return components && name !== undefined ? componentImage(name, components) : undefined
+    return components && name !== undefined ? componentImage(name, pod, components) : undefined
   }
 
   async #rootImage({ image }: AnyContainer, sandboxId: string): Promise<EnsuredImage> {
@@ -208,11 +208,11 @@ export class ContainerStarts {
     try {
       linkLog(logLinksDir, { pod: entry.name, namespace: entry.namespace, container: name, id: criId }, made.logPath)
     } catch (error) {
-      logger.warn("Failed to create the link to a container's log", { pod: entry.name, container: name, error: messageOf(error) })
+      logger.error("Failed to create the link to a container's log", { pod: entry.name, container: name, error: messageOf(error) })
     }
     await this.#dropOld(entry, name)
     if (failure === undefined) return
-    logger.warn('Failed to start a container', { pod: entry.name, container: name, error: messageOf(failure) })
+    logger.error('Failed to start a container', { pod: entry.name, container: name, error: messageOf(failure) })
     throw new RuntimeError('RunContainerError', runtimeMessage(failure), { cause: failure })
   }
 
