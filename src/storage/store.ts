@@ -26,6 +26,8 @@ export interface Store {
    * it has not changed. A store that has only one form omits this method.
    */
   isStale?(key: string): Promise<boolean>
+  /** Is set if `commit` rejects a value above the store's own size limit, with the error code RequestTooLarge. */
+  readonly limitsSize?: boolean | undefined
   /** Returns the current revision, using a linearizable read. */
   revision(): Promise<number>
   /** Requests a progress batch on every open watch, like etcd's WatchProgressRequest. It does not wait for the batches. */

@@ -67,6 +67,7 @@ const settleMs = 10_000
 type Header = { readonly header?: { readonly revision: number; readonly raftTerm: number } | undefined }
 
 class EtcdStore implements Store {
+  readonly limitsSize = true
   readonly #clock: Clock
   readonly #endpoints: Endpoints
   readonly #lanes: WatchLanes
@@ -302,7 +303,9 @@ class EtcdStore implements Store {
     const { message } = error
     if (error.code === grpcCode.outOfRange && message.includes('compacted')) return new CompactedError(at)
     if (error.code === grpcCode.outOfRange && message.includes('future revision')) return new FutureRevisionError(this.#seen)
-    if (error.code === grpcCode.invalidArgument && message.includes('too large')) {
+    // etcd's gRPC server rejects a request that is far over the limit before etcd itself sees it.
+    const isFarTooLarge = error.code === grpcCode.resourceExhausted && !repeatable && message.includes('received message larger than max')
+    if (isFarTooLarge || (error.code === grpcCode.invalidArgument && message.includes('too large'))) {
       return new QuorateError('RequestTooLarge', `the store rejected the object: ${message}`, {
         remedy: "Make the object smaller, or raise etcd's --max-request-bytes.",
         cause: error,

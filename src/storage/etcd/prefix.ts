@@ -23,6 +23,7 @@ export function underPrefix(store: Store, { from, to }: { from: string; to: stri
       return result.ok ? result : { ...result, current: result.current && entry(result.current) }
     },
     watch,
+    limitsSize: store.limitsSize,
     revision: () => store.revision(),
     requestProgress: () => store.requestProgress(),
     compact: (revision) => store.compact(revision),
