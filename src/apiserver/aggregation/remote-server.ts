@@ -7,7 +7,6 @@ import { badRequest, serviceUnavailable } from '../../api/status.js'
 import { messageOf } from '../../base/errors.js'
 import { dialText } from '../../base/node/dial-text.js'
 import type { Random } from '../../base/random.js'
-import { partialChainTrust } from '../../base/node/trust.js'
 import type { ServerAccess } from '../access.js'
 import type { UserInfo } from '../authn/authenticator.js'
 import type { RequestHeaderOptions } from '../authn/request-header.js'
@@ -63,19 +62,12 @@ const documentBytesMax = 32 * 2 ** 20
 export function remoteServers(access: ServerAccess, options: RemoteServerOptions): RemoteServers {
   const dial = dialer({ ...(options.route ? { route: options.route } : {}), dial: options.dial })
   const { certificate: cert, key } = options
-  const contexts = new WeakMap<RemoteApi, SecureContext>()
+  let secureContext: SecureContext | undefined
   const endpointOf = async (api: RemoteApi): Promise<Endpoint> => {
     const { name, namespace } = api.service
     const { host, port } = await serviceAddress({ access, random: options.random }, api.service)
-    let secureContext = contexts.get(api)
-    if (!secureContext) {
-      secureContext = createSecureContext({
-        ...(api.authority ? { ca: api.authority, ...partialChainTrust } : {}),
-        ...(cert && key ? { cert, key } : {}),
-      })
-      contexts.set(api, secureContext)
-    }
-    const identity = { secureContext, serverName: `${name}.${namespace}.svc` }
+    secureContext ??= createSecureContext({ ca: [], ...(cert && key ? { cert, key } : {}) })
+    const identity = { secureContext, serverName: `${name}.${namespace}.svc`, caBundle: api.authority }
     return { scheme: 'https', host, port, insecure: api.insecure, identity }
   }
   return {

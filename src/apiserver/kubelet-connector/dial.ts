@@ -1,11 +1,10 @@
 /** Opens connections to kubelets and other proxy backends. */
 import { Agent as HttpAgent, type ClientRequest, request as httpRequest } from 'node:http'
-import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
-import { connect as tcpConnect, isIP, type Socket } from 'node:net'
-import { connect as tlsConnect, type ConnectionOptions, createSecureContext, type SecureContext } from 'node:tls'
+import { request as httpsRequest } from 'node:https'
+import { connect as tcpConnect, type Socket } from 'node:net'
+import { createSecureContext, type SecureContext } from 'node:tls'
 import { joinHostPort } from '../../base/host-port.js'
-import { identityCheck } from '../../base/node/server-identity.js'
-import { partialChainTrust } from '../../base/node/trust.js'
+import { connectVerified, type VerifiedOptions, VerifyingAgent } from '../../pki/verify/verified-tls.js'
 import { type Dial, dialingAgent } from '../../base/node/dialing-agent.js'
 import { scaled } from '../../base/timeout-scale.js'
 
@@ -32,7 +31,7 @@ export interface Endpoint {
   /** Do not check the other side's certificate. */
   readonly insecure?: boolean
   /** The TLS settings for a backend with its own CA and a server name that differs from `host`. */
-  readonly identity?: { readonly secureContext: SecureContext; readonly serverName: string }
+  readonly identity?: { readonly secureContext: SecureContext; readonly serverName: string; readonly caBundle?: string | undefined }
 }
 
 export type SentHeaders = Readonly<Record<string, string | string[]>>
@@ -52,24 +51,17 @@ const connectTimeoutMs = 10_000
 export function dialer(options: DialOptions): Dialer {
   const route = (host: string) => options.route?.(host) ?? host
   const http = dialingAgent(new HttpAgent({ keepAlive: true, timeout: idleMs }), options.dial)
-  const https = dialingAgent(new HttpsAgent({ keepAlive: true, timeout: idleMs }), options.dial)
+  const https = dialingAgent(new VerifyingAgent({ keepAlive: true, timeout: idleMs }), options.dial)
   let kubeletContext: SecureContext | undefined
   let plainContext: SecureContext | undefined
-  const tlsOptions = ({ host, kubelet, insecure, identity }: Endpoint): ConnectionOptions => {
+  const tlsOptions = ({ host, kubelet, insecure, identity }: Endpoint): VerifiedOptions => {
     if (identity) return identityOptions(identity, insecure)
-    const { certificateAuthority: ca, clientCertificate: cert, clientKey: key } = options
-    if (kubelet)
-      kubeletContext ??= createSecureContext({ ...(ca ? { ca, ...partialChainTrust } : {}), ...(cert && key ? { cert, key } : {}) })
-    else plainContext ??= createSecureContext()
-    const secureContext = kubelet ? kubeletContext : plainContext
-    return {
-      ...(secureContext ? { secureContext } : {}),
-      rejectUnauthorized: kubelet === true && ca !== undefined && insecure !== true,
-      ...(isIP(host) ? {} : { servername: host }),
-      // Verify the node's address, even if `route` dials another one.
-      checkServerIdentity: identityCheck(host),
-      ALPNProtocols: ['http/1.1'],
-    }
+    const { certificateAuthority: caBundle, clientCertificate: cert, clientKey: key } = options
+    const secureContext = kubelet
+      ? (kubeletContext ??= createSecureContext({ ca: [], ...(cert && key ? { cert, key } : {}) }))
+      : (plainContext ??= createSecureContext({ ca: [] }))
+    const isVerified = kubelet === true && caBundle !== undefined && insecure !== true
+    return { secureContext, server: { name: host, caBundle, insecure: !isVerified }, ALPNProtocols: ['http/1.1'] }
   }
   return {
     authority: ({ host, port }) => joinHostPort(host, port),
@@ -91,12 +83,14 @@ export function dialer(options: DialOptions): Dialer {
       if (dialed && endpoint.scheme === 'http') return dialed
       return new Promise((resolve, reject) => {
         const target = dialed ? { ...address, socket: dialed } : address
-        const socket = endpoint.scheme === 'http' ? tcpConnect(target) : tlsConnect({ ...target, ...tlsOptions(endpoint) })
+        const socket = endpoint.scheme === 'http' ? tcpConnect(target) : connectVerified({ ...target, ...tlsOptions(endpoint) })
         socket.setTimeout(scaled(connectTimeoutMs), () =>
           socket.destroy(new Error(`the connection attempt timed out after ${scaled(connectTimeoutMs) / 1000} s`)),
         )
         socket.once('error', reject)
         socket.once(endpoint.scheme === 'http' ? 'connect' : 'secureConnect', () => {
+          // A rejected certificate has destroyed the socket, whose error follows.
+          if (socket.destroyed) return
           socket.setTimeout(0)
           socket.off('error', reject)
           socket.setNoDelay(true)
@@ -107,12 +101,6 @@ export function dialer(options: DialOptions): Dialer {
   }
 }
 
-function identityOptions({ secureContext, serverName }: NonNullable<Endpoint['identity']>, insecure = false): ConnectionOptions {
-  return {
-    secureContext,
-    servername: serverName,
-    rejectUnauthorized: !insecure,
-    ALPNProtocols: ['http/1.1'],
-    checkServerIdentity: identityCheck(serverName),
-  }
+function identityOptions({ secureContext, serverName, caBundle }: NonNullable<Endpoint['identity']>, insecure = false): VerifiedOptions {
+  return { secureContext, server: { name: serverName, caBundle, insecure }, ALPNProtocols: ['http/1.1'] }
 }

@@ -1,10 +1,8 @@
 /** Calls webhooks over HTTPS; connections are kept for the next call. */
-import { Agent, request as httpsRequest } from 'node:https'
-import { isIP } from 'node:net'
+import { request as httpsRequest } from 'node:https'
 import { joinHostPort } from '../../base/host-port.js'
 import { dialText } from '../../base/node/dial-text.js'
-import { identityCheck } from '../../base/node/server-identity.js'
-import { partialChainTrust } from '../../base/node/trust.js'
+import { type VerifiedOptions, VerifyingAgent } from '../../pki/verify/verified-tls.js'
 import { type WebhookCall, type WebhookCaller, WebhookStatusError } from '../admission/webhooks/caller.js'
 import { type Dial, dialingAgent } from '../../base/node/dialing-agent.js'
 
@@ -14,7 +12,7 @@ const responseBytesMax = 10 * 2 ** 20
 
 /** `route` maps a host to the one to dial. */
 export function webhookCaller(route: (host: string) => string = (host) => host, dial?: Dial): WebhookCaller {
-  const agent = dialingAgent(new Agent({ keepAlive: true, timeout: idleMs }), dial)
+  const agent = dialingAgent(new VerifyingAgent({ keepAlive: true, timeout: idleMs }), dial)
   return (call, signal) =>
     new Promise((resolve, reject) => {
       const request = httpsRequest(
@@ -74,15 +72,6 @@ function statusMessage(status: number, text: string, type = 'text/plain'): strin
   return `an error on the server (${JSON.stringify(shown)}) has prevented the request from succeeding`
 }
 
-function tlsOptions({ host, serverName, authority, client, insecure }: WebhookCall) {
-  const name = serverName ?? host
-  return {
-    ...(authority ? { ca: authority, ...partialChainTrust } : {}),
-    ...client,
-    ...(insecure ? { rejectUnauthorized: false } : {}),
-    ...(isIP(name) ? {} : { servername: name }),
-    // Verify the webhook's name, regardless of the dialed address.
-    checkServerIdentity: identityCheck(name),
-    ALPNProtocols: ['http/1.1'],
-  }
+function tlsOptions({ host, serverName = host, authority, client, insecure }: WebhookCall): VerifiedOptions {
+  return { ...client, server: { name: serverName, caBundle: authority, insecure }, ALPNProtocols: ['http/1.1'] }
 }
