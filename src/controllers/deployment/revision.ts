@@ -35,6 +35,9 @@ export function sizeAnnotations(deployment: Deployment): Record<string, string> 
   return { [annotations.desiredReplicas]: String(wanted), [annotations.maxReplicas]: String(wanted + maxSurge) }
 }
 
+/** The limit of a DNS subdomain, which a ReplicaSet's name must be. */
+const nameLengthMax = 253
+
 /** The ReplicaSet for the Deployment's present template. Its name and label carry the template's hash. */
 export function makeReplicaSet(deployment: Deployment, revision: bigint): ReplicaSet {
   const template = cloneJson(deployment.spec?.template ?? {})
@@ -45,7 +48,7 @@ export function makeReplicaSet(deployment: Deployment, revision: bigint): Replic
     apiVersion: 'apps/v1',
     kind: 'ReplicaSet',
     metadata: {
-      name: `${deployment.metadata.name}-${hash}`,
+      name: `${deployment.metadata.name?.slice(0, nameLengthMax - hash.length - 1)}-${hash}`,
       namespace: deployment.metadata.namespace,
       labels,
       annotations: { ...annotationsFor(deployment, undefined, revision), ...sizeAnnotations(deployment) },
