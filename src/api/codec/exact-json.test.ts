@@ -66,3 +66,13 @@ describe('JSON with exact whole numbers', () => {
     expect(() => parseJson(`{"a":${digits}}`)).toThrow(/cannot unmarshal number/)
   })
 })
+
+it.each([
+  [String.raw`"a\ud83db"`, 'a\ufffdb'],
+  [String.raw`"\uDE00\uD83D"`, '\ufffd\ufffd'],
+  [String.raw`"\ud83d\ud83d\ude00"`, '\ufffd😀'],
+  [String.raw`"\\ud83d\ude00"`, '\\ud83d\ufffd'],
+  [String.raw`"\ud7ff"`, '\ud7ff'],
+])('half of a surrogate pair in the body %s becomes U+FFFD, in keys and values', (text, read) => {
+  expect(parseJsonBody(`{${text}: [${text}, 1.0]}`)).toEqual({ [read]: [read, 1] })
+})

@@ -4,7 +4,7 @@
  */
 import type { JsonObject, JsonValue } from '../object.js'
 import { setMember } from '../patch/json.js'
-import { endOfString, stringAt } from './json-text.js'
+import { endOfString, stringAt, withoutLoneSurrogates } from './json-text.js'
 import { depthMax, isTextTooDeep, isTooDeep } from './nesting.js'
 
 /** The shortest number that may not be exact: 2^53 has 16 digits. */
@@ -32,7 +32,8 @@ const floatText = /\d[.eE][+-]?\d+\s*[,}\]]/
 const charactersMax = 2 ** 18
 
 /** Parses a request body and records its floats for `wholeFloatsOf`. Throws SyntaxError for excessive nesting. */
-export function parseJsonBody(text: string): JsonValue {
+export function parseJsonBody(sent: string): JsonValue {
+  const text = withoutLoneSurrogates(sent)
   const isLong = text.length > charactersMax
   const value = isLong && isTextTooDeep(text) ? undefined : (JSON.parse(text) as JsonValue)
   if (value === undefined || (!isLong && isTooDeep(value))) throw new SyntaxError(`exceeded max depth of ${depthMax}`)

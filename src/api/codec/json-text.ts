@@ -19,3 +19,12 @@ export function stringAt(text: string, from: number, end: number): string {
   const raw = text.slice(from + 1, end)
   return raw.includes('\\') ? (JSON.parse(`"${raw}"`) as string) : raw
 }
+
+/** Matches an escaped backslash, a whole surrogate pair, or half of one, which it captures. */
+const surrogateEscapes = /\\\\|\\u[dD][89abAB]\w\w\\u[dD][c-fC-F]\w\w|(\\u[dD][89a-fA-F][\da-fA-F]{2})/g
+
+/** Replaces each escape for half of a surrogate pair with the escape for U+FFFD, as Go's decoder does. The length stays the same. */
+export function withoutLoneSurrogates(text: string): string {
+  if (!/\\u[dD]/.test(text)) return text
+  return text.replace(surrogateEscapes, (matched, half?: string) => (half ? '\\ufffd' : matched))
+}

@@ -10,6 +10,7 @@ import { mustBeAnnotations, mustBeLabels } from '../../api/validation/names.js'
 import type { WebhookConversion } from '../../api/types/apiextensions-v1.js'
 import { messageOf } from '../../base/errors.js'
 import { callWebhook, SkippedWebhook, type WebhookDeps } from '../webhooks/call-webhook.js'
+import { withoutLoneSurrogates } from '../../api/codec/json-text.js'
 
 /** Converts objects to `apiVersion` and preserves their order. Rejects with status 500 if the webhook fails. */
 export type Converter = (objects: readonly UnknownObject[], apiVersion: string) => Promise<UnknownObject[]>
@@ -53,7 +54,7 @@ interface Review {
 }
 
 function readReview(version: string, uid: string, text: string): readonly unknown[] {
-  const { kind, apiVersion, response } = parseJson(text) as Review
+  const { kind, apiVersion, response } = parseJson(withoutLoneSurrogates(text)) as Review
   if (version === 'v1' && (kind !== 'ConversionReview' || apiVersion !== 'apiextensions.k8s.io/v1'))
     throw new Error(`expected webhook response of apiextensions.k8s.io/v1, Kind=ConversionReview, got ${apiVersion}, Kind=${kind}`)
   if (!response) throw new Error('no response provided')

@@ -18,6 +18,7 @@ import { type Mutator, runMutators } from '../reinvocation.js'
 import type { WebhookCaller } from './caller.js'
 import { callHook, type Call, type DispatchDeps, shouldCallHook } from './dispatch.js'
 import { type MatchedHook, WebhookSource } from './webhook-source.js'
+import { withoutLoneSurrogates } from '../../../api/codec/json-text.js'
 
 const group = { group: 'admissionregistration.k8s.io', version: 'v1' }
 
@@ -84,7 +85,7 @@ async function change(matched: MatchedHook, request: AdmissionRequest, deps: Dis
     )
   if (answer.patch === undefined) return note('mutation', { mutated: false })
   try {
-    const patch = parseJson(answer.patch) as JsonValue
+    const patch = parseJson(withoutLoneSurrogates(answer.patch)) as JsonValue
     const shown = (await deps.objects.in(view)).object as unknown as JsonValue
     const next = jsonPatch(shown, patch)
     const mutated = !sameJson(next, shown)
