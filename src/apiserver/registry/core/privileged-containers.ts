@@ -1,5 +1,5 @@
 /**
- * The validation that --allow-privileged=false adds to pods and pod templates. Unlike Kubernetes, it exempts the images of Quorate's
+ * The validation that --allow-privileged=false adds to pods and pod templates. Unlike Kubernetes, it exempts Quorate's
  * kube-proxy and pod network in kube-system, so that a cluster with the flag still has a network.
  */
 import type { UnknownObject } from '../../../api/object.js'
@@ -9,6 +9,7 @@ import type { FieldErrors } from '../../../api/validation/field-errors.js'
 import type { KindRules } from '../../../api/validation/kind-rules.js'
 import { isRecord } from '../../../base/record.js'
 import type { Strategy } from '../strategy.js'
+import { runsOnlyAddOn } from './add-on-containers.js'
 
 const podSpecPaths: Readonly<Record<string, string>> = {
   '/pods': 'spec',
@@ -21,8 +22,6 @@ const podSpecPaths: Readonly<Record<string, string>> = {
   'batch/cronjobs': 'spec.jobTemplate.spec.template.spec',
   'batch/jobs': 'spec.template.spec',
 }
-
-const addOnImage = /^quorate\/(kube-proxy|network):[\w.-]+$/
 
 /** Returns the strategies with rules that also reject privileged and HostProcess containers. */
 export function forbidPrivileged(strategies: ReadonlyMap<string, Strategy>): ReadonlyMap<string, Strategy> {
@@ -58,8 +57,9 @@ function check(errors: FieldErrors, object: UnknownObject, path: string): void {
   const spec = path.split('.').reduce<unknown>((at, key) => (isRecord(at) ? at[key] : undefined), object) as PodSpec | undefined
   if (!spec) return
   let hasHostProcess = false
-  for (const [{ image = '', securityContext }, at] of everyContainer(path, spec)) {
-    const isAddOn = object.metadata.namespace === 'kube-system' && addOnImage.test(image)
+  for (const [container, at] of everyContainer(path, spec)) {
+    const { securityContext } = container
+    const isAddOn = object.metadata.namespace === 'kube-system' && runsOnlyAddOn(container, spec)
     if (securityContext?.privileged && !isAddOn) errors.forbidden(`${at}.securityContext.privileged`, 'disallowed by cluster policy')
     if (securityContext?.windowsOptions?.hostProcess ?? spec.securityContext?.windowsOptions?.hostProcess) hasHostProcess = true
   }
