@@ -10,13 +10,16 @@ export interface Handle {
 }
 
 /** The caller's identity, either as a trusted user or as verified certificates. */
-export type Caller = { readonly user: UserInfo; readonly isNested?: true } | Pick<Credentials, 'certificate' | 'frontProxyCertificate'>
+export type Caller =
+  | { readonly user: UserInfo; readonly isNested?: true }
+  | Pick<Credentials, 'certificate' | 'frontProxyCertificate' | 'untrustedCertificate'>
 
-export function inProcessTransport(handle: Handle, caller: Caller, options: { maxRequestBytes: number }): Transport {
+/** If `caller` is a function, it is called for each request. */
+export function inProcessTransport(handle: Handle, caller: Caller | (() => Caller), options: { maxRequestBytes: number }): Transport {
   let closed = false
   const send = (request: TransportRequest, responder: Responder, disconnect: () => void) => {
     if (closed) throw new ConnectionError('the API server has been stopped')
-    handle(apiRequest(request, caller, options.maxRequestBytes, disconnect), responder)
+    handle(apiRequest(request, typeof caller === 'function' ? caller() : caller, options.maxRequestBytes, disconnect), responder)
   }
   return {
     request: (request) =>

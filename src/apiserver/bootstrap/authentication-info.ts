@@ -3,6 +3,9 @@ import type { ConfigMap } from '../../api/types/core-v1.js'
 import { pemCertificates } from '../../base/pem.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
+import type { ComponentDeps } from '../../base/component.js'
+import { messageOf } from '../../base/errors.js'
+import { retried, warning } from '../../base/warning.js'
 
 /** The authentication settings that extension API servers read from the ConfigMap kube-system/extension-apiserver-authentication. */
 export interface AuthenticationInfo {
@@ -20,6 +23,7 @@ export interface AuthenticationInfo {
 
 const namespace = 'kube-system'
 const name = 'extension-apiserver-authentication'
+const retryMs = 5_000
 
 /** Creates or updates the ConfigMap. It keeps the CAs of other API servers, which differ during a CA rotation. */
 export async function publishAuthenticationInfo(access: ServerAccess, info: AuthenticationInfo): Promise<void> {
@@ -36,6 +40,23 @@ export async function publishAuthenticationInfo(access: ServerAccess, info: Auth
     } catch (error) {
       if (!hasReason(error, 'AlreadyExists') && !hasReason(error, 'Conflict')) throw error
     }
+  }
+}
+
+/** Publishes changed CAs, and retries until it succeeds or the signal aborts. It never rejects. */
+export async function republishAuthenticationInfo(
+  access: ServerAccess,
+  info: AuthenticationInfo,
+  { clock, logger }: Pick<ComponentDeps, 'clock' | 'logger'>,
+  signal: AbortSignal,
+): Promise<void> {
+  while (!signal.aborted) {
+    try {
+      return await publishAuthenticationInfo(access, info)
+    } catch (error) {
+      logger.warn(warning(`Failed to publish the client CAs in the ConfigMap ${namespace}/${name}`, retried), { error: messageOf(error) })
+    }
+    await clock.sleep(retryMs, signal).catch(() => undefined)
   }
 }
 

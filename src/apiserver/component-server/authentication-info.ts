@@ -14,7 +14,7 @@ export interface AuthenticationInfo {
 
 const retryMs = 5_000
 /** CAs rarely rotate, so polling is cheaper than a watch for each component. */
-const refreshMs = 600_000
+const refreshMs = 60_000
 
 /** Reports the published CAs initially and after each change, until the signal aborts. It never rejects. */
 export async function followAuthenticationInfo(

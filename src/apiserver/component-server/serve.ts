@@ -4,7 +4,6 @@
  */
 import { createServer } from 'node:net'
 import { hostname } from 'node:os'
-import type { Clock } from '../../base/clock.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Metrics } from '../../base/metrics.js'
 import { StatusError, unauthorized } from '../../api/status.js'
@@ -17,11 +16,12 @@ import { respondNegotiated } from '../diagnostics/page.js'
 import { type ZPages, zPages } from '../diagnostics/z-pages.js'
 import { type ApiRequest, jsonHeaders, type Responder } from '../handler.js'
 import type { Health } from '../health.js'
-import { ClientCertificates } from '../http/certificate.js'
+import { type ClientCas, ClientCertificates } from '../http/certificate.js'
+import { type ClientCaFiles, followClientCas } from '../http/client-ca-files.js'
 import { type CertificateFiles, followCertificate } from '../http/certificate-files.js'
 import { listen, type ListenOptions } from '../http/listen.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { followAuthenticationInfo } from './authentication-info.js'
+import { type AuthenticationInfo, followAuthenticationInfo } from './authentication-info.js'
 import { type DelegatedAuth, type DelegatedAuthOptions, delegatedAuth } from './delegated-auth.js'
 import { ownCertificate } from './own-certificate.js'
 import { listenErrorText } from '../../base/node/system-errors.js'
@@ -45,6 +45,8 @@ export interface ServeOptions {
   /** PEM of --client-ca-file and --requestheader-client-ca-file. */
   readonly clientCa?: string
   readonly frontProxyCa?: string
+  /** The files that `clientCa` and `frontProxyCa` came from. They are reloaded when they change. */
+  readonly clientCaFiles?: ClientCaFiles | undefined
   readonly maxStreams?: number
   readonly tls?: TlsLimits
   readonly auth: Omit<DelegatedAuthOptions, 'clock'>
@@ -110,6 +112,14 @@ export function listenFailed({ component, host, port }: Place, error: unknown): 
 
 export async function serve(options: ServeOptions): Promise<Serving> {
   const { deps, clientCa, frontProxyCa } = options
+  let fromFiles: ClientCas = { users: clientCa, frontProxies: frontProxyCa }
+  let published: AuthenticationInfo = {}
+  const clientCertificates = (): ClientCertificates =>
+    new ClientCertificates({
+      clock: deps.clock,
+      users: fromFiles.users ?? published.clientCa,
+      frontProxies: fromFiles.frontProxies ?? published.frontProxyCa,
+    })
   const server = new ComponentServer(options)
   const ending = new AbortController()
   const lookup = options.lookupAuthorities === true && options.auth.authenticationClient !== undefined && clientCa === undefined
@@ -121,7 +131,7 @@ export async function serve(options: ServeOptions): Promise<Serving> {
     ...options.tls,
     maxRequestBytes,
     askForCertificates: lookup,
-    ...(lookup ? {} : { clientCertificates: certificatesOf({ clientCa, frontProxyCa }, deps.clock) }),
+    ...(lookup ? {} : { clientCertificates: clientCertificates() }),
     ...(options.maxStreams ? { maxStreams: options.maxStreams } : {}),
     handle: (request, responder) => void server.answer(request, responder),
   }).catch((error: unknown) => {
@@ -129,9 +139,14 @@ export async function serve(options: ServeOptions): Promise<Serving> {
   })
   if (lookup && options.auth.authenticationClient)
     void followAuthenticationInfo(options.auth.authenticationClient, deps, ending.signal, (info) => {
-      listening.setClientCertificates(certificatesOf(info, deps.clock))
-      server.trust(info.requestHeader)
+      published = info
+      listening.setClientCertificates(clientCertificates())
+      if (frontProxyCa === undefined) server.trust(info.requestHeader)
     })
+  const stopReloadingCas = followClientCas(options.clientCaFiles ?? {}, fromFiles, deps, (changed) => {
+    fromFiles = changed
+    listening.setClientCertificates(clientCertificates())
+  })
   const stopReloading = followCertificate(options.certificateFiles, pair, listening, deps)
   deps.logger.info('Serving securely', { address: `${options.host}:${listening.port}` })
   const health = (path: string) => server.healthStatus(path)
@@ -143,17 +158,10 @@ export async function serve(options: ServeOptions): Promise<Serving> {
       for (const withdraw of withdrawals) withdraw?.()
       ending.abort()
       stopReloading()
+      stopReloadingCas()
       await listening.close(how?.crash ? 0 : closeGraceMs)
     },
   }
-}
-
-function certificatesOf({ clientCa, frontProxyCa }: { clientCa?: string; frontProxyCa?: string }, clock: Clock): ClientCertificates {
-  return new ClientCertificates({
-    clock,
-    ...(clientCa ? { users: clientCa } : {}),
-    ...(frontProxyCa ? { frontProxies: frontProxyCa } : {}),
-  })
 }
 
 /** Returns the configured serving certificate, or a generated one. */

@@ -4,12 +4,13 @@ import { createSecureContext } from 'node:tls'
 import type { ComponentDeps } from '../../base/component.js'
 import { readTextFile } from '../../base/node/text-file.js'
 import { watchFile } from '../../base/node/watched-file.js'
-import type { Listening } from './listen.js'
 
 /** The host paths of --tls-cert-file and --tls-private-key-file. */
 export interface CertificateFiles {
   readonly cert: string
   readonly key: string
+  /** The flag that names both files, if it is another one. */
+  readonly flag?: string
 }
 
 /** Returns undefined unless both paths are set. */
@@ -21,7 +22,7 @@ export function certificateFiles(cert: string, key: string, resolvePath: (path: 
 export function followCertificate(
   files: CertificateFiles | undefined,
   loaded: { readonly cert: string; readonly key: string },
-  listening: Pick<Listening, 'setCertificate'>,
+  listening: { setCertificate(cert: string, key: string): void },
   { clock, logger }: Pick<ComponentDeps, 'clock' | 'logger'>,
 ): () => void {
   if (!files) return () => undefined
@@ -34,8 +35,8 @@ export function followCertificate(
     listening.setCertificate(cert, key)
   }
   const stops = [
-    watchFile({ path: files.cert, flag: 'tls-cert-file', clock, logger, apply }, loaded.cert),
-    watchFile({ path: files.key, flag: 'tls-private-key-file', clock, logger, apply }, loaded.key),
+    watchFile({ path: files.cert, flag: files.flag ?? 'tls-cert-file', clock, logger, apply }, loaded.cert),
+    watchFile({ path: files.key, flag: files.flag ?? 'tls-private-key-file', clock, logger, apply }, loaded.key),
   ]
   return () => {
     for (const stop of stops) stop()

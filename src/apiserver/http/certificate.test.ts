@@ -5,6 +5,7 @@ import { expect, test } from 'vitest'
 import { realClock } from '../../base/real-clock.js'
 import { httpsTransport } from '../../client/https/transport.js'
 import { createLeaf, type KeyPair } from '../../pki/certificates.js'
+import { readBundle } from '../../pki/verify/certificate.js'
 import { ClientCertificates } from './certificate.js'
 import { listen } from './listen.js'
 
@@ -66,4 +67,14 @@ test('client and server trust an intermediate CA in a CA file, as Go does', asyn
 
 test('an expired intermediate CA is not trusted', async () => {
   await expect(seenAs(await intermediateCa(-1), 'client')).rejects.toThrow(/expired/)
+})
+
+test('a certificate that was verified before stops working when it expires', async () => {
+  let nowMs = clock.now()
+  const issuer = await intermediateCa(30)
+  const presented = readBundle((await createLeaf(issuer, { commonName: 'jane', usages: ['client'], nowMs })).cert)
+  const certificates = new ClientCertificates({ clock: { now: () => nowMs }, users: issuer.cert })
+  expect(certificates.ofChain(presented)).toMatchObject({ certificate: { commonName: 'jane' } })
+  nowMs += 31 * 86_400_000
+  expect(certificates.ofChain(presented)).toEqual({ untrustedCertificate: expect.stringContaining('has expired') })
 })

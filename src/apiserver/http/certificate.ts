@@ -1,136 +1,100 @@
 /**
  * Maps client certificates to identities. A chain that leads to --client-ca-file identifies a user, and one that leads to
- * --requestheader-client-ca-file identifies a front proxy. In-process components have no TLS connection, so their certificates are verified
- * here.
+ * --requestheader-client-ca-file identifies a front proxy. TLS only proves that the client has the certificate's key. The chain is verified
+ * here, so a certificate that expires or whose CA is removed also stops working on an open connection.
  */
-import { X509Certificate } from 'node:crypto'
-import type { DetailedPeerCertificate, TLSSocket } from 'node:tls'
+import type { TLSSocket } from 'node:tls'
 import type { Clock } from '../../base/clock.js'
-import { pemCertificates } from '../../base/pem.js'
-import { oids } from '../../pki/certificates.js'
+import { readCertificateNames } from '../../pki/certificate-names.js'
+import { type Certificate, readBundle } from '../../pki/verify/certificate.js'
+import { takePeerChain } from '../../pki/verify/peer-chain.js'
+import { type Verification, verifyCertificate } from '../../pki/verify/verify.js'
 import type { Credentials } from '../authn/authenticator.js'
 
 export type ClientIdentity = Pick<Credentials, 'certificate' | 'frontProxyCertificate' | 'untrustedCertificate'>
 
 export interface ClientCas {
-  readonly clock: Pick<Clock, 'now'>
   /** PEM bundle of --client-ca-file. */
-  readonly users?: string
+  readonly users?: string | undefined
   /** PEM bundle of --requestheader-client-ca-file. */
-  readonly frontProxies?: string
+  readonly frontProxies?: string | undefined
+}
+
+/** The certificates that a client presented, starting with its own. */
+type Presented = readonly Certificate[]
+
+interface Verified {
+  readonly identity: ClientIdentity
+  readonly untilMs: number
 }
 
 const noIdentity: ClientIdentity = {}
+const malformed: ClientIdentity = { untrustedCertificate: 'x509: malformed certificate' }
+/** How long a rejection is cached. A certificate that is not yet valid can be accepted later. */
+const rejectedMs = 1_000
+
+/** The certificates of each connection, or null if they are malformed. They can be read only once, and outlast a change of the CAs. */
+const presentedOn = new WeakMap<TLSSocket, Presented | null>()
 
 export class ClientCertificates {
   readonly #clock: Pick<Clock, 'now'>
-  readonly #users: readonly X509Certificate[]
-  readonly #frontProxies: readonly X509Certificate[]
-  /** Caches the identity per connection, because parsing a certificate costs more than a typical request. */
-  readonly #known = new WeakMap<TLSSocket, ClientIdentity>()
+  readonly #users: readonly Certificate[]
+  readonly #frontProxies: readonly Certificate[]
+  /** Caches the results, because verifying a chain costs more than a typical request. */
+  readonly #known = new WeakMap<Presented, Verified>()
+  /** The intermediate CAs of verified chains, by fingerprint. A resumed TLS session has only the client's own certificate. */
+  readonly #intermediates = new Map<string, Certificate>()
   /** The CA bundle for TLS. If it is undefined, the server does not request client certificates. */
   readonly bundle: string | undefined
 
-  constructor({ clock, users, frontProxies }: ClientCas) {
+  constructor({ clock, users = '', frontProxies = '' }: ClientCas & { readonly clock: Pick<Clock, 'now'> }) {
     this.#clock = clock
-    this.#users = certificatesOf(users)
-    this.#frontProxies = certificatesOf(frontProxies)
-    this.bundle = users || frontProxies ? `${users ?? ''}\n${frontProxies ?? ''}` : undefined
+    this.#users = readBundle(users)
+    this.#frontProxies = readBundle(frontProxies)
+    this.bundle = users || frontProxies ? `${users}\n${frontProxies}` : undefined
   }
 
   /** Returns a connection's identity, which is empty if the client sent no certificate. */
   ofSocket(socket: TLSSocket): ClientIdentity {
-    let identity = this.#known.get(socket)
-    if (!identity) this.#known.set(socket, (identity = this.#read(socket)))
-    return identity
+    let presented = presentedOn.get(socket)
+    if (presented === undefined) presentedOn.set(socket, (presented = this.#read(socket)))
+    return presented ? this.ofChain(presented) : malformed
   }
 
-  /** Returns the identity in a PEM certificate chain, or undefined if no client CA signed it or it is not currently valid. */
-  ofPem(pem: string): ClientIdentity | undefined {
-    const [leaf, ...chain] = certificatesOf(pem)
-    if (!leaf || !isValidAt(leaf, this.#clock.now())) return undefined
-    return this.#signedByUsers(leaf, chain) ? { certificate: userOf(leaf.toLegacyObject() as DetailedPeerCertificate) } : undefined
+  /** Returns the identity of a client that has the key of the first certificate. */
+  ofChain(presented: Presented): ClientIdentity {
+    const [leaf] = presented
+    if (!leaf) return noIdentity
+    const nowMs = this.#clock.now()
+    let known = this.#known.get(presented)
+    if (!known || nowMs > known.untilMs) this.#known.set(presented, (known = this.#verify(leaf, presented.slice(1), nowMs)))
+    return known.identity
   }
 
-  #signedByUsers(certificate: X509Certificate, chain: readonly X509Certificate[]): boolean {
-    if (this.#users.some((authority) => issued(authority, certificate))) return true
-    const [next, ...rest] = chain
-    return next !== undefined && next.ca && issued(next, certificate) && this.#signedByUsers(next, rest)
-  }
-
-  #read(socket: TLSSocket): ClientIdentity {
-    const peer = socket.getPeerCertificate(true)
-    if (!peer?.subject) return noIdentity
-    const isSignedBy = socket.authorized ? isInChainOf(peer, this.#clock.now()) : isIssuerOf(peer, this.#clock.now())
-    const isUser = this.#users.some(isSignedBy)
-    const isFrontProxy = this.#frontProxies.some(isSignedBy)
-    if (!socket.authorized && !isUser && !isFrontProxy) return { untrustedCertificate: whyUntrusted(peer, this.#clock.now()) }
-    return {
-      ...(isUser ? { certificate: userOf(peer) } : {}),
-      ...(isFrontProxy ? { frontProxyCertificate: { commonName: lastOf(peer.subject.CN) } } : {}),
+  #read(socket: TLSSocket): Presented | null {
+    try {
+      const sent = takePeerChain(socket)
+      return sent.length > 0 && socket.isSessionReused() ? [...sent, ...this.#intermediates.values()] : sent
+    } catch {
+      return null
     }
   }
-}
 
-function whyUntrusted(peer: DetailedPeerCertificate, nowMs: number): string {
-  const leaf = new X509Certificate(peer.raw)
-  if (!isValidAt(leaf, nowMs)) return 'x509: certificate has expired or is not yet valid'
-  // words-ok: Go's x509 package returns this message.
-  return isForClients(leaf) ? 'x509: certificate signed by unknown authority' : 'x509: certificate specifies an incompatible key usage'
-}
-
-function isForClients({ keyUsage }: X509Certificate): boolean {
-  return keyUsage === undefined || keyUsage.includes(oids.client)
-}
-
-function certificatesOf(pem = ''): X509Certificate[] {
-  return pemCertificates(pem).map((block) => new X509Certificate(block))
-}
-
-function issued(authority: X509Certificate, certificate: X509Certificate): boolean {
-  return certificate.checkIssued(authority) && certificate.verify(authority.publicKey)
-}
-
-type CaTest = (authority: X509Certificate) => boolean
-
-/**
- * TLS has verified some chain, but Node does not report that one. It links the certificates that the client sent by their names alone, so
- * a client could choose the CA at which its chain seems to end. Only links with a valid signature count here.
- */
-function isInChainOf(peer: DetailedPeerCertificate, nowMs: number): CaTest {
-  let last = new X509Certificate(peer.raw)
-  const chain = [last]
-  // A root is its own issuer.
-  for (let at = peer; at.issuerCertificate && at.issuerCertificate.fingerprint256 !== at.fingerprint256; at = at.issuerCertificate) {
-    const next = new X509Certificate(at.issuerCertificate.raw)
-    if (!next.ca || !isValidAt(next, nowMs) || !issued(next, last)) break
-    chain.push((last = next))
+  #verify(leaf: Certificate, intermediates: Presented, nowMs: number): Verified {
+    const verify = (roots: readonly Certificate[]): Verification =>
+      verifyCertificate(leaf, { roots, intermediates, usage: 'client', nowMs })
+    const [user, proxy] = [verify(this.#users), verify(this.#frontProxies)]
+    if ('problem' in user && 'problem' in proxy) return { identity: { untrustedCertificate: user.problem }, untilMs: nowMs + rejectedMs }
+    const chains = [user, proxy].flatMap((result) => ('chain' in result ? [result.chain] : []))
+    for (const link of chains.flatMap((chain) => chain.slice(1, -1))) this.#intermediates.set(link.x509.fingerprint256, link)
+    const { commonName, organizations } = readCertificateNames(leaf.x509)
+    const credentialId = `X509SHA256=${leaf.x509.fingerprint256.replaceAll(':', '').toLowerCase()}`
+    return {
+      identity: {
+        ...('chain' in user ? { certificate: { commonName, organizations, credentialId, notAfter: new Date(leaf.notAfterMs) } } : {}),
+        ...('chain' in proxy ? { frontProxyCertificate: { commonName } } : {}),
+      },
+      untilMs: Math.min(...chains.flat().map(({ notAfterMs }) => notAfterMs)),
+    }
   }
-  return (ca) => chain.some(({ fingerprint256 }) => fingerprint256 === ca.fingerprint256) || chain.some((link) => issued(ca, link))
-}
-
-/** Verifies a leaf directly against a CA. Go trusts an intermediate CA in a CA file without its root, but a Node.js TLS server cannot. */
-function isIssuerOf(peer: DetailedPeerCertificate, nowMs: number): CaTest {
-  const leaf = new X509Certificate(peer.raw)
-  return (authority) =>
-    isForClients(leaf) && isValidAt(leaf, nowMs) && isValidAt(authority, nowMs) && authority.ca && issued(authority, leaf)
-}
-
-function isValidAt({ validFrom, validTo }: X509Certificate, nowMs: number): boolean {
-  return nowMs >= Date.parse(validFrom) && nowMs <= Date.parse(validTo)
-}
-
-function userOf(peer: DetailedPeerCertificate): NonNullable<Credentials['certificate']> {
-  // Node.js returns a string for one organization and an array for several.
-  const { O } = peer.subject as unknown as { O?: string | string[] }
-  return {
-    commonName: lastOf(peer.subject.CN),
-    organizations: O === undefined ? [] : Array.isArray(O) ? O : [O],
-    credentialId: `X509SHA256=${peer.fingerprint256.replace(/:/g, '').toLowerCase()}`,
-    notAfter: new Date(peer.valid_to),
-  }
-}
-
-function lastOf(value: string | string[] | undefined): string {
-  return Array.isArray(value) ? (value[value.length - 1] ?? '') : (value ?? '')
 }

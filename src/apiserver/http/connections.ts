@@ -61,7 +61,7 @@ export class Connections {
     this.#upgraded.add(socket)
   }
 
-  /** Makes all clients reconnect, so that their certificates are verified again. */
+  /** Makes all clients reconnect, so that they can present a certificate from a CA that was added. */
   renew(): void {
     for (const client of this.#handshaking) this.#late.add(client)
     for (const session of this.#sessions) session.close()

@@ -59,6 +59,8 @@ export interface Listening {
   close(graceMs: number): Promise<void>
   /** Replaces the serving certificate for new connections. */
   setCertificate(cert: string | Buffer, key: string | Buffer): void
+  /** Replaces the named certificates for new connections. */
+  setNamedCertificates(certificates: readonly NamedCertificate[]): void
   /** Replaces the client CAs and makes existing clients reconnect. */
   setClientCertificates(clientCertificates: ClientCertificates): void
 }
@@ -97,7 +99,8 @@ export function listen(given: ListenOptions): Promise<Listening> {
     maxHeaderListPairs: headerCountMax,
     maxSessionMemory: 64,
   }
-  if (options.namedCertificates?.length) tls.SNICallback = contextByName(options.namedCertificates, tls)
+  let selectContext = contextByName(options.namedCertificates ?? [], tls)
+  if (options.namedCertificates?.length) tls.SNICallback = (name, done) => selectContext(name, done)
   // Node reads its HTTP/1.1 limits from the server object. By default, it drops or rejects headers after the first 1,000,
   // although one of them may be Impersonate-User. As in Go, only their size is limited.
   const server = Object.assign(createSecureServer(tls), { maxHeaderSize: headerBytesMax, maxHeadersCount: 0 })
@@ -160,10 +163,15 @@ export function listen(given: ListenOptions): Promise<Listening> {
           server.close(() => undefined)
         },
         setCertificate: (cert, key) => server.setSecureContext(Object.assign(tls, { cert, key })),
+        setNamedCertificates(certificates) {
+          selectContext = contextByName(certificates, tls)
+          options.namedCertificates = certificates
+        },
         setClientCertificates(clientCertificates) {
           options.clientCertificates = clientCertificates
-          server.setSecureContext(Object.assign(tls, { ca: clientCertificates.bundle }))
-          // Otherwise, a certificate that was untrusted would stay so for the life of its connection.
+          server.setSecureContext(Object.assign(tls, { ca: clientCertificates.bundle ?? [] }))
+          selectContext = contextByName(options.namedCertificates ?? [], tls)
+          // A client may have withheld its certificate, because the server did not name its CA.
           connections.renew()
         },
       })

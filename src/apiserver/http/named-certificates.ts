@@ -3,6 +3,8 @@ import { X509Certificate } from 'node:crypto'
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
 import { readCertificateNames } from '../../pki/certificate-names.js'
 
+type SniCallback = (name: string, done: (error: Error | null, context?: SecureContext) => void) => void
+
 export interface NamedCertificate {
   readonly cert: string
   readonly key: string
@@ -34,17 +36,10 @@ function namesOf(pem: string): string[] {
 }
 
 /** Returns an SNICallback. `common` holds the shared TLS options. An unknown name gets the default certificate. */
-export function contextByName(certificates: readonly NamedCertificate[], common: SecureContextOptions) {
+export function contextByName(certificates: readonly NamedCertificate[], common: SecureContextOptions): SniCallback {
   const certificateOf = certificateByName(certificates)
-  const makeContexts = () => new Map(certificates.map((one) => [one, createSecureContext({ ...common, cert: one.cert, key: one.key })]))
-  let { ca } = common
-  let contexts = makeContexts()
-  return (name: string, done: (error: Error | null, context?: SecureContext) => void): void => {
-    if (common.ca !== ca) {
-      // The client CAs have changed.
-      contexts = makeContexts()
-      ca = common.ca
-    }
+  const contexts = new Map(certificates.map((one) => [one, createSecureContext({ ...common, cert: one.cert, key: one.key })]))
+  return (name, done) => {
     const certificate = certificateOf(name)
     done(null, certificate && contexts.get(certificate))
   }

@@ -76,6 +76,10 @@ export class HttpRequest implements ApiRequest, Credentials {
     return (this.#signal ??= abortedOnClose(this.#parts.answer))
   }
 
+  get isAborted(): boolean {
+    return this.#parts.answer.destroyed
+  }
+
   header(name: string): string | undefined {
     const value = this.#parts.headers[name]
     return Array.isArray(value) ? value[0] : value

@@ -114,7 +114,7 @@ describe('flags of the API server', () => {
     }
   })
 
-  it('reject privileged containers only with --allow-privileged=false', async () => {
+  it('reject privileged containers without --allow-privileged', async () => {
     const spec = (image = 'web') => ({ containers: [{ name: 'main', image, securityContext: { privileged: true } }] })
     const metadata = { name: 'a' }
     const template = (image?: string) => ({ metadata, template: { spec: spec(image) } })
@@ -136,14 +136,14 @@ describe('flags of the API server', () => {
       return results
     }
     const forbidden = 'containers[0].securityContext.privileged: Forbidden: disallowed by cluster policy'
-    expect(await answers('--allow-privileged=false')).toEqual([
+    expect(await answers()).toEqual([
       `Pod "a" is invalid: spec.${forbidden}`,
       `CronJob.batch "a" is invalid: spec.jobTemplate.spec.template.spec.${forbidden}`,
       `PodTemplate "a" is invalid: template.spec.${forbidden}`,
       `PodTemplate "a" is invalid: template.spec.${forbidden}`,
       'created',
     ])
-    expect(await answers()).toEqual(Array(5).fill('created'))
+    expect(await answers('--allow-privileged')).toEqual(Array(5).fill('created'))
   })
 
   it('are rejected for features that Quorate lacks', async () => {

@@ -102,12 +102,12 @@ describe('quorate kube-apiserver', () => {
     expect(await ask(await createCa('strangers', { nowMs: clock.now() }))).toBe(401)
     await server.stop()
   })
-  it('reports the value of --version if it names a supported release', async () => {
-    const { server, port } = await start('--version=v1.36.0-custom')
+  it('reports the value of --version if it names the served release', async () => {
+    const { server, port } = await start(`--version=${kubernetesVersion}-custom`)
     const answer = await hosted.get(`127.0.0.1:${port}`)?.transport()?.request({ method: 'GET', path: '/version', headers: {} })
     expect(JSON.parse(new TextDecoder().decode(answer?.body))).toMatchObject({ gitVersion: `${kubernetesVersion}-custom` })
     await server.stop()
-    await expect(start('--version=v1.35.0')).rejects.toThrow(/must match major\/minor\/patch/)
+    await expect(start('--version=v1.36.0')).rejects.toThrow(/must match major\/minor\/patch/)
   })
   it('reports the same release in every field of /version', async () => {
     const { server, port } = await start()

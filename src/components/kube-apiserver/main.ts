@@ -4,7 +4,7 @@ import { QuorateError } from '../../base/errors.js'
 import { joinHostPort } from '../../base/host-port.js'
 import { untilAborted } from '../../base/until-aborted.js'
 import { ApiServer, type ApiServerOptions } from '../../apiserver/server.js'
-import { ClientCertificates } from '../../apiserver/http/certificate.js'
+import { ClientCertificates, type ClientIdentity } from '../../apiserver/http/certificate.js'
 import { certificateFiles, followCertificate } from '../../apiserver/http/certificate-files.js'
 import { allowingOrigins } from '../../apiserver/http/cors.js'
 import { HostedWrites } from '../../apiserver/http/hosted-writes.js'
@@ -15,7 +15,7 @@ import { silentLogger } from '../../base/logger.js'
 import { featuresOf } from '../../component-base/features/feature-gates.js'
 import { FlagError, type Flags, parseFlags } from '../../component-base/flags/flags.js'
 import { versionLine } from '../../api/version.js'
-import { allowedOrigins, namedCertificates } from './serving-options.js'
+import { allowedOrigins, followNamedCertificates, namedCertificates } from './serving-options.js'
 import { checkAuditFlags } from './audit.js'
 import { checkAuthenticationFlags } from './authentication.js'
 import { authorizationOf, checkAuthorizationFlags } from './authorization.js'
@@ -31,7 +31,7 @@ import { fenceOf, openStore, type StoreAddress } from '../../storage/open-store.
 import { componentMetrics } from '../../component-base/process-metrics.js'
 import { probeComponent } from '../../kubelet/runtimes/native/component-health.js'
 import { switchedGates, table } from './flags.js'
-import { type End, maxRequestBytes, serverOptions, shutdownGraceMs } from './server-options.js'
+import { authenticationInfoOf, type End, maxRequestBytes, serverOptions, shutdownGraceMs } from './server-options.js'
 import { usage } from '../../component-base/flags/usage.js'
 import { checkTestFlags, TestFeatures } from './test-features.js'
 import { ignoredFlags } from '../../component-base/ignored/ignored-flags.js'
@@ -39,6 +39,9 @@ import { type IgnoredSetting, logIgnored } from '../../component-base/ignored/ig
 import { tlsLimits } from '../tls-limits.js'
 import { fileChecks } from './file-checks.js'
 import { listenFailed } from '../../apiserver/component-server/serve.js'
+import { republishAuthenticationInfo } from '../../apiserver/bootstrap/authentication-info.js'
+import { clientCaFiles, followClientCas } from '../../apiserver/http/client-ca-files.js'
+import { readBundle } from '../../pki/verify/certificate.js'
 
 export const kubeApiserver: ComponentMain = {
   name: 'kube-apiserver',
@@ -124,37 +127,33 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
   const plainStore = await openStore(storeAddress, fence)
   ends.push(() => plainStore.close())
   const store = encryption?.over(plainStore) ?? plainStore
-  const clientCa = read('client-ca-file')
+  const clientCas = { users: read('client-ca-file'), frontProxies: read('requestheader-client-ca-file') }
   const serving = await servingPair(flags, deps)
   stopping.throwIfAborted()
   const ip = flags.string('advertise-address') || hostAddress(flags.string('bind-address'))
   const port = flags.int('secure-port')
-  const requestHeaderCa = read('requestheader-client-ca-file')
-  const clientCertificates = new ClientCertificates({
-    clock,
-    ...(clientCa ? { users: clientCa } : {}),
-    ...(requestHeaderCa ? { frontProxies: requestHeaderCa } : {}),
-  })
+  let clientCertificates = new ClientCertificates({ clock, ...clientCas })
   const authorization = authorizationOf(flags, deps, metrics)
   const { authorizers } = authorization
   const options: ApiServerOptions = {
-    ...serverOptions(flags, deps, { store, metrics, isEnabled, ends, authorizers, ip, port, clientCa, requestHeaderCa }),
+    ...serverOptions(flags, deps, { store, metrics, isEnabled, ends, authorizers, ip, port, clientCas }),
     fence,
+    storeLimitsSize: plainStore.limitsSize,
     componentProbes: componentProbes(storeAddress, (name, healthPort) => probeComponent(name, healthPort, deps.hostedHealth)),
-    // Unlike upstream, Quorate allows privileged containers by default.
-    flags: { ...flags.printed(), ...(flags.has('allow-privileged') ? {} : { 'allow-privileged': 'true' }) },
+    flags: flags.printed(),
     ...testFeatures.serverOptions(),
   }
   const server = new ApiServer(options)
   ends.push(authorization.watch((changed) => server.setAuthorizers(changed)))
   encryption?.addChecks(server.health)
   const handle = server.handle.bind(server)
+  const named = namedCertificates(flags, resolvePath)
   const listening = await listen({
     host: flags.string('bind-address'),
     port,
     ...serving,
     ...tlsLimits(flags),
-    namedCertificates: namedCertificates(flags, deps.resolvePath),
+    namedCertificates: named,
     clientCertificates,
     maxRequestBytes,
     compresses: isEnabled('APIResponseCompression'),
@@ -168,6 +167,7 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
   })
   const files = certificateFiles(flags.string('tls-cert-file'), flags.string('tls-private-key-file'), resolvePath)
   ends.push(followCertificate(files, serving, listening, deps))
+  ends.push(followNamedCertificates(named, listening, deps))
   logger.info('Serving securely', { address: `${flags.string('bind-address')}:${listening.port}` })
   const gone = new AbortController()
   ends.push(async (how) => {
@@ -179,12 +179,25 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
     } else await shutDown({ server, listening, clock }, shutDownOptions(flags))
     gone.abort()
   })
+  const caFiles = clientCaFiles(
+    { users: flags.string('client-ca-file'), frontProxies: flags.string('requestheader-client-ca-file') },
+    resolvePath,
+  )
+  ends.push(
+    followClientCas(caFiles, clientCas, deps, (changed) => {
+      clientCertificates = new ClientCertificates({ clock, ...changed })
+      listening.setClientCertificates(clientCertificates)
+      void republishAuthenticationInfo(server.access, authenticationInfoOf(flags, changed), deps, gone.signal)
+    }),
+  )
   const hostedWrites = new HostedWrites(gone.signal)
   const hosted: HostedApiServer = {
     gone: gone.signal,
     transport(pem) {
-      const identity = pem === undefined ? {} : clientCertificates.ofPem(pem)
-      return identity && hostedWrites.limit(server.transportOf(identity))
+      const presented = readBundle(pem ?? '')
+      const identity = (): ClientIdentity => clientCertificates.ofChain(presented)
+      if (pem !== undefined && !identity().certificate) return undefined
+      return hostedWrites.limit(server.transportOf(identity))
     },
   }
   const names = new Set([`127.0.0.1:${listening.port}`, joinHostPort(ip, listening.port)])

@@ -21,6 +21,8 @@ import type { HostedDeps } from '../../client/hosted.js'
 import { requestHeaderOptions } from '../request-header-flags.js'
 import { builtInMetrics } from '../../metrics-server/built-in.js'
 import { permissiveBackendsFlag } from '../../component-base/flags/own-flags.js'
+import type { AuthenticationInfo } from '../../apiserver/bootstrap/authentication-info.js'
+import type { ClientCas } from '../../apiserver/http/certificate.js'
 
 /** Upstream's bound on the body of a request. */
 export const maxRequestBytes = 3 * 2 ** 20
@@ -37,14 +39,13 @@ interface Reached {
   readonly authorizers: NonNullable<ApiServerOptions['authorizers']>
   readonly ip: string
   readonly port: number
-  readonly clientCa: string | undefined
-  readonly requestHeaderCa: string | undefined
+  readonly clientCas: ClientCas
 }
 
 export function serverOptions(
   flags: Flags,
   deps: HostedDeps,
-  { store, metrics, isEnabled, ends, authorizers, ip, port, clientCa, requestHeaderCa }: Reached,
+  { store, metrics, isEnabled, ends, authorizers, ip, port, clientCas }: Reached,
 ): ApiServerOptions {
   const { clock, random, logger, resolvePath, hostname: machine = hostname() } = deps
   const read = (name: string) => readFlagFile(flags, name, resolvePath)
@@ -73,8 +74,8 @@ export function serverOptions(
     logger,
     defer: (fn: () => void) => setImmediate(fn),
     authentication: {
-      clientCertificates: clientCa !== undefined,
-      ...(requestHeaderCa ? { requestHeader: requestHeaderOptions(flags) } : {}),
+      clientCertificates: clientCas.users !== undefined,
+      ...(clientCas.frontProxies ? { requestHeader: requestHeaderOptions(flags) } : {}),
       ...(tokenFile === undefined ? {} : { tokenFile }),
       bootstrapTokens: flags.bool('enable-bootstrap-token-auth'),
       anonymous: remote.anonymous,
@@ -113,13 +114,9 @@ export function serverOptions(
     self: { ip, port },
     reconcileEndpoints: flags.string('endpoint-reconciler-type') !== 'none',
     identity: { name: `apiserver-${machine}-${port}`, hostname: machine },
-    authenticationInfo: {
-      ...(clientCa ? { clientCa } : {}),
-      ...(requestHeaderCa ? { requestHeader: { clientCa: requestHeaderCa, ...headerNames(flags) } } : {}),
-    },
+    authenticationInfo: authenticationInfoOf(flags, clientCas),
     eventTtlSeconds: flags.durationMs('event-ttl') / 1000,
-    // The default of Kubernetes is false, but earlier releases allowed privileged containers without the flag.
-    allowPrivileged: !flags.has('allow-privileged') || flags.bool('allow-privileged'),
+    allowPrivileged: flags.bool('allow-privileged'),
     gitVersion: reportedVersion(flags),
     platform: platformName,
     metrics,
@@ -169,6 +166,14 @@ function aggregationOptions(flags: Flags, { random, resolvePath, route, dial }: 
   const certificate = readFlagFile(flags, 'proxy-client-cert-file', resolvePath)
   const key = readFlagFile(flags, 'proxy-client-key-file', resolvePath)
   return { random, ...(certificate && key ? { certificate, key } : {}), ...(route ? { route } : {}), dial }
+}
+
+/** Returns the settings that the server publishes for extension API servers. */
+export function authenticationInfoOf(flags: Flags, { users, frontProxies }: ClientCas): AuthenticationInfo {
+  return {
+    ...(users ? { clientCa: users } : {}),
+    ...(frontProxies ? { requestHeader: { clientCa: frontProxies, ...headerNames(flags) } } : {}),
+  }
 }
 
 /** Returns the values of the --requestheader-* flags in their original case. */

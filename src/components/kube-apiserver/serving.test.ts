@@ -37,7 +37,7 @@ test('renders /flagz and /statusz in the format that the client accepts', async 
   expect((await get('/flagz', structured('Flagz'))).json()).toMatchObject({
     kind: 'Flagz',
     apiVersion: 'config.k8s.io/v1beta1',
-    flags: { 'request-timeout': '1m0s', 'allow-privileged': 'true', 'audit-log-compress': 'false' },
+    flags: { 'request-timeout': '1m0s', 'allow-privileged': 'false', 'audit-log-compress': 'false' },
   })
   const status = await get('/statusz', structured('Statusz', 'v1alpha1'))
   expect(status.json()).toMatchObject({ metadata: { name: 'apiserver' }, paths: expect.arrayContaining(['/flagz', '/readyz']) })
