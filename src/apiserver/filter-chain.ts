@@ -244,7 +244,8 @@ export class FilterChain {
     // Without a namespace, a namespaced resource supports only list and watch.
     if (served.info.namespaced && info.namespace === '' && info.verb !== 'list' && info.verb !== 'watch')
       throw served.info.typeId === 'custom' || info.name !== '' ? this.#unknown(info) : wrongMethod()
-    return this.#deps.serve({ served, info, request, responder, user, warnings, waits, annotate: audit?.annotate })
+    const isAbandoned = (): boolean => responder.hasTimedOut || (request.isAborted ?? request.signal.aborted)
+    return this.#deps.serve({ served, info, request, responder, user, warnings, waits, isAbandoned, annotate: audit?.annotate })
   }
 
   #isOff({ info }: ServedResource, user: UserInfo): boolean {
@@ -269,6 +270,7 @@ class RespondOnce implements Responder {
   readonly #count: Count
   readonly takeOver?: NonNullable<Responder['takeOver']>
   answered = false
+  hasTimedOut = false
   /** Set once the request is classified. */
   place: Classification | undefined
   user: UserInfo | undefined
@@ -301,6 +303,7 @@ class RespondOnce implements Responder {
   }
 
   fail(error: ReturnType<typeof timeout>): void {
+    this.hasTimedOut = true
     const text = new TextEncoder().encode(`${JSON.stringify(error.status)}\n`)
     // No Retry-After: the request may still take effect, and clients would send it a second time.
     this.respond(error.code, { 'content-type': 'application/json' }, [text])

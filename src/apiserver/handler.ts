@@ -24,6 +24,8 @@ export interface ApiRequest {
   readonly remoteAddress?: string
   /** Aborts when the client disconnects. */
   readonly signal: AbortSignal
+  /** The same as `signal.aborted`, from a transport for which creating the signal is expensive. */
+  readonly isAborted?: boolean
   /** Ends the request as a lost connection would. A later response is discarded. */
   disconnect(): void
 }

@@ -33,13 +33,19 @@ interface Series {
 /** The time that a request has waited in flow control queues and for admission webhooks. The latency SLI does not count it. */
 export interface Waits {
   totalMs: number
+  /** The number of waits that have not ended. */
+  pending?: number
 }
 
 /** Settles like `work`, and adds the time until then to `waits`. */
 export function countWait<T>(waits: Waits | undefined, clock: Clock, work: Promise<T>): Promise<T> {
   if (!waits) return work
   const startMs = clock.monotonic()
-  return work.finally(() => (waits.totalMs += clock.monotonic() - startMs))
+  waits.pending = (waits.pending ?? 0) + 1
+  return work.finally(() => {
+    waits.totalMs += clock.monotonic() - startMs
+    waits.pending = (waits.pending ?? 1) - 1
+  })
 }
 
 /** The parts of a request that the metrics need. */

@@ -115,6 +115,8 @@ export interface ApiServerOptions {
   readonly identity?: { readonly name: string; readonly hostname: string }
   readonly authenticationInfo?: AuthenticationInfo
   readonly eventTtlSeconds?: number
+  /** Is set if the store is etcd, which limits the size of objects itself. Other stores get etcd's default limit. */
+  readonly storeLimitsSize?: boolean | undefined
   /** If false, validation rejects privileged containers. Defaults to true. */
   readonly allowPrivileged?: boolean
   /** The reported version, such as "v1.36.0+quorate.0.1.0". */
@@ -214,7 +216,13 @@ export class ApiServer {
         options.admission,
       ),
     )
-    this.objects = new ObjectStore({ clock, random, admission, leaseFor: sharedLeases(store, clock) })
+    this.objects = new ObjectStore({
+      clock,
+      random,
+      admission,
+      leaseFor: sharedLeases(store, clock),
+      storeLimitsSize: options.storeLimitsSize,
+    })
     const virtual = virtualResources(deps, authentication, authorizer)
     const watchSecondsMin = limits.minRequestTimeoutSeconds ?? 1800
     const isEnabled = options.isEnabled ?? (() => true)
@@ -398,7 +406,7 @@ export class ApiServer {
   }
 
   /** Returns an in-process transport for any caller, including one that must authenticate. */
-  transportOf(caller: Caller): Transport {
+  transportOf(caller: Caller | (() => Caller)): Transport {
     return inProcessTransport((request, responder) => this.handle(request, responder), caller, this.#options.limits)
   }
 
@@ -431,7 +439,8 @@ export class ApiServer {
   }
 
   #respondError(request: ApiRequest, responder: Responder, error: unknown): void {
-    if (request.signal.aborted) return
+    // A client in this process would otherwise keep waiting for the response.
+    if (request.signal.aborted) return request.disconnect()
     const status = this.#stepsDone.has(cacheSyncStep) ? statusOf(error) : statusBeforeSync(error)
     if (status.code >= 500 && !(error instanceof StatusError))
       this.#options.logger.error('Request failed', { method: request.method, path: request.path, error: messageOf(error) })

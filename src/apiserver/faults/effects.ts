@@ -43,7 +43,7 @@ export async function applyEffect(rule: ActiveRule, rest: RestRequest, deps: Eff
     case 'Delay':
     case 'Hold':
       await wait(rule, deps.clock)
-      return rest
+      return arrivingLate(rest, deps.clock)
     case 'CompetingWrite':
       await compete(rule, rest, rule.spec.patch ?? touch(deps), deps.clientAs)
       return rest
@@ -53,6 +53,15 @@ export async function applyEffect(rule: ActiveRule, rest: RestRequest, deps: Eff
     default:
       return rest
   }
+}
+
+/** How long a delayed request may retry its write. */
+const lateRequestMs = 60_000
+
+/** A delayed request takes effect even if its client has given up, like one that was held up in the network. */
+function arrivingLate(rest: RestRequest, clock: Clock): RestRequest {
+  const untilMs = clock.monotonic() + lateRequestMs
+  return { ...rest, isAbandoned: () => clock.monotonic() > untilMs }
 }
 
 function losingResponder({ request, responder }: RestRequest): Responder {

@@ -5,8 +5,8 @@ import { kindCodec } from '../../api/scheme.js'
 import { alreadyExists, generatedNameTaken } from '../../api/status.js'
 import type { AdmissionRequest } from '../admission/admission.js'
 import { dropDuplicateOwners, dropNewVersion, dropSystemMetadata, generatedName, prepareNewMetadata } from './metadata.js'
-import { encodeWithinLimit } from './object-size.js'
-import { hasUnknownOutcome, readBack, readObject, written } from './persistence.js'
+import { droppingManagersIfTooLarge, encodeWithinLimit } from './object-size.js'
+import { assertNotAbandoned, hasUnknownOutcome, readBack, readObject, written } from './persistence.js'
 import { objectKey, type ServedResource } from './resource.js'
 import { asStored, defaultAgain } from './storage-form.js'
 import type { Allocation, StrategyContext } from './strategy.js'
@@ -95,14 +95,16 @@ function applyDefaults({ request, object }: Creation): void {
 async function store(creation: Creation): Promise<void> {
   const { request, object } = creation
   const kept = asStored(request.served, object)
-  creation.stored = await (request.dryRun ? dryRunNew(creation, kept) : commitNew(creation, kept))
+  creation.stored = await (request.dryRun
+    ? dryRunNew(creation, kept)
+    : droppingManagersIfTooLarge(request, kept, () => commitNew(creation, kept)))
 }
 
-async function dryRunNew({ request, object: { metadata } }: Creation, kept: UnknownObject): Promise<Stored> {
+async function dryRunNew({ deps, request, object: { metadata } }: Creation, kept: UnknownObject): Promise<Stored> {
   // As upstream, a dry run also checks that the name is unused.
   if (await readObject({ ...request, name: metadata.name ?? '' })) throw nameTaken(request.served, metadata)
   const trip = await request.served.stored.webhook?.roundTrip(kept)
-  encodeWithinLimit(trip?.stored ?? kept)
+  encodeWithinLimit(deps, request, trip?.stored ?? kept)
   return { object: trip?.read ?? kept, revision: 0, written: false, created: true }
 }
 
@@ -115,7 +117,8 @@ async function commitNew({ deps, request, generateName }: Creation, object: Unkn
     const name = object.metadata.name ?? ''
     const key = stored.prefix + objectKey(info, object.metadata.namespace ?? '', name)
     const trip = stored.webhook && (await stored.webhook.roundTrip(object))
-    const value = encodeWithinLimit(trip?.stored ?? object)
+    const value = encodeWithinLimit(deps, request, trip?.stored ?? object)
+    assertNotAbandoned(request)
     const result = await stored.store.commit({ key, expect: 'absent', value, lease })
     if (result.ok) return written(request, { object, value, created: true, ...readBack(trip) }, result.revision)
     if (!generateName || tries >= nameTriesMax) throw nameTaken(request.served, object.metadata)

@@ -1,41 +1,42 @@
 /** Admits a deletion, and then removes the object or marks it as terminating. */
 import type { UnknownObject } from '../../api/object.js'
 import { sameJson } from '../../api/same-json.js'
-import { conflict, forbidden, notFound } from '../../api/status.js'
+import { forbidden, notFound } from '../../api/status.js'
 import { encodeForStore } from '../cacher/cell.js'
 import { assertPreconditions, copyForDeletion, type DeletionOptions, markDeletion, withDeletionRevision } from './deletion.js'
-import { commit, conflictTriesMax, failCleanup, type Progress, readBack, readObject, written } from './persistence.js'
+import { commit, failCleanup, type Progress, readBack, readObject, written } from './persistence.js'
 import { objectKey } from './resource.js'
 import { admissionRequest, type ObjectStoreDeps, strategyContext, type WriteRequest } from './write-context.js'
+import { readAfterConflict, readForFirstAttempt } from './retries.js'
 
 export async function deleteOrMark(
   deps: ObjectStoreDeps,
   request: WriteRequest,
   options: DeletionOptions,
 ): Promise<{ object: UnknownObject; gone: boolean }> {
-  let old = await readObject(request)
+  let old = await readForFirstAttempt(deps, request)
   const progress: Progress = { mayHaveWritten: false }
-  for (let tries = 1; old && tries <= conflictTriesMax; tries++) {
+  for (let tries = 1; old; tries++) {
     let outcome: { object: UnknownObject; gone: boolean } | 'conflict'
     try {
       outcome = await tryDelete(deps, request, old, progress.marked ? { ...options, preconditions: undefined } : options, progress)
     } catch (error) {
-      if (progress.mayHaveWritten) throw error
+      // A later attempt has read the object from the store.
+      if (progress.mayHaveWritten || tries > 1) throw error
       const fresh = await readObject(request, true)
       if (fresh?.metadata.resourceVersion === old.metadata.resourceVersion) throw error
       old = fresh
       continue
     }
-    if (outcome !== 'conflict' && progress.mayHaveWritten) return outcome
-    const fresh = await readObject(request, true)
+    if (outcome !== 'conflict' && (progress.mayHaveWritten || tries > 1)) return outcome
+    const fresh = await (outcome === 'conflict' ? readAfterConflict(deps, request, tries) : readObject(request, true))
     // The cache may be stale, so a dry run or a no-op stands only if `old` is still the stored version.
     if (outcome !== 'conflict' && fresh?.metadata.resourceVersion === old.metadata.resourceVersion) return outcome
     old = fresh
     // This request began the deletion, and another one completed it.
     if (progress.marked && old?.metadata.uid !== progress.marked.metadata.uid) return { object: progress.marked, gone: true }
   }
-  if (!old) throw notFound(request.served.info, request.name)
-  throw conflict(request.served.info, request.name, 'too many concurrent updates to the object; try again')
+  throw notFound(request.served.info, request.name)
 }
 
 async function tryDelete(

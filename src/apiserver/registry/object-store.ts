@@ -12,12 +12,13 @@ import type { DeletionOptions } from './deletion.js'
 import { readObject } from './persistence.js'
 import { guaranteedUpdate } from './update.js'
 import { admissionRequest, type ObjectStoreDeps, type Stored, type WriteRequest } from './write-context.js'
+import { WriteQueues } from './write-queues.js'
 
 export class ObjectStore {
   readonly #deps: ObjectStoreDeps
 
-  constructor(deps: ObjectStoreDeps) {
-    this.#deps = deps
+  constructor(deps: Omit<ObjectStoreDeps, 'queues'>) {
+    this.#deps = { ...deps, queues: new WriteQueues(deps.clock) }
   }
 
   /** Reads an object from the watch cache, or from the store if it is not cached or `live` is set. */
@@ -35,12 +36,12 @@ export class ObjectStore {
    * argument, and must return a new object in the storage version.
    */
   update(request: WriteRequest, change: (old: UnknownObject) => UnknownObject | Promise<UnknownObject>): Promise<Stored> {
-    return guaranteedUpdate(this.#deps, request, change)
+    return guaranteedUpdate(this.#deps, request, change).finally(() => this.#deps.queues.leave(request))
   }
 
   /** Deletes an object, or only marks it as terminating if it has a grace period or finalizers. */
   delete(request: WriteRequest, options: DeletionOptions): Promise<{ object: UnknownObject; gone: boolean }> {
-    return deleteOrMark(this.#deps, request, options)
+    return deleteOrMark(this.#deps, request, options).finally(() => this.#deps.queues.leave(request))
   }
 
   /**

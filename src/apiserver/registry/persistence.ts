@@ -1,15 +1,12 @@
 /** Reads the object that a write replaces, commits the write, and hands the result to the watch cache. */
 import type { UnknownObject } from '../../api/object.js'
-import { internalError } from '../../api/status.js'
+import { internalError, timeout } from '../../api/status.js'
 import { messageOf } from '../../base/errors.js'
 import { type Change, type CommitResult, StoreUnavailableError } from '../../storage/store.js'
 import { decodeStored, encodeForStore, peekObject } from '../cacher/cell.js'
 import type { Pacer } from './pacer.js'
 import { objectKey, type RoundTrip } from './resource.js'
 import type { Stored, WriteRequest } from './write-context.js'
-
-/** Limits the attempts of a write that keeps conflicting with other writers. */
-export const conflictTriesMax = 50
 
 /** Tracks what one update or delete request has done to the store. */
 export interface Progress {
@@ -50,9 +47,16 @@ export async function readObject(
   return served.stored.normalize?.(object, entry.value) ?? object
 }
 
-export async function commit({ served }: WriteRequest, change: Change, progress: Progress): Promise<CommitResult> {
+/** Stops a write whose result the client will not receive. */
+export function assertNotAbandoned({ isAbandoned }: WriteRequest): void {
+  if (isAbandoned()) throw timeout('the request was canceled or timed out before its write was stored')
+}
+
+export async function commit(request: WriteRequest, change: Change, progress: Progress): Promise<CommitResult> {
+  // A deletion that has marked its object also removes it.
+  if (!progress.marked) assertNotAbandoned(request)
   progress.mayHaveWritten = true
-  const result = await served.stored.store.commit(change)
+  const result = await request.served.stored.store.commit(change)
   progress.mayHaveWritten = result.ok || progress.marked !== undefined
   return result
 }

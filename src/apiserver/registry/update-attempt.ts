@@ -9,7 +9,7 @@ import { invalid } from '../../api/status.js'
 import type { AdmissionRequest } from '../admission/admission.js'
 import { isReadyForRemoval } from './delete.js'
 import { assertVersion, dropDuplicateOwners, isAsRead, keepSystemMetadata, nextGeneration } from './metadata.js'
-import { encodeWithinLimit } from './object-size.js'
+import { droppingManagersIfTooLarge, encodeWithinLimit } from './object-size.js'
 import { commit, failCleanup, hasUnknownOutcome, type Progress, readBack, written } from './persistence.js'
 import { objectKey } from './resource.js'
 import { ignoresMetadata, keepMetadata } from './status-writes.js'
@@ -125,7 +125,7 @@ async function admit({ deps, request: { served, form }, object, old, admission }
 }
 
 async function store(attempt: Attempt): Promise<void> {
-  const outcome = await commitUpdate(attempt)
+  const outcome = await droppingManagersIfTooLarge(attempt.request, attempt.object, () => commitUpdate(attempt))
   if (outcome !== 'conflict') attempt.stored = outcome
 }
 
@@ -148,10 +148,10 @@ async function commitUpdate({ deps, request, object, old, progress }: Update): P
     if (!trip || (present && equals(trip.stored, present))) return { object: old, revision: expect, written: false }
   }
   if (request.dryRun) {
-    encodeWithinLimit(trip?.stored ?? kept, old)
+    encodeWithinLimit(deps, request, trip?.stored ?? kept, old)
     return { object: trip?.read ?? kept, revision: expect, written: false }
   }
-  const value = gone ? undefined : encodeWithinLimit(trip?.stored ?? kept, old)
+  const value = gone ? undefined : encodeWithinLimit(deps, request, trip?.stored ?? kept, old)
   const result = await commit(request, value ? { key, expect, value } : { key, expect }, progress)
   if (!result.ok) return 'conflict'
   if (gone) await stored.strategy.afterDelete?.(object, strategyContext(deps, request)).catch(failCleanup)

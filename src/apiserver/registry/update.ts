@@ -1,7 +1,8 @@
 /** Repeats an update after a conflict, or after it was decided on a stale object. */
 import type { UnknownObject } from '../../api/object.js'
-import { conflict, notFound } from '../../api/status.js'
-import { conflictTriesMax, type Progress, readObject } from './persistence.js'
+import { notFound } from '../../api/status.js'
+import { type Progress, readObject } from './persistence.js'
+import { readAfterConflict, readForFirstAttempt } from './retries.js'
 import { tryUpdate } from './update-attempt.js'
 import type { ObjectStoreDeps, Stored, WriteRequest } from './write-context.js'
 
@@ -10,11 +11,11 @@ export async function guaranteedUpdate(
   request: WriteRequest,
   change: (old: UnknownObject) => UnknownObject | Promise<UnknownObject>,
 ): Promise<Stored> {
-  let old = await readObject(request)
+  let old = await readForFirstAttempt(deps, request)
   const { warnings } = request
   const warnedBefore = warnings.length
   const progress: Progress = { mayHaveWritten: false }
-  for (let tries = 1; old && tries <= conflictTriesMax; tries++) {
+  for (let tries = 1; old; tries++) {
     const isLive = tries > 1
     // Discard the warnings of the previous attempt.
     warnings.length = warnedBefore
@@ -23,19 +24,22 @@ export async function guaranteedUpdate(
     try {
       outcome = await tryUpdate({ deps, request, object: await change(old), old, progress })
     } catch (error) {
-      if (progress.mayHaveWritten) throw error
+      if (progress.mayHaveWritten || isLive) throw error
       // The cache may be stale, so the error stands only if `old` is still the stored version.
       const fresh = await readObject(request, true)
       if (fresh?.metadata.resourceVersion === old.metadata.resourceVersion) throw error
       old = fresh
       continue
     }
-    if (outcome !== 'conflict' && (outcome.written || isLive)) return outcome
+    if (outcome === 'conflict') {
+      old = await readAfterConflict(deps, request, tries)
+      continue
+    }
+    if (outcome.written || isLive) return outcome
     const fresh = await readObject(request, true)
     // Likewise, a no-op stands only if `old` is still the stored version.
-    if (outcome !== 'conflict' && fresh?.metadata.resourceVersion === old.metadata.resourceVersion) return outcome
+    if (fresh?.metadata.resourceVersion === old.metadata.resourceVersion) return outcome
     old = fresh
   }
-  if (!old) throw notFound(request.served.info, request.name)
-  throw conflict(request.served.info, request.name, 'too many concurrent updates to the object; try again')
+  throw notFound(request.served.info, request.name)
 }

@@ -11,12 +11,16 @@ import type { AdmissionChain } from './admission-chain.js'
 import type { Pacer } from './pacer.js'
 import type { ServedResource } from './resource.js'
 import type { StrategyContext } from './strategy.js'
+import type { WriteQueues } from './write-queues.js'
 
 export interface ObjectStoreDeps {
   readonly clock: Clock
   readonly random: Random
   readonly admission: AdmissionChain
   readonly leaseFor: (ttlSeconds: number) => Promise<LeaseId>
+  readonly queues: WriteQueues
+  /** Is set for etcd, whose --max-request-bytes decides how large an object can be. */
+  readonly storeLimitsSize?: boolean | undefined
 }
 
 export interface WriteRequest {
@@ -34,6 +38,12 @@ export interface WriteRequest {
   readonly warnings: string[]
   /** Is set for a patch. A different uid is then an invalid change instead of a failed precondition. */
   readonly isPatch?: true
+  /** Is set for a server-side apply. */
+  readonly isApply?: true
+  /** Is set for an update with a resourceVersion. */
+  readonly isConditional?: true
+  /** Returns true once the client has disconnected or the request has timed out. */
+  readonly isAbandoned: () => boolean
   /** Is set if the write results from an action that has already passed admission. */
   readonly isAdmitted?: true
   /** Adds an audit annotation. It is undefined if the request is not audited. */

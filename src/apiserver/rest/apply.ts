@@ -6,7 +6,7 @@ import { withNarrowInts } from '../../api/codec/narrow-ints.js'
 import { sameJson } from '../../api/same-json.js'
 import { kindCodec } from '../../api/scheme.js'
 import { badRequest, conflict, hasReason, unexplained } from '../../api/status.js'
-import type { Stored } from '../registry/write-context.js'
+import type { Stored, WriteRequest } from '../registry/write-context.js'
 import { applyConfiguration, type ApplyRequest, describeConfiguration, withoutEntries } from '../registry/server-side-apply.js'
 import { setEntries } from '../registry/field-tracking.js'
 import { authorizeCreate } from './authorize-create.js'
@@ -68,7 +68,7 @@ export function assertKind({ apiVersion, kind }: JsonObject, wanted: { apiVersio
 
 async function applyOrCreate(rest: RestRequest, deps: RestDeps, application: Application): Promise<Stored> {
   const { served, info } = rest
-  const write = writeRequest(rest)
+  const write: WriteRequest = { ...writeRequest(rest), isApply: true }
   for (let tries = 1; ; tries++) {
     try {
       return await deps.objects.update(write, async (old) => {

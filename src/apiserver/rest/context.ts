@@ -40,6 +40,8 @@ export interface RestRequest {
   /** Texts for Warning headers. */
   readonly warnings: string[]
   readonly pacer: Pacer
+  /** Returns true once the client has disconnected or the request has timed out. */
+  readonly isAbandoned: () => boolean
   /** Adds an audit annotation. It is undefined if the request is not audited. */
   readonly annotate?: Annotate
   /** Collects the time that the request waits for webhooks. */

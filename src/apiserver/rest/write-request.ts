@@ -28,6 +28,7 @@ export function writeRequest(rest: RestRequest, name = rest.info.name): WriteReq
     warnings,
     annotate,
     waits: rest.waits,
+    isAbandoned: rest.isAbandoned,
   }
 }
 

@@ -81,9 +81,10 @@ async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer
   const mayCreate = strategy.allowCreateOnUpdate === true && write.subresource === ''
   const pristine = stringifyJson(object)
   if (write.pacer.isDue()) await write.pacer.pause()
+  const isConditional = (object.metadata.resourceVersion || '0') !== '0'
   let tries = 0
   try {
-    return await deps.objects.update(write, (old) => {
+    return await deps.objects.update(isConditional ? { ...write, isConditional } : write, (old) => {
       // Each retry needs a fresh copy, because an attempt modifies the object.
       const next = tries++ === 0 ? object : (parseJson(pristine) as UnknownObject)
       return toTracked(rest, next, toServed(served, old), writer)
