@@ -9,6 +9,7 @@ import { certificateFiles } from '../apiserver/http/certificate-files.js'
 import { requestHeaderOptions } from './request-header-flags.js'
 import { readFlagFile } from '../component-base/flags/flag-files.js'
 import { tlsFlags, tlsLimits } from './tls-limits.js'
+import { clientCaFiles } from '../apiserver/http/client-ca-files.js'
 
 export const servingFlags: readonly string[] = [
   'bind-address',
@@ -46,6 +47,7 @@ export type FlagServing = Pick<
   | 'certDir'
   | 'clientCa'
   | 'frontProxyCa'
+  | 'clientCaFiles'
   | 'maxStreams'
   | 'tls'
   | 'auth'
@@ -91,6 +93,10 @@ export function servingOf(
     ...(flags.string('cert-dir') ? { certDir: deps.resolvePath(flags.string('cert-dir')) } : {}),
     ...(clientCa ? { clientCa } : {}),
     ...(frontProxyCa ? { frontProxyCa } : {}),
+    clientCaFiles: clientCaFiles(
+      { users: flags.string('client-ca-file'), frontProxies: flags.string('requestheader-client-ca-file') },
+      deps.resolvePath,
+    ),
     ...(flags.int('http2-max-streams-per-connection') > 0 ? { maxStreams: flags.int('http2-max-streams-per-connection') } : {}),
     tls: tlsLimits(flags),
     lookupAuthorities: !flags.bool('authentication-skip-lookup'),

@@ -25,6 +25,7 @@ import { componentMetrics } from '../../component-base/process-metrics.js'
 import { type NodesFile, parseFleetNodes } from '../../kubelet/fleet/nodes-file.js'
 import { parseFlagPath, readFlagFile } from '../../component-base/flags/flag-files.js'
 import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js'
+import { clientCaFiles } from '../../apiserver/http/client-ca-files.js'
 
 const definitions: readonly FlagDefinition[] = [
   { name: 'kubeconfig', type: 'string', help: 'Path to a kubeconfig file. Its user acts for all of the nodes. Required.' },
@@ -184,6 +185,7 @@ function serveApi(flags: Flags, { runtime, workers, keeper }: Fleet, client: Cli
     access,
     ...(cert && key ? { cert, key } : {}),
     ...(clientCa ? { clientCa } : {}),
+    clientCaFiles: clientCaFiles({ users: flags.string('client-ca-file') }, deps.resolvePath),
     client,
     deps,
     runtime,

@@ -65,6 +65,7 @@ import { compactControlSocket } from '../../manifests/host-paths.js'
 import { placeOnCompactNode } from './compact-placement.js'
 import { serveCompactControl } from './compact-control.js'
 import type { KubeletControl } from './control.js'
+import { clientCaFiles } from '../../apiserver/http/client-ca-files.js'
 
 /** A running kubelet, with operations for the process that hosts it. */
 export type KubeletComponent = RunningComponent & KubeletControl & StagedStop
@@ -388,6 +389,7 @@ async function serveApi(
     metrics,
     probes,
     ...(clientCa ? { clientCa } : {}),
+    clientCaFiles: clientCaFiles({ users: config.clientCaFile }, deps.resolvePath),
     client,
     deps,
     runtime,

@@ -9,7 +9,7 @@ import type { HostedDeps } from '../../client/hosted.js'
 import type { KubeletConfig } from './config.js'
 import { type ServeOptions, serve, type Serving, type TlsLimits } from '../../apiserver/component-server/serve.js'
 
-export interface KubeletServingOptions extends KubeletServerOptions, Pick<ServeOptions, 'flags' | 'certificateFiles'> {
+export interface KubeletServingOptions extends KubeletServerOptions, Pick<ServeOptions, 'flags' | 'certificateFiles' | 'clientCaFiles'> {
   readonly component: string
   readonly host: string
   readonly port: number
@@ -48,6 +48,7 @@ export function serveKubelet(options: KubeletServingOptions): Promise<Serving> {
     beforeScrape: async () => measured?.volumes(),
     flags: options.flags,
     certificateFiles: options.certificateFiles,
+    clientCaFiles: options.clientCaFiles,
     listedPaths: ['/pods', '/stats'],
     observed: servedRequests(metrics, deps.clock),
     ...(cert && key ? { cert, key } : {}),
