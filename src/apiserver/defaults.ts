@@ -41,6 +41,7 @@ import { tokenRequest } from './virtual/token-request.js'
 import { selfSubjectReview, tokenReview } from './virtual/token-review.js'
 import { virtualKey, type VirtualResource } from './virtual/virtual-resource.js'
 import { rejectionLog } from './authn/rejection-log.js'
+import { warning } from '../base/warning.js'
 
 export { postStartHooks } from './bootstrap/hooks.js'
 
@@ -101,7 +102,7 @@ export function defaultAuthenticators(
   options: AuthenticationOptions,
   { access, clock, random, metrics = new Metrics(), logger }: Deps & { readonly metrics?: Metrics; readonly logger?: Logger },
 ): Authentication {
-  const warn = (problem: string) => logger?.warn('Ignoring part of the token file', { problem })
+  const warn = (problem: string) => logger?.warn(warning('Ignoring part of the token file', { sameAs: 'Kubernetes' }), { problem })
   const { serviceAccounts } = options
   const audiences = options.apiAudiences ?? serviceAccounts?.issuers ?? []
   const signing = serviceAccounts?.signingKeyPem ? parseSigningKey(serviceAccounts.signingKeyPem) : undefined

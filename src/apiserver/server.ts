@@ -76,6 +76,7 @@ import { type ComponentProbes, componentStatuses } from './virtual/component-sta
 import type { FallbackApi } from './aggregation/fallback-api.js'
 import { forbidPrivileged } from './registry/core/privileged-containers.js'
 import { cacheSyncStep, checkNamesOf } from './bootstrap/startup-checks.js'
+import { retried, warning } from '../base/warning.js'
 
 export interface ApiServerOptions {
   readonly store: Store
@@ -375,7 +376,9 @@ export class ApiServer {
         const isUnreadable = error instanceof UnreadableValueError
         if (this.#abort.signal.aborted || !(isUnreadable || storeReasons.some((reason) => hasReason(statusOf(error), reason)))) throw error
         if (!this.#pause) {
-          logger.warn(isUnreadable ? unreadableAdvice : 'Waiting for the store to become available', { error: messageOf(error) })
+          logger.warn(warning(isUnreadable ? unreadableAdvice : 'Waiting for the store to become available', retried), {
+            error: messageOf(error),
+          })
           this.#pause = clock.sleep(storeRetryMs, this.#abort.signal).finally(() => (this.#pause = undefined))
         }
         await this.#pause

@@ -24,6 +24,7 @@ import { partOf } from './document-part.js'
 import { failedDiscovery, passed, checkService, skipped, type Availability, withAvailability } from './availability.js'
 import type { RemoteDiscovery, RemoteApi, RemoteApis } from './remote-apis.js'
 import { NoResponse, type RemoteServers } from './remote-server.js'
+import { retried, warning } from '../../base/warning.js'
 
 export const apiServices = { group: 'apiregistration.k8s.io', version: 'v1', resource: 'apiservices' }
 
@@ -193,7 +194,7 @@ class AvailableController {
     } catch (error) {
       // Another API server may have updated the APIService, or it may have been deleted.
       if (!hasReason(error, 'Conflict') && !hasReason(error, 'NotFound'))
-        logger.warn('Failed to update the APIService status', { name, error: messageOf(error) })
+        logger.warn(warning('Failed to update the APIService status', retried), { name, error: messageOf(error) })
       return false
     }
   }

@@ -9,6 +9,7 @@ import type { ServerAccess } from '../access.js'
 import { AddressUnavailable, type ClusterIpAllocator } from './cluster-ip.js'
 import type { NodePortAllocator } from './node-port.js'
 import { addressesOf, portsOf } from './service-allocator.js'
+import { warning } from '../../base/warning.js'
 
 export interface RepairDeps {
   readonly access: ServerAccess
@@ -61,8 +62,11 @@ async function repairPorts(
     }
     return keep
   })
-  if (freed.length > 0) logger.warn('Released leaked node ports', { ports: freed })
-  if (added.length > 0) logger.warn('Allocated node ports that were in use but not recorded', { ports: added })
+  if (freed.length > 0) logger.warn(warning('Released leaked node ports', { changesNoResult: 'the repair is complete' }), { ports: freed })
+  if (added.length > 0)
+    logger.warn(warning('Allocated node ports that were in use but not recorded', { changesNoResult: 'the repair is complete' }), {
+      ports: added,
+    })
   return next
 }
 
@@ -75,7 +79,7 @@ async function repairAddresses({ access, addresses, clock, logger }: RepairDeps,
     const fits = owner?.metadata.name === spec?.parentRef?.name && owner?.metadata.namespace === spec?.parentRef?.namespace
     const young = clock.now() - Date.parse(metadata.creationTimestamp ?? '') < graceMs
     if (spec?.parentRef?.resource !== 'services' || (owner && fits) || young) continue
-    logger.warn('Releasing a leaked cluster IP', { address: metadata.name })
+    logger.warn(warning('Releasing a leaked cluster IP', { changesNoResult: 'no Service has the address' }), { address: metadata.name })
     await client.delete('', metadata.name ?? '', { preconditions: { uid: metadata.uid } }).catch((error: unknown) => {
       if (!hasReason(error, 'NotFound') && !hasReason(error, 'Conflict')) throw error
     })
@@ -85,10 +89,12 @@ async function repairAddresses({ access, addresses, clock, logger }: RepairDeps,
     if (known.has(address)) continue
     try {
       await addresses.take(address, { namespace: metadata.namespace ?? '', name: metadata.name ?? '' }, true)
-      logger.warn('Allocated a cluster IP that was in use but not recorded', { address })
+      logger.warn(warning('Allocated a cluster IP that was in use but not recorded', { changesNoResult: 'the repair is complete' }), {
+        address,
+      })
     } catch (error) {
       if (!(error instanceof AddressUnavailable)) throw error
-      logger.warn('Failed to allocate a cluster IP that is in use but not recorded', { address, error: messageOf(error) })
+      logger.error('Failed to allocate a cluster IP that is in use but not recorded', { address, error: messageOf(error) })
     }
   }
 }

@@ -2,6 +2,7 @@ import type { TokenReviewStatus } from '../../api/types/authentication-v1.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import { type TokenAuthenticator, InvalidTokenError } from './token-authenticator.js'
+import { warning } from '../../base/warning.js'
 
 export interface WebhookTokensOptions {
   /** --authentication-token-webhook-version */
@@ -29,7 +30,7 @@ export function webhookTokens({ version, logger, ask }: WebhookTokensOptions): T
         throw new InvalidTokenError(messageOf(error))
       }
       if (status.error) {
-        logger.warn('The authentication webhook rejected a token', { error: status.error })
+        logger.warn(warning('The authentication webhook rejected a token', { sameAs: 'Kubernetes' }), { error: status.error })
         throw new InvalidTokenError(status.error)
       }
       const { username = '', uid, groups = [], extra } = status.user ?? {}

@@ -5,6 +5,7 @@ import type { Store } from '../../storage/store.js'
 import type { ServerAccess } from '../access.js'
 import { writeEndpoints } from './endpoint-writer.js'
 import { formatServer, parseServer, type ServerAddress } from './server-endpoints.js'
+import { retried, warning } from '../../base/warning.js'
 
 export interface EndpointReconcilerOptions {
   readonly access: ServerAccess
@@ -61,7 +62,7 @@ export function endpointReconciler(options: EndpointReconcilerOptions): Endpoint
       await renew()
       await publish()
     } catch (error) {
-      logger.warn('Failed to update the endpoints of the kubernetes Service', { error: messageOf(error) })
+      logger.warn(warning('Failed to update the endpoints of the kubernetes Service', retried), { error: messageOf(error) })
       nextMs = retryMs
     }
     if (!ending.signal.aborted) schedule(nextMs)
@@ -80,7 +81,7 @@ export function endpointReconciler(options: EndpointReconcilerOptions): Endpoint
         }
       } catch (error) {
         if (ending.signal.aborted) return
-        logger.warn('Failed to watch the API server leases', { error: messageOf(error) })
+        logger.warn(warning('Failed to watch the API server leases', retried), { error: messageOf(error) })
       }
       await clock.sleep(retryMs, ending.signal).catch(() => undefined)
     }
@@ -103,7 +104,12 @@ export function endpointReconciler(options: EndpointReconcilerOptions): Endpoint
         await publish()
       } catch (error) {
         // The lease expires anyway, so an unavailable store must not block shutdown.
-        logger.warn('Failed to remove this API server from the endpoints of the kubernetes Service', { error: messageOf(error) })
+        logger.warn(
+          warning('Failed to remove this API server from the endpoints of the kubernetes Service', {
+            changesNoResult: 'the other servers remove the address when its lease expires',
+          }),
+          { error: messageOf(error) },
+        )
       }
     },
   }

@@ -14,6 +14,7 @@ import { ensureKubernetesService, ensureServiceCidr } from './kubernetes-service
 import { legacyTokenTracking } from './legacy-token-tracking.js'
 import type { PostStartHook } from './post-start-hook.js'
 import type { ServerAddress } from './server-endpoints.js'
+import { retried, warning } from '../../base/warning.js'
 
 export interface HookDeps {
   readonly access: ServerAccess
@@ -95,7 +96,7 @@ function repeat({ clock, logger }: Pick<HookDeps, 'clock' | 'logger'>, { everyMs
   const loop = async () => {
     for (;;) {
       await clock.sleep(clock.roughly(everyMs), ended)
-      await work().catch((error: unknown) => logger.warn(failure, { error: messageOf(error) }))
+      await work().catch((error: unknown) => logger.warn(warning(failure, retried), { error: messageOf(error) }))
     }
   }
   // The loop rejects only when the signal aborts.
@@ -153,7 +154,7 @@ function repairHook(deps: HookDeps): PostStartHook {
     name: 'start-service-ip-repair-controllers',
     async start(signal) {
       await recordNodePorts(deps).catch((error: unknown) =>
-        deps.logger.warn('Failed to record the node ports in use', { error: messageOf(error) }),
+        deps.logger.warn(warning('Failed to record the node ports in use', retried), { error: messageOf(error) }),
       )
       repeat(deps, { everyMs: repairIntervalMs, signal, work, failure: 'Failed to repair the cluster IP and node port allocations' })
     },

@@ -7,6 +7,7 @@ import type { Logger } from '../../base/logger.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
 import type { PostStartHook } from './post-start-hook.js'
+import { retried, warning } from '../../base/warning.js'
 
 const renewMs = 10_000
 const durationSeconds = 3600
@@ -48,7 +49,7 @@ export function identityLeaseHook({ access, clock, logger, identity, hostname }:
     try {
       await renew()
     } catch (error) {
-      logger.warn('Failed to renew the identity Lease of the API server', { error: messageOf(error) })
+      logger.warn(warning('Failed to renew the identity Lease of the API server', retried), { error: messageOf(error) })
     }
     if (!stopped)
       cancel = clock.timer(clock.roughly(renewMs), () => {
@@ -71,7 +72,9 @@ export function identityLeaseHook({ access, clock, logger, identity, hostname }:
       if (how?.crash) return
       await client.delete('kube-system', identity).catch((error: unknown) => {
         if (!hasReason(error, 'NotFound'))
-          logger.warn('Failed to release the identity Lease of the API server', { error: messageOf(error) })
+          logger.warn(warning('Failed to release the identity Lease of the API server', { changesNoResult: 'the Lease expires' }), {
+            error: messageOf(error),
+          })
       })
     },
   }

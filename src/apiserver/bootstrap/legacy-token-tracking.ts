@@ -6,6 +6,7 @@ import type { Logger } from '../../base/logger.js'
 import { resources } from '../../client/resources.js'
 import type { ServerAccess } from '../access.js'
 import type { PostStartHook } from './post-start-hook.js'
+import { retried, warning } from '../../base/warning.js'
 
 const namespace = 'kube-system'
 const name = 'kube-apiserver-legacy-service-account-token-tracking'
@@ -34,7 +35,7 @@ export function legacyTokenTracking({ access, clock, logger }: LegacyTokenTracki
     } catch (error) {
       if (hasReason(error, 'AlreadyExists') || hasReason(error, 'NotFound') || hasReason(error, 'Conflict')) return
       createdMs = Number.NEGATIVE_INFINITY
-      logger.warn('Failed to write the ConfigMap for legacy token tracking', { error: messageOf(error) })
+      logger.warn(warning('Failed to write the ConfigMap for legacy token tracking', retried), { error: messageOf(error) })
     }
   }
   return {

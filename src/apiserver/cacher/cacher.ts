@@ -36,6 +36,7 @@ import type { Freshness } from './freshness.js'
 import { SortedCells } from './sorted-cells.js'
 import { Watcher, type WatcherOptions } from './watcher.js'
 import { Watchers } from './watchers.js'
+import { retried, warning } from '../../base/warning.js'
 
 /** The number of recent events from which a watch can resume without the store. The ring is trimmed in steps of `ringSlice`. */
 const ringEvents = 1024
@@ -351,7 +352,7 @@ export class Cacher {
         if (isOutage) this.#isVerified = false
         // An event that cannot be read would fail again, even after its object is gone.
         else canResume = false
-        logger.warn('The watch on the store ended; retrying', { prefix, error: messageOf(error) })
+        logger.warn(warning('The watch on the store ended; retrying', retried), { prefix, error: messageOf(error) })
         this.#retryNow = isOutage ? new AbortController() : undefined
         await clock.sleep(Math.min(50 * 2 ** failures++, 2_000), this.#retryNow?.signal ?? signal).catch(() => undefined)
         this.#retryNow = undefined

@@ -5,6 +5,7 @@ import { messageOf } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import type { RequestHeaderOptions } from '../authn/request-header.js'
+import { retried, warning } from '../../base/warning.js'
 
 export interface AuthenticationInfo {
   readonly clientCa?: string
@@ -35,7 +36,7 @@ export async function followAuthenticationInfo(
       reported = text
     } catch (error) {
       if (signal.aborted) return
-      logger.warn('Failed to read the client CAs from the ConfigMap kube-system/extension-apiserver-authentication', {
+      logger.warn(warning('Failed to read the client CAs from the ConfigMap kube-system/extension-apiserver-authentication', retried), {
         error: messageOf(error),
       })
       waitMs = retryMs

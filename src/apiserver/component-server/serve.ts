@@ -248,7 +248,7 @@ class ComponentServer {
 
   #respondWithError(request: ApiRequest, responder: Responder, error: unknown): void {
     if (error instanceof StatusError) return responder.respond(error.code, jsonHeaders, [Buffer.from(JSON.stringify(error.status))])
-    this.#options.deps.logger.warn('Failed to handle a request', { path: request.path, error: messageOf(error) })
+    this.#options.deps.logger.error('Failed to handle a request', { path: request.path, error: messageOf(error) })
     respondText(responder, 500, `Internal Server Error: ${messageOf(error)}\n`)
   }
 }

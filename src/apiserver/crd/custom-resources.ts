@@ -22,6 +22,7 @@ import { conversionWebhook } from './conversion-webhook.js'
 import { isTrue, wantedStatus, withCondition } from './conditions.js'
 import { LocalApiServices } from './local-api-services.js'
 import { servedVersions } from './served-versions.js'
+import { retried, warning } from '../../base/warning.js'
 
 type Definition = CustomResourceDefinition
 
@@ -139,7 +140,7 @@ export class CustomResources {
         this.#retry(name)
       } catch (error) {
         if (hasReason(error, 'Conflict') || hasReason(error, 'NotFound')) continue
-        this.#deps.logger.warn('Failed to reconcile the CustomResourceDefinition', { name, error: messageOf(error) })
+        this.#deps.logger.warn(warning('Failed to reconcile the CustomResourceDefinition', retried), { name, error: messageOf(error) })
         this.#retry(name)
       } finally {
         done()

@@ -49,7 +49,7 @@ export class LocalApiServices {
     this.#sync(of).catch((error: unknown) => {
       // Another writer won the race, and its change triggers a new sync.
       if (['AlreadyExists', 'Conflict', 'NotFound'].some((reason) => hasReason(error, reason))) return
-      this.#deps.logger.warn('Failed to write the APIService', { name: nameOf(of), error: messageOf(error) })
+      this.#deps.logger.error('Failed to write the APIService', { name: nameOf(of), error: messageOf(error) })
     })
   }
 

@@ -57,7 +57,7 @@ export class FaultInjector {
   /** Resolves when this server applies exactly the rules that exist now. */
   reload(): Promise<void> {
     const loaded = this.#loading.then(() => this.#load())
-    this.#loading = loaded.catch((error: unknown) => this.#deps.logger.warn('Failed to load the FaultRules', { error: messageOf(error) }))
+    this.#loading = loaded.catch((error: unknown) => this.#deps.logger.error('Failed to load the FaultRules', { error: messageOf(error) }))
     return loaded
   }
 
@@ -117,10 +117,10 @@ export class FaultInjector {
 
   async #reportInactive(rule: ActiveRule): Promise<void> {
     const { logger } = this.#deps
-    logger.warn('Ignoring a FaultRule', { name: rule.name, reason: noAuthor })
+    logger.error('Ignoring a FaultRule', { name: rule.name, reason: noAuthor })
     await rule
       .recordWriteError(noAuthor)
-      .catch((error: unknown) => logger.warn('Failed to update the FaultRule status', { name: rule.name, error: messageOf(error) }))
+      .catch((error: unknown) => logger.error('Failed to update the FaultRule status', { name: rule.name, error: messageOf(error) }))
   }
 
   async #load(): Promise<void> {

@@ -41,7 +41,7 @@ export function configConsumer({ access, clock, random, logger, flowControl }: C
         .resource<FlowSchema>(resource('flowschemas'))
         .patch('', schema.metadata.name ?? '', { type: 'apply', body, force: true }, { subresource: 'status', fieldManager })
         .catch((error: unknown) => {
-          logger.warn('Failed to update the FlowSchema status', { name: schema.metadata.name ?? '', error: messageOf(error) })
+          logger.error('Failed to update the FlowSchema status', { name: schema.metadata.name ?? '', error: messageOf(error) })
         })
     }
   }

@@ -17,6 +17,7 @@ import { remoteOf } from '../../apiserver/webhooks/remote.js'
 import { type AuditBackend, blockingSink } from '../../apiserver/audit/blocking.js'
 import { logAppender } from '../../apiserver/audit/backends/log.js'
 import { webhookSender } from '../../apiserver/audit/backends/webhook.js'
+import { warning } from '../../base/warning.js'
 
 const backendFlagSuffixes = [
   'batch-buffer-size',
@@ -72,7 +73,10 @@ export function auditOptions(flags: Flags, deps: HostedDeps, metrics: Metrics): 
     ...(flags.string('audit-webhook-config-file') ? [webhookSink(flags, deps, lost('webhook'))] : []),
   ]
   if (policy === undefined) {
-    if (sinks.length > 0) deps.logger.warn('No audit policy file provided, no events will be recorded for log or webhook backend')
+    if (sinks.length > 0)
+      deps.logger.warn(
+        warning('No audit policy file provided, no events will be recorded for log or webhook backend', { sameAs: 'Kubernetes' }),
+      )
     return undefined
   }
   return sinks.length === 0

@@ -17,6 +17,7 @@ import { authorizationModes } from './authorization.js'
 import { readFlagFile } from '../../component-base/flags/flag-files.js'
 import { pageFetcher, remoteOf } from '../../apiserver/webhooks/remote.js'
 import { watchFile } from '../../base/node/watched-file.js'
+import { warning } from '../../base/warning.js'
 
 const oidc = [
   'issuer-url',
@@ -103,7 +104,7 @@ export function remoteAuthentication(flags: Flags, deps: HostedDeps, metrics: Me
 function allowsAnonymous(flags: Flags, { logger }: HostedDeps): boolean {
   const isAllowed = flags.bool('anonymous-auth')
   if (!isAllowed || !authorizationModes(flags).includes('AlwaysAllow')) return isAllowed
-  logger.warn('Anonymous authentication is disabled because the AlwaysAllow authorizer is enabled')
+  logger.warn(warning('Anonymous authentication is disabled because the AlwaysAllow authorizer is enabled', { sameAs: 'Kubernetes' }))
   return false
 }
 

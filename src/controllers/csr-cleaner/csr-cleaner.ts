@@ -5,6 +5,7 @@ import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { inParallel } from '../common/parallel.js'
 import type { Controller, View } from '../controller.js'
+import { retried, warning } from '../../base/warning.js'
 
 type Request = CertificateSigningRequest
 
@@ -35,7 +36,8 @@ async function clean(requests: readonly Request[], { client, logger }: View): Pr
     await client.resource(resources.certificateSigningRequests).delete('', name, { preconditions: { uid } })
   })
   for (const error of errors)
-    if (!hasReason(error, 'NotFound')) logger.warn('Failed to delete a CertificateSigningRequest', { error: messageOf(error) })
+    if (!hasReason(error, 'NotFound'))
+      logger.warn(warning('Failed to delete a CertificateSigningRequest', retried), { error: messageOf(error) })
 }
 
 /** Returns whether the CSR was issued, denied or failed over an hour ago, has been pending for a day, or has an expired certificate. */

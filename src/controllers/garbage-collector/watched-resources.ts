@@ -7,6 +7,7 @@ import type { ObjectMonitor, ObjectMonitors } from '../common/object-monitors.js
 import type { View } from '../controller.js'
 import { Kinds } from './kinds.js'
 import type { Node } from './node.js'
+import { retried, warning } from '../../base/warning.js'
 
 /** The longest time that deletions wait for a new watch to sync. */
 const fillMsMax = 10_000
@@ -86,7 +87,7 @@ export class WatchedResources {
       this.kinds.set(discovery)
       this.#syncMonitors(discovery)
     } catch (error) {
-      if (!signal.aborted) logger.warn('API discovery failed, keeping the current watches', { error: messageOf(error) })
+      if (!signal.aborted) logger.warn(warning('API discovery failed, keeping the current watches', retried), { error: messageOf(error) })
     }
   }
 

@@ -13,6 +13,7 @@ import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { inParallel } from '../common/parallel.js'
 import type { Controller, View } from '../controller.js'
+import { retried, warning } from '../../base/warning.js'
 
 const concurrentWrites = 5
 
@@ -65,7 +66,7 @@ async function clean(view: View, horizonMs: number): Promise<void> {
   })
   for (const error of errors)
     if (!hasReason(error, 'NotFound') && !hasReason(error, 'Conflict'))
-      logger.warn('Failed to clean up an unused ServiceAccount token', { error: messageOf(error) })
+      logger.warn(warning('Failed to clean up an unused ServiceAccount token', retried), { error: messageOf(error) })
 }
 
 const accountKeyOf = ({ metadata: { namespace, annotations = {} } }: Secret) => `${namespace}/${annotations[serviceAccountNameAnnotation]}`

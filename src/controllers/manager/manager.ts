@@ -9,6 +9,7 @@ import { restartOnRestore } from '../../client/informers/restart-on-restore.js'
 import { electLeader, type LeaderElection, type LeaderElectionOptions } from '../../client/leader-election/leader-election.js'
 import type { Controller } from '../controller.js'
 import { runControllers, type RunControllersOptions, type RunningControllers } from '../runner.js'
+import { warning } from '../../base/warning.js'
 
 export interface ControllerManagerOptions
   extends ComponentDeps,
@@ -126,7 +127,12 @@ class Manager implements ControllerManager {
     if (!this.#running) return
     const late = new AbortController()
     const limit = clock.sleep(shutdownTimeoutMs, late.signal).then(
-      () => logger.warn('Timed out waiting for running reconciles to finish'),
+      () =>
+        logger.warn(
+          warning('Timed out waiting for running reconciles to finish', {
+            changesNoResult: 'the next leader reconciles every object again',
+          }),
+        ),
       () => undefined,
     )
     await Promise.race([this.#running.stopped, limit])

@@ -7,6 +7,7 @@ import type { Node } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
 import type { Controller, View } from '../controller.js'
 import { CidrSet } from './cidr-set.js'
+import { warning } from '../../base/warning.js'
 
 export interface NodeIpamOptions {
   readonly clusterCidrs: readonly string[]
@@ -106,7 +107,9 @@ class Allocator {
     if (this.#waiting.has(name)) return
     this.#waiting.add(name)
     recordStatusChange(node, 'CIDRNotAvailable', view)
-    view.logger.warn('Cannot allocate a pod CIDR for the node: the cluster CIDR is exhausted', { node: name })
+    view.logger.warn(warning('Cannot allocate a pod CIDR for the node: the cluster CIDR is exhausted', { sameAs: 'Kubernetes' }), {
+      node: name,
+    })
   }
 
   #allocate(): string[] | undefined {

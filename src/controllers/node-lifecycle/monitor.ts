@@ -17,6 +17,7 @@ import { type GracePeriods, evaluateNodeHealth, type NodeHealth, type Now, ready
 import { markNotReady } from './lost-pods.js'
 import { hasTaint, noExecuteChange, writeTaints } from './taints.js'
 import { disruptionStep, type EvictionRates, isExcludedFromDisruption, type ZoneState, zoneOf } from './zones.js'
+import { retried, warning } from '../../base/warning.js'
 
 export interface NodeLifecycleOptions extends EvictionRates {
   /** --node-monitor-period */
@@ -234,7 +235,7 @@ export class Monitor {
         try {
           await writeTaints(view, node, noExecuteChange(ready))
         } catch (error) {
-          view.logger.warn('Failed to update the taints of a node', { node: name, error: messageOf(error) })
+          view.logger.warn(warning('Failed to update the taints of a node', retried), { node: name, error: messageOf(error) })
           queue.retry(name)
         }
       }
@@ -298,7 +299,7 @@ export class Monitor {
       await work()
     } catch (error) {
       if (hasReason(error, 'NotFound')) return
-      view.logger.warn('Failed to update a node or its pods', { node: node.metadata.name, error: messageOf(error) })
+      view.logger.warn(warning('Failed to update a node or its pods', retried), { node: node.metadata.name, error: messageOf(error) })
     }
   }
 

@@ -12,6 +12,7 @@ import { disruptionTarget, patchPodStatus } from '../common/pod-conditions.js'
 import { isPodFinished } from '../../api/pods/pod-state.js'
 import type { Controller, Outcome, View } from '../controller.js'
 import { terminatingOnOutOfServiceNodes, unscheduledTerminatingPods, excessTerminatedPods } from './garbage.js'
+import { retried, warning } from '../../base/warning.js'
 
 const periodMs = 20_000
 /** How long a node must be missing from the cache before the controller checks with the API server. */
@@ -92,7 +93,7 @@ async function isGone(name: string, view: View): Promise<boolean> {
     return false
   } catch (error) {
     if (hasReason(error, 'NotFound')) return true
-    view.logger.warn('Failed to check whether a node exists', { node: name, error: messageOf(error) })
+    view.logger.warn(warning('Failed to check whether a node exists', retried), { node: name, error: messageOf(error) })
     return false
   }
 }
@@ -103,7 +104,11 @@ async function removeAll(pods: readonly Pod[], view: View, isOrphan = false): Pr
       await remove(pod, view, isOrphan)
     } catch (error) {
       if (hasReason(error, 'NotFound') || hasReason(error, 'Conflict')) return
-      view.logger.warn('Failed to delete a pod', { pod: pod.metadata.name, namespace: pod.metadata.namespace, error: messageOf(error) })
+      view.logger.warn(warning('Failed to delete a pod', retried), {
+        pod: pod.metadata.name,
+        namespace: pod.metadata.namespace,
+        error: messageOf(error),
+      })
     }
   })
 }

@@ -9,6 +9,7 @@ import { discover, type DiscoveredResource, supports } from '../../client/served
 import { scheduleDiscovery } from '../common/discovery-schedule.js'
 import type { ObjectMonitor, ObjectMonitors } from '../common/object-monitors.js'
 import type { View } from '../controller.js'
+import { retried, warning } from '../../base/warning.js'
 
 export interface CountHandlers {
   onObjectChange(namespace: string, change: 'add' | 'delete'): void
@@ -51,7 +52,7 @@ export class ObjectCounts {
     const { logger, signal } = this.#view
     const soon = scheduleDiscovery(this.#view, () => {
       this.#discover().catch((error: unknown) => {
-        if (!signal.aborted) logger.warn('API discovery failed, keeping the current watches', { error: messageOf(error) })
+        if (!signal.aborted) logger.warn(warning('API discovery failed, keeping the current watches', retried), { error: messageOf(error) })
       })
     })
     const { informer } = this.#monitors.open(resources.customResourceDefinitions, this.#view)

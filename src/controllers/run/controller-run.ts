@@ -10,6 +10,7 @@ import type { Informer } from '../../client/informer.js'
 import type { InformerFactory } from '../../client/informers/informers.js'
 import { type QueueObserver, WorkQueue } from '../../client/work-queue/work-queue.js'
 import { type Controller, TerminalError, type View, type Watch } from '../controller.js'
+import { retried, warning } from '../../base/warning.js'
 
 /** The controller yields to the event loop after this much synchronous work. */
 const turnMsMax = 20
@@ -195,7 +196,12 @@ export class ControllerRun {
     }
     // A conflict only means that the cache was stale.
     if (hasReason(error, 'Conflict')) logger.debug('Reconcile had a conflict, will retry', { key })
-    else logger.warn('Reconcile failed, will retry', { key, failures: this.#queue.failures(key) + 1, error: messageOf(error) })
+    else
+      logger.warn(warning('Reconcile failed, will retry', retried), {
+        key,
+        failures: this.#queue.failures(key) + 1,
+        error: messageOf(error),
+      })
     this.#queue.retry(key)
   }
 }

@@ -4,6 +4,7 @@ import type { Logger } from '../../../base/logger.js'
 import { isRecord } from '../../../base/record.js'
 import { isStringInShape, type Shape, shaped } from '../config-shape.js'
 import { parseYamlFile } from './yaml-file.js'
+import { warning } from '../../../base/warning.js'
 
 export interface ShapedFileOptions {
   readonly shape: Shape
@@ -16,7 +17,7 @@ export interface ShapedFileOptions {
 /** Returns the known fields of the file. Throws as `parseYamlFile` does, or QuorateError BadConfig for values of the wrong type. */
 export function parseShapedFile(text: string, source: string, { shape, logger, onUnknown }: ShapedFileOptions): Record<string, unknown> {
   const document = parseYamlFile(text, source, {
-    onDuplicateKey: (problem) => logger.warn('Using the last value of a duplicate key', { problem }),
+    onDuplicateKey: (problem) => logger.warn(warning('Using the last value of a duplicate key', { sameAs: 'Kubernetes' }), { problem }),
     isString: ({ path }) => isStringInShape(shape, path),
   })
   if (!isRecord(document)) throw new QuorateError('BadConfig', `${source}: the file does not contain an object`)
@@ -25,6 +26,7 @@ export function parseShapedFile(text: string, source: string, { shape, logger, o
     throw new QuorateError('BadConfig', `${source}: ${errors.map(({ path, detail }) => `${path}: ${detail}`).join('; ')}`)
   const paths = unknown.map(({ path }) => path)
   if (onUnknown) onUnknown(paths)
-  else if (paths.length > 0) logger.warn(`Ignoring unknown fields in ${source}`, { fields: paths.join(',') })
+  else if (paths.length > 0)
+    logger.warn(warning(`Ignoring unknown fields in ${source}`, { sameAs: 'Kubernetes' }), { fields: paths.join(',') })
   return value as Record<string, unknown>
 }

@@ -23,7 +23,7 @@ export function logAppender({ file, lineOf, print = printToStdout, logger }: Aud
       dropped += events.length
       throw error
     }
-    if (dropped > 0) logger.warn('Resumed writing the audit log', { dropped })
+    if (dropped > 0) logger.error('Resumed writing the audit log', { dropped })
     dropped = 0
   }
 }

@@ -8,6 +8,7 @@ import type { JwtConfiguration } from './configuration.js'
 import { withDistributedClaim } from './distributed-claims.js'
 import { type Fetch, IssuerKeys } from './issuer-keys.js'
 import { claimsToUser } from './mapping.js'
+import { warning } from '../../../base/warning.js'
 
 export interface JwtDeps {
   readonly clock: Clock
@@ -60,7 +61,7 @@ export function jwtTokens(
         .then((claims) => ({ user: userOf(claims), audiences: answered }))
         .catch((error: unknown) => {
           // The client does not see the reason, so log it.
-          logger.warn('Unable to authenticate the request', { issuer: url, error: messageOf(error) })
+          logger.warn(warning('Unable to authenticate the request', { sameAs: 'Kubernetes' }), { issuer: url, error: messageOf(error) })
           throw new InvalidTokenError(messageOf(error))
         })
     },
