@@ -41,7 +41,7 @@ interface Extension {
 
 const nameConstraintsId = '2.5.29.30'
 const policyConstraintsId = '2.5.29.36'
-/** The extensions that may be critical. The numbered ones are about CRLs and policies, and restrict nothing by themselves. */
+/** The extensions that may be critical. The numbered ones are about CRLs and policies, and restrict nothing alone. */
 const handledIds = [
   oids.keyUsage,
   oids.basicConstraints,

@@ -38,34 +38,41 @@ export function verifyCertificate(leaf: Certificate, options: VerifyOptions): Ve
   if (leafProblem) return { problem: `x509: ${leafProblem}` }
   const isRoot = roots.some(({ x509 }) => x509.raw.equals(leaf.x509.raw))
   let problem = unknownCa
-  for (const chain of isRoot ? [[leaf]] : chainsFrom(leaf, options)) {
-    const found = usageProblem(chain, usage) ?? namesProblem(chain)
+  for (const chain of isRoot ? [[leaf]] : signedChains(leaf, options)) {
+    const found = issuersProblem(chain, nowMs) ?? usageProblem(chain, usage) ?? namesProblem(chain)
     if (!found) return { chain }
     problem = found
   }
   return { problem: `x509: ${problem}` }
 }
 
-function chainsFrom(leaf: Certificate, { roots, intermediates, nowMs }: VerifyOptions): Iterable<Chain> {
+/** Yields the chains from the leaf to a root in which a CA has signed each certificate. */
+function signedChains(leaf: Certificate, { roots, intermediates }: VerifyOptions): Iterable<Chain> {
   let checksLeft = signatureChecksMax
   function* extend(chain: Chain, last: Certificate): Generator<Chain> {
     const isIssuer = (parent: Certificate): boolean =>
-      parent.subject === last.issuer &&
-      !chain.includes(parent) &&
-      checksLeft-- > 0 &&
-      mayIssue(parent, chain.length - 1) &&
-      !validityProblem(parent, nowMs) &&
-      isSignedBy(last, parent)
+      parent.subject === last.issuer && !chain.includes(parent) && checksLeft-- > 0 && maySign(parent) && isSignedBy(last, parent)
     for (const root of roots) if (isIssuer(root)) yield [...chain, root]
-    for (const next of intermediates) if (next.basicConstraints && isIssuer(next)) yield* extend([...chain, next], next)
+    for (const next of intermediates) if (isIssuer(next)) yield* extend([...chain, next], next)
   }
   return extend([leaf], leaf)
 }
 
-/** A certificate of version 1 cannot declare that it is a CA, so it can be a root, but not an intermediate. */
-function mayIssue({ basicConstraints, isVersion3, allowsSigning }: Certificate, intermediatesBelow: number): boolean {
-  if (!basicConstraints) return !isVersion3
-  return basicConstraints.isCa && allowsSigning && intermediatesBelow <= basicConstraints.intermediatesMax
+function maySign({ basicConstraints, isVersion3, allowsSigning }: Certificate): boolean {
+  return basicConstraints ? basicConstraints.isCa && allowsSigning : !isVersion3
+}
+
+function issuersProblem([, ...issuers]: Chain, nowMs: number): string | undefined {
+  for (const [intermediatesBelow, issuer] of issuers.entries()) {
+    const problem = validityProblem(issuer, nowMs)
+    if (problem) return problem
+    const { basicConstraints } = issuer
+    // A certificate of version 1 cannot declare that it is a CA, so it can be only a root.
+    if (!basicConstraints && issuer !== issuers.at(-1)) return 'certificate is not authorized to sign other certificates'
+    if (basicConstraints && intermediatesBelow > basicConstraints.intermediatesMax)
+      return 'too many intermediates for path length constraint'
+  }
+  return undefined
 }
 
 function isSignedBy({ x509, hasWeakSignature }: Certificate, parent: Certificate): boolean {
