@@ -10,6 +10,7 @@ import {
 import type { FieldErrors } from '../field-errors.js'
 import { mustBeRelativePath } from '../names.js'
 import { everyContainer } from './pod-spec.js'
+import { validateTolerationsAnnotation } from './scheduling-annotations.js'
 
 export const appArmorAdvice = 'deprecated since v1.30; use the "appArmorProfile" field instead'
 
@@ -41,6 +42,7 @@ export function validatePodAnnotation(
   before?: Annotations,
 ): void {
   if (!annotations) return
+  validateTolerationsAnnotation(errors, path, annotations, before)
   let containers: ReadonlySet<string> | undefined
   for (const key in annotations) {
     const value = annotations[key] ?? ''

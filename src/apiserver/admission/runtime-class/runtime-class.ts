@@ -6,6 +6,7 @@ import { liveObject } from '../../live-objects.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import { type AdmissionDeps, on, admissionForbidden } from '../plugin.js'
 import { mergeTolerations } from './tolerations.js'
+import { wasEmptied } from '../../../api/codec/emptied.js'
 
 /** Applies the overhead, node selector and tolerations of a pod's RuntimeClass (KEP-585, KEP-688). */
 export function runtimeClassPlugin({ access }: AdmissionDeps): AdmissionPlugin {
@@ -21,8 +22,10 @@ export function runtimeClassPlugin({ access }: AdmissionDeps): AdmissionPlugin {
       return found instanceof Promise ? found.then((settled) => apply(request, pod, settled)) : apply(request, pod, found)
     },
     async validate(request) {
-      const { overhead = {}, runtimeClassName } = (request.object as unknown as Pod).spec ?? {}
-      if (Object.keys(overhead).length === 0) return
+      const { spec } = request.object as unknown as Pod
+      const { overhead = {}, runtimeClassName } = spec ?? {}
+      // As upstream, an empty overhead counts as set.
+      if (Object.keys(overhead).length === 0 && !(spec && wasEmptied(spec, 'overhead'))) return
       const found = runtimeClassName ? await find('', runtimeClassName) : undefined
       if (!found?.overhead?.podFixed)
         throw admissionForbidden(request, 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead')
