@@ -8,6 +8,8 @@ import { type TestApiServer, testApiServer } from '../../client/testdata/api-ser
 import { openMemoryStore } from '../../storage/memory/memory.js'
 import type { WebhookCaller } from '../admission/webhooks/caller.js'
 import { FaultyStore } from '../testdata/faulty-store.js'
+import { VirtualClock } from '../../base/virtual-clock.js'
+import { type QueuedWrite, WriteQueues } from './write-queues.js'
 
 const clock = realClock()
 const path = '/api/v1/namespaces/default/configmaps/busy'
@@ -67,8 +69,8 @@ it('applies each of many concurrent patches in few attempts', async () => {
   const { seen, patch, keys } = await start(1)
   expect(new Set(await Promise.all(range(150).map((at) => patch(`k${at}`))))).toEqual(new Set([200]))
   expect(await keys()).toHaveLength(151)
-  // A stalled machine can dissolve a queue, which costs one more round.
-  expect(seen.commits).toBeLessThan(150 * 5)
+  // Most take two. A stalled machine can end a turn early.
+  expect(seen.commits).toBeLessThan(150 * 3)
 })
 
 it('applies all types of patches through three API servers', async () => {
@@ -149,4 +151,21 @@ it('does not make other writes wait for one whose webhook hangs', async () => {
   continuing.abort()
   expect(await slow).toBe(200)
   expect(await keys()).toHaveLength(23)
+})
+
+it('starts twice as many waiting writes each time that a turn times out', async () => {
+  const virtual = new VirtualClock()
+  const queues = new WriteQueues(virtual)
+  const served = { info: { namespaced: true }, stored: { prefix: '/registry/configmaps/' } }
+  const [first, ...others] = range(9).map(() => ({ served, ...metadata }) as unknown as QueuedWrite) as [QueuedWrite, ...QueuedWrite[]]
+  await queues.awaitTurn(first)
+  let started = 0
+  for (const request of others) void queues.awaitTurn(request).then(() => started++)
+  expect([queues.isBusy(first), queues.isBusy({ ...first, name: 'other' })]).toEqual([true, false])
+  const counts: number[] = []
+  for (const ms of [499, 1, 500, 500, 500]) {
+    await virtual.advance(ms)
+    counts.push(started)
+  }
+  expect([counts, queues.isBusy(first)]).toEqual([[0, 1, 3, 7, 8], false])
 })

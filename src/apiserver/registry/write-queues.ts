@@ -5,21 +5,31 @@
  * The queues only save work. The store's comparison of revisions still decides every write, also among several API servers.
  */
 import type { Cancel, Clock } from '../../base/clock.js'
-import { objectKey } from './resource.js'
-import type { WriteRequest } from './write-context.js'
+import type { Waits } from '../request-metrics.js'
+import { objectKey, type ServedResource } from './resource.js'
 
-/** If one attempt takes this long, such as for a slow webhook, the waiting writes continue without their turn. */
+/** A write loses its turn if one attempt takes this long, such as for a slow webhook. */
 const attemptMsMax = 500
 
+/** The parts of a write request that a queue needs. */
+export interface QueuedWrite {
+  readonly served: ServedResource
+  readonly namespace: string
+  readonly name: string
+  readonly waits?: Waits
+}
+
 interface Waiter {
-  readonly request: WriteRequest
+  readonly request: QueuedWrite
   readonly resume: () => void
 }
 
 interface Queue {
   /** The write whose turn it is. */
-  holder: WriteRequest
+  holder: QueuedWrite
   readonly waiters: Waiter[]
+  /** The number of turns in a row that have timed out. */
+  timeouts: number
   cancelTimer?: Cancel
 }
 
@@ -32,7 +42,7 @@ export class WriteQueues {
   }
 
   /** Returns whether a new write should queue before its first attempt. */
-  isBusy(request: WriteRequest): boolean {
+  isBusy(request: QueuedWrite): boolean {
     if (this.#queues.size === 0) return false
     const holder = this.#queues.get(keyOf(request))?.holder
     // The new write may come from the webhook that the holder is waiting for.
@@ -40,39 +50,48 @@ export class WriteQueues {
   }
 
   /** Resolves when the request may make an attempt. It keeps its turn for additional attempts until it calls `leave`. */
-  async awaitTurn(request: WriteRequest): Promise<void> {
+  async awaitTurn(request: QueuedWrite): Promise<void> {
     const key = keyOf(request)
-    const queue = this.#queues.get(key) ?? { holder: request, waiters: [] }
+    const queue = this.#queues.get(key) ?? { holder: request, waiters: [], timeouts: 0 }
     if (queue.holder !== request) return new Promise((resume) => queue.waiters.push({ request, resume }))
     this.#queues.set(key, queue)
+    queue.timeouts = 0
     this.#limitAttempt(key, queue)
   }
 
   /** Passes the turn on, if the request has it. */
-  leave(request: WriteRequest): void {
+  leave(request: QueuedWrite): void {
     if (this.#queues.size === 0) return
     const key = keyOf(request)
     const queue = this.#queues.get(key)
     if (queue?.holder !== request) return
+    queue.timeouts = 0
+    this.#passTurn(key, queue)
+  }
+
+  #passTurn(key: string, queue: Queue): void {
     const next = queue.waiters.shift()
-    if (!next) return this.#dissolve(key, queue)
-    queue.holder = next.request
-    this.#limitAttempt(key, queue)
-    next.resume()
+    if (next) {
+      queue.holder = next.request
+      this.#limitAttempt(key, queue)
+      next.resume()
+    } else {
+      queue.cancelTimer?.()
+      this.#queues.delete(key)
+    }
   }
 
   #limitAttempt(key: string, queue: Queue): void {
     queue.cancelTimer?.()
-    queue.cancelTimer = this.#clock.timer(attemptMsMax, () => this.#dissolve(key, queue))
-  }
-
-  #dissolve(key: string, queue: Queue): void {
-    queue.cancelTimer?.()
-    this.#queues.delete(key)
-    for (const { resume } of queue.waiters) resume()
+    queue.cancelTimer = this.#clock.timer(attemptMsMax, () => {
+      // Each timeout in a row starts twice as many writes, so none waits long behind slow ones. Starting all of them at the first timeout
+      // would overload a server that was only busy.
+      for (const { resume } of queue.waiters.splice(0, 2 ** queue.timeouts++ - 1)) resume()
+      this.#passTurn(key, queue)
+    })
   }
 }
 
-function keyOf({ served, namespace, name }: WriteRequest): string {
+function keyOf({ served, namespace, name }: QueuedWrite): string {
   return served.stored.prefix + objectKey(served.info, namespace, name)
 }
