@@ -155,6 +155,8 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
     ...tlsLimits(flags),
     namedCertificates: named,
     clientCertificates,
+    // A file that is empty now can get a CA later.
+    askForCertificates: clientCas.users !== undefined || clientCas.frontProxies !== undefined,
     maxRequestBytes,
     compresses: isEnabled('APIResponseCompression'),
     compressesWatches: isEnabled('WatchListCompression'),

@@ -75,7 +75,7 @@ export function serverOptions(
     defer: (fn: () => void) => setImmediate(fn),
     authentication: {
       clientCertificates: clientCas.users !== undefined,
-      ...(clientCas.frontProxies ? { requestHeader: requestHeaderOptions(flags) } : {}),
+      ...(clientCas.frontProxies === undefined ? {} : { requestHeader: requestHeaderOptions(flags) }),
       ...(tokenFile === undefined ? {} : { tokenFile }),
       bootstrapTokens: flags.bool('enable-bootstrap-token-auth'),
       anonymous: remote.anonymous,
