@@ -77,7 +77,9 @@ async function longestDelayMs(api: ServedApi, other: Caller, [name, method, path
     await clock.sleep(5)
   }
   const { status, body: response } = await written
-  if (status >= 300) throw new Error(`"${name}" returned ${status}: ${response().subarray(0, 300)}`)
+  // The store's size limit rejects some of the largest writes, but only after the server has done their work.
+  const isTooLarge = status === 500 && /too large|larger than max/.test(String(response()))
+  if (status >= 300 && !isTooLarge) throw new Error(`"${name}" returned ${status}: ${response().subarray(0, 300)}`)
   return longestMs
 }
 

@@ -51,7 +51,7 @@ describe.skipIf(why !== undefined)(`kube-proxy on a host (skipped: ${why ?? 'no'
     await host.service({ name: 'etcd', argv: etcd }).start()
     const flags = ['--etcd-servers=unix:///run/etcd.sock', '--token-auth-file=/etc/tokens.csv', '--authorization-mode=Node,RBAC']
     const network = ['--service-cluster-ip-range=10.96.0.0/12', `--advertise-address=${host.ip}`]
-    await host.service({ name: 'apiserver', argv: quorate('kube-apiserver', ...flags, ...network) }).start()
+    await host.service({ name: 'apiserver', argv: quorate('kube-apiserver', ...flags, ...network, '--allow-privileged') }).start()
     await host.service({ name: 'web', argv: ['busybox', 'httpd', '-f', '-p', '8080', '-h', '/srv'] }).start()
     await vi.waitFor(() => kubectl(['get', '--raw', '/readyz']), soon)
     await kubectl(['create', '-f', '-'], web(host.ip))

@@ -41,7 +41,7 @@ describe.skipIf(why !== undefined)(`quorate network on a host${why ? ` (skipped:
       .start()
     const flags = ['--etcd-servers=unix:///run/etcd.sock', '--token-auth-file=/etc/tokens.csv', '--authorization-mode=Node,RBAC']
     const network = ['--service-cluster-ip-range=10.96.0.0/12', `--advertise-address=${host.ip}`]
-    await host.service({ name: 'apiserver', argv: quorate('kube-apiserver', ...flags, ...network) }).start()
+    await host.service({ name: 'apiserver', argv: quorate('kube-apiserver', ...flags, ...network, '--allow-privileged') }).start()
     await vi.waitFor(() => kubectl(['get', '--raw', '/readyz']), soon)
     const items = networkManifests({ image: 'quorate/network:test', server: 'https://127.0.0.1:6443' })
     await kubectl(['create', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }))

@@ -45,7 +45,9 @@ export const validationRules: readonly Rule[] = [
   },
   {
     id: 'object-too-large',
-    patterns: [/Too long: (?:must have at most|may not be more than) 1048576|etcdserver: request is too large|entity too large: limit is/],
+    patterns: [
+      /Too long: (?:must have at most|may not be more than) 1048576|etcdserver: request is too large|trying to send message larger than max \(\d+ vs\. 2097152\)|entity too large: limit is/,
+    ],
     explain: ({ line }) => ({
       cause: 'stores an object that exceeds the size limit of the API, which is 1 MiB for a ConfigMap or Secret',
       remedy: line.includes('helm')

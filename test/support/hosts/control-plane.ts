@@ -54,7 +54,7 @@ export async function startControlPlane(host: Host, { nodes, controllerManager =
   const flags = ['--etcd-servers=unix:///run/etcd.sock', '--token-auth-file=/etc/kubernetes/tokens.csv', '--authorization-mode=Node,RBAC']
   const network = ['--service-cluster-ip-range=10.96.0.0/12', `--advertise-address=${host.ip}`]
   const ready = async () => (await host.exec(['kubectl', `--kubeconfig=${adminConfig}`, 'get', '--raw', '/readyz'])).code === 0
-  await host.service({ name: 'kube-apiserver', argv: quorate('kube-apiserver', ...flags, ...network), ready }).start()
+  await host.service({ name: 'kube-apiserver', argv: quorate('kube-apiserver', ...flags, ...network, '--allow-privileged'), ready }).start()
   const managers = { 'kube-controller-manager': controllerManager, 'kube-scheduler': [] }
   for (const [name, more] of Object.entries(managers))
     await host.service({ name, argv: quorate(name, `--kubeconfig=${adminConfig}`, '--leader-elect=false', ...more) }).start()

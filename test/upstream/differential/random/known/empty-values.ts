@@ -23,10 +23,4 @@ export const inEmptyValues: readonly KnownDifference[] = [
   inParent(withPodSpec, 'limits|requests|claims', 'Forbidden .*ephemeralContainers\\[\\]\\.resources'),
   inParent(/resourceslices$/, 'devices|sharedCounters', 'Invalid spec'),
   { resource: /horizontalpodautoscalers$/, summary: /./, detail: /policies/, request: sentEmpty('policies'), reason },
-  {
-    resource: /^v1\/pods$/,
-    summary: /^code 403 is \d+: pods "" is forbidden: pod rejected: Pod Overhead set/,
-    request: sentEmpty('overhead'),
-    reason,
-  },
 ]
