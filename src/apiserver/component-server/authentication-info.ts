@@ -5,6 +5,7 @@ import { messageOf } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import type { RequestHeaderOptions } from '../authn/request-header.js'
+import { retried, warning } from '../../base/warning.js'
 
 export interface AuthenticationInfo {
   readonly clientCa?: string
@@ -14,7 +15,7 @@ export interface AuthenticationInfo {
 
 const retryMs = 5_000
 /** CAs rarely rotate, so polling is cheaper than a watch for each component. */
-const refreshMs = 600_000
+const refreshMs = 60_000
 
 /** Reports the published CAs initially and after each change, until the signal aborts. It never rejects. */
 export async function followAuthenticationInfo(
@@ -35,7 +36,7 @@ export async function followAuthenticationInfo(
       reported = text
     } catch (error) {
       if (signal.aborted) return
-      logger.warn('Failed to read the client CAs from the ConfigMap kube-system/extension-apiserver-authentication', {
+      logger.warn(warning('Failed to read the client CAs from the ConfigMap kube-system/extension-apiserver-authentication', retried), {
         error: messageOf(error),
       })
       waitMs = retryMs
