@@ -1,4 +1,5 @@
 /** Recognizes simulated nodes and pods by their API objects, and holds the advice that every message about them shares. */
+import { joinHostPort } from '../base/host-port.js'
 import type { Node, Pod } from './types/core-v1.js'
 import { kwokNodeAnnotation } from './well-known.js'
 
@@ -19,6 +20,16 @@ export const blockedBySimulationAdvice =
 /** Returns whether a message from the API server attributes a failed call to the simulation. */
 export function blamesSimulation(message: string): boolean {
   return /Pod \S+ is simulated|all nodes are simulated/.test(message)
+}
+
+/** Returns the error message for a connection to a port of the user's machine that is not open to a simulated cluster. */
+export function closedPortMessage({ host, port }: { readonly host: string; readonly port: number }, howToOpen: string): string {
+  return `${joinHostPort(host, port)} is a port of your machine, and has no server that a caBundle verifies. To let the cluster reach any program on that port, ${howToOpen}`
+}
+
+/** Returns the address in a message that includes `closedPortMessage`, or undefined for any other message. */
+export function closedPortIn(message: string): string | undefined {
+  return /(\S+:\d+) is a port of your machine/.exec(message)?.[1]
 }
 
 /** Returns whether a node simulates workloads. The native runtime runs only Quorate's own components, and simulates all other pods. */

@@ -3,7 +3,7 @@
  * skips it. It is consulted only after a call has failed, so a server that the developer runs in place of the pod is always obeyed.
  */
 import { selectorOfLabels } from '../api/selectors/label.js'
-import { blockedBySimulationAdvice, isSimulatedNode, isSimulatedPod, realContainersAdvice } from '../api/simulation.js'
+import { blockedBySimulationAdvice, closedPortIn, isSimulatedNode, isSimulatedPod, realContainersAdvice } from '../api/simulation.js'
 import { ignoreNotFound } from '../api/status.js'
 import type { Node, Pod, Service } from '../api/types/core-v1.js'
 import { resources } from '../client/resources.js'
@@ -75,8 +75,10 @@ export class SimulatedBackends {
       const next = permissive ? '' : ` Check its events, and run the server yourself on the Service's target port. ${advice}`
       return { text: `${simulated} and is not ready.${next}`, isSkipped: permissive }
     }
+    const closed = closedPortIn(call.error)
+    if (permissive && closed) return { text: `${simulated}. ${call.error.slice(call.error.lastIndexOf(closed))}.`, isSkipped: true }
     const host = route?.(endpoint.host) ?? endpoint.host
-    const tried = `${simulated}, so the API server tried ${host}:${endpoint.port}`
+    const tried = `${simulated}, so ${closed ? 'its address leads to' : 'the API server tried'} ${host}:${endpoint.port}`
     if (permissive && isUnanswered(call)) return { text: `${tried} and found no server that it can trust.`, isSkipped: true }
     const withCa = call.lacksCa ? ', and set the caBundle, which a simulated Job or controller cannot do' : ''
     return { text: `${tried}. Run the server on that address${withCa}. ${advice}`, isSkipped: false }

@@ -18,8 +18,10 @@ export interface HostedDeps extends ComponentDeps {
    * port of the loopback address. If absent, hosts are dialed unchanged.
    */
   route?(host: string): string
-  /** Connects an API server to a host that `route` returned. It leads to pods in another network namespace. */
-  readonly dial?: Dial
+  /** Connects an API server to a host that `route` returned. It leads to pods in another network namespace, and leaves other hosts to `direct`. */
+  readonly tunnel?: ((host: string, port: number, direct: Dial) => ReturnType<Dial>) | undefined
+  /** Set in the nodes of a simulated cluster, which share the user's machine. */
+  readonly localPorts?: LocalPorts
   /** The node's host name. Defaults to the name of the host that runs this process. */
   readonly hostname?: string
   /** The environment variables of the component's container. Defaults to `process.env`. */
@@ -32,6 +34,16 @@ export interface HostedDeps extends ComponentDeps {
   readonly hostedHealth?: HostedHealth
   /** Imports Quorate's built-in pause image under `name` into a container runtime. */
   readonly importPauseImage?: (runtime: { readonly name: string; readonly socket: string }, name: string) => Promise<void>
+}
+
+/** The ports of the user's machine on which a simulated cluster may reach any program. */
+export interface LocalPorts {
+  /** Returns whether a port is one of the cluster's own, or one that the user has listed. */
+  isOpen(port: number): boolean
+  /** Returns the user's next step for a closed port, in the imperative and in lowercase. */
+  howToOpen(port: number): string
+  /** The address of the node of `--runtime process`. All its ports are open, because its pods are programs of this machine. */
+  readonly processNode?: string | undefined
 }
 
 /** A registry of the health checks of the servers in this process. */

@@ -23,7 +23,7 @@ function recordDials() {
 }
 
 async function start(options = {}) {
-  const cluster = await startCluster(options)
+  const cluster = await startCluster({ ...options, allowLocalPorts: [9443] })
   onTestFinished(() => cluster.stop())
   return cluster.client
 }

@@ -1,9 +1,18 @@
 import { isIP } from 'node:net'
 import type { Pod } from '../api/types/core-v1.js'
 import type { ServerAccess } from '../apiserver/access.js'
+import type { LocalPorts } from '../client/hosted.js'
 import { resources } from '../client/resources.js'
 import { routeToLoopback } from '../component-base/simulated-networks.js'
 import { routeKwokAddress } from '../components/kube-apiserver/kwok-route.js'
+import type { ClusterOptions } from './options.js'
+
+export function localPortsOf({ allowLocalPorts = [] }: ClusterOptions): LocalPorts {
+  return {
+    isOpen: (port) => allowLocalPorts.includes(port),
+    howToOpen: (port) => `add ${port} to the option allowLocalPorts of startCluster`,
+  }
+}
 
 /**
  * Returns a function that maps the address of a simulated pod to 127.0.0.1, because a real host on the user's network may have that

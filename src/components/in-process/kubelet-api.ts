@@ -1,12 +1,13 @@
 /** The kubelet API of in-process nodes. It listens on the loopback address, and accepts only a certificate that never leaves the process. */
-import { once } from 'node:events'
-import { connect, type Socket } from 'node:net'
 import type { ServerAccess } from '../../apiserver/access.js'
 import { kubeletConnector } from '../../apiserver/kubelet-connector/connector.js'
 import type { Connector } from '../../apiserver/rest/dispatch.js'
 import type { ComponentDeps } from '../../base/component.js'
 import { Metrics } from '../../base/metrics.js'
+import type { Dial } from '../../base/node/dialing-agent.js'
 import type { Client } from '../../client/client.js'
+import type { LocalPorts } from '../../client/hosted.js'
+import { guardedDial, listFromCaches, type SimulatedNetwork, verifiedDial } from '../../component-base/local-ports/guarded-dial.js'
 import type { Fleet } from '../../kubelet/fleet/fleet.js'
 import { createCa, createLeaf } from '../../pki/certificates.js'
 import { validAtAnyTime } from '../../pki/validity.js'
@@ -23,6 +24,7 @@ const host = '127.0.0.1'
 
 export async function serveKubeletApi(
   { runtime, workers, keeper }: Fleet,
+  localPorts: LocalPorts,
   deps: ComponentDeps & { readonly client: Client },
 ): Promise<KubeletApi> {
   const { clock, random, logger, client } = deps
@@ -51,17 +53,17 @@ export async function serveKubeletApi(
     nodes: () => keeper.records(),
     metrics: new Metrics(),
   })
-  // The addresses of simulated nodes and pods may belong to real hosts on the user's network, so they are never dialed.
-  const dial = async (_host: string, port: number): Promise<Socket> => {
-    const socket = connect({ host, port: port === kubeletPort ? serving.port : port })
-    await once(socket, 'connect')
-    return socket
+  const dialOf = (access: ServerAccess): Dial => {
+    // The addresses of simulated nodes and pods may belong to real hosts on the user's network, so they are never dialed.
+    const network: SimulatedNetwork = { route: () => host, localPorts, list: listFromCaches(() => access) }
+    const [toKubelets, toOthers] = [verifiedDial(network), guardedDial(network)]
+    return (_host, port) => (port === kubeletPort ? toKubelets(host, serving.port) : toOthers(host, port))
   }
-  const options = { random, dial, clientCertificate: pair.cert, clientKey: pair.key, preferredAddressTypes: ['InternalIP', 'Hostname'] }
+  const options = { random, clientCertificate: pair.cert, clientKey: pair.key, preferredAddressTypes: ['InternalIP', 'Hostname'] }
   const connectors = new WeakMap<ServerAccess, Connector>()
   return {
     connector(access) {
-      const connector = connectors.get(access) ?? kubeletConnector(access, options)
+      const connector = connectors.get(access) ?? kubeletConnector(access, { ...options, dial: dialOf(access) })
       connectors.set(access, connector)
       return connector
     },

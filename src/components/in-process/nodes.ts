@@ -3,6 +3,7 @@ import { gitVersion, packageVersion, platformName } from '../../api/version.js'
 import type { ServerAccess } from '../../apiserver/access.js'
 import type { Connector } from '../../apiserver/rest/dispatch.js'
 import type { ComponentDeps } from '../../base/component.js'
+import type { LocalPorts } from '../../client/hosted.js'
 import { type Fleet, type FleetOptions, startFleet } from '../../kubelet/fleet/fleet.js'
 import type { FleetIdentity, FleetNode } from '../../kubelet/fleet/fleet-node.js'
 import type { UsageSource } from '../../metrics-server/usage.js'
@@ -13,12 +14,16 @@ export function numberedNodes(count: number): FleetNode[] {
   return Array.from({ length: count }, (_, at) => ({ name: `node-${at + 1}` }))
 }
 
+type Options = Omit<FleetOptions, 'version' | 'identity'> & Pick<FleetIdentity, 'ipFamilies'> & { readonly localPorts: LocalPorts }
+
 export class InProcessNodes {
   readonly fleet: Fleet
   readonly #options: ComponentDeps & Pick<FleetOptions, 'client'>
+  readonly #localPorts: LocalPorts
   #api: Promise<KubeletApi> | undefined
 
-  constructor({ ipFamilies, ...options }: Omit<FleetOptions, 'version' | 'identity'> & Pick<FleetIdentity, 'ipFamilies'>) {
+  constructor({ ipFamilies, localPorts, ...options }: Options) {
+    this.#localPorts = localPorts
     this.#options = options
     const identity = { kubeletVersion: gitVersion, architecture: platformName.split('/')[1] ?? '', ipFamilies }
     this.fleet = startFleet({ ...options, version: packageVersion, identity })
@@ -26,7 +31,7 @@ export class InProcessNodes {
 
   /** Serves logs, exec and the like. Most tests need none of them, so the kubelets' server starts with the first such request. */
   async connect(access: ServerAccess, ...request: Parameters<Connector>): Promise<void> {
-    this.#api ??= import('./kubelet-api.js').then(({ serveKubeletApi }) => serveKubeletApi(this.fleet, this.#options))
+    this.#api ??= import('./kubelet-api.js').then(({ serveKubeletApi }) => serveKubeletApi(this.fleet, this.#localPorts, this.#options))
     return (await this.#api).connector(access)(...request)
   }
 

@@ -7,7 +7,7 @@ import { resources } from '../../client/resources.js'
 const loopback = '127.0.0.1'
 
 /** Returns the loopback address in place of such an address, and any other host unchanged. */
-export function routeKwokAddress(host: string, access: Pick<ServerAccess, 'lister'> | undefined): string {
-  if (host === loopback || !access) return host
+export function routeKwokAddress(host: string, access: Pick<ServerAccess, 'lister'>): string {
+  if (host === loopback) return host
   return isKwokAddress(host, access.lister<Node>(resources.nodes).list(), () => access.lister<Pod>(resources.pods).list()) ? loopback : host
 }

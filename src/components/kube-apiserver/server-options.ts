@@ -8,6 +8,8 @@ import { type RemoteServerOptions, remoteServers } from '../../apiserver/aggrega
 import type { Flags } from '../../component-base/flags/flags.js'
 import { kubeletConnector, type KubeletConnectorOptions } from '../../apiserver/kubelet-connector/connector.js'
 import { webhookCaller } from '../../apiserver/webhooks/webhook-caller.js'
+import { guardedConnectorOptions, guardedRemoteServers, guardedWebhookCaller } from '../../component-base/local-ports/guarded-callers.js'
+import { listFromCaches, type SimulatedNetwork } from '../../component-base/local-ports/guarded-dial.js'
 import { platformName } from '../../api/version.js'
 import { admissionOf } from './admission.js'
 import { remoteAuthentication } from './authentication.js'
@@ -54,9 +56,6 @@ export function serverOptions(
   const keyPems = flags.list('service-account-key-file').map((file) => readFlagPath('service-account-key-file', resolvePath(file)))
   const { first, last } = nodePortRange(flags.string('service-node-port-range'))
   const maxTokenMs = flags.durationMs('service-account-max-token-expiration')
-  let serverAccess: ServerAccess | undefined
-  const { route: routeNetworks } = deps
-  const route = routeNetworks && ((host: string): string => routeKwokAddress(routeNetworks(host), serverAccess))
   const audit = auditOptions(flags, deps, metrics)
   if (audit)
     // An unreachable webhook must not block the shutdown.
@@ -125,15 +124,8 @@ export function serverOptions(
     metrics,
     isEnabled,
     ...(audit ? { audit } : {}),
-    // `dial` itself falls back to the loopback address for a simulated pod.
-    simulation: { permissive: flags.bool(permissiveBackendsFlag.name), route: deps.dial ? () => '127.0.0.1' : route },
     compression: { gzip: (bytes) => gzipSync(bytes), gunzip: (bytes) => gunzipSync(bytes) },
-    connect(access) {
-      serverAccess = access
-      return kubeletConnector(access, connectorOptions(flags, { ...deps, route }))
-    },
-    aggregate: (access) => remoteServers(access, aggregationOptions(flags, { ...deps, route })),
-    webhooks: webhookCaller(route, deps.dial),
+    ...callers(flags, deps),
     fallbackApis(access) {
       if (!flags.bool('enable-resource-metrics')) return []
       const resourceMetrics = builtInMetrics({ clock, logger, client: () => access.client })
@@ -148,7 +140,38 @@ function servedBy(flags: Flags): Pick<ApiServerOptions, 'isServed'> {
   return isServed ? { isServed } : {}
 }
 
-function connectorOptions(flags: Flags, { random, resolvePath, route, dial }: HostedDeps): KubeletConnectorOptions {
+/** Returns the parts that connect to the addresses in API objects. */
+function callers(flags: Flags, deps: HostedDeps): Pick<ApiServerOptions, 'connect' | 'aggregate' | 'webhooks' | 'simulation'> {
+  const { route = (host) => host, tunnel, localPorts } = deps
+  const permissive = flags.bool(permissiveBackendsFlag.name)
+  if (!localPorts)
+    return {
+      simulation: { permissive },
+      connect: (access) => kubeletConnector(access, connectorOptions(flags, deps)),
+      aggregate: (access) => remoteServers(access, aggregationOptions(flags, deps)),
+      webhooks: webhookCaller(),
+    }
+  // The API server's constructor calls `aggregate`, before any request.
+  let serverAccess: ServerAccess
+  const network: SimulatedNetwork = {
+    route: (host) => routeKwokAddress(route(host), serverAccess),
+    tunnel,
+    localPorts,
+    list: listFromCaches(() => serverAccess),
+  }
+  return {
+    // The tunnel itself falls back to the loopback address for a simulated pod.
+    simulation: { permissive, route: tunnel ? () => '127.0.0.1' : network.route },
+    connect: (access) => kubeletConnector(access, { ...connectorOptions(flags, deps), ...guardedConnectorOptions(network) }),
+    aggregate(access) {
+      serverAccess = access
+      return guardedRemoteServers(access, aggregationOptions(flags, deps), network)
+    },
+    webhooks: guardedWebhookCaller(network),
+  }
+}
+
+function connectorOptions(flags: Flags, { random, resolvePath }: HostedDeps): KubeletConnectorOptions {
   const read = (name: string) => readFlagFile(flags, name, resolvePath)
   const [certificateAuthority, clientCertificate, clientKey] = [
     read('kubelet-certificate-authority'),
@@ -160,15 +183,13 @@ function connectorOptions(flags: Flags, { random, resolvePath, route, dial }: Ho
     ...(certificateAuthority ? { certificateAuthority } : {}),
     ...(clientCertificate && clientKey ? { clientCertificate, clientKey } : {}),
     preferredAddressTypes: flags.list('kubelet-preferred-address-types'),
-    ...(route ? { route } : {}),
-    dial,
   }
 }
 
-function aggregationOptions(flags: Flags, { random, resolvePath, route, dial }: HostedDeps): RemoteServerOptions {
+function aggregationOptions(flags: Flags, { random, resolvePath }: HostedDeps): RemoteServerOptions {
   const certificate = readFlagFile(flags, 'proxy-client-cert-file', resolvePath)
   const key = readFlagFile(flags, 'proxy-client-key-file', resolvePath)
-  return { random, ...(certificate && key ? { certificate, key } : {}), ...(route ? { route } : {}), dial }
+  return { random, ...(certificate && key ? { certificate, key } : {}) }
 }
 
 /** Returns the values of the --requestheader-* flags in their original case. */

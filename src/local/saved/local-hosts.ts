@@ -1,4 +1,4 @@
-/** Decides whether an address from a saved cluster stays on this machine. Pure. */
+/** Decides whether an address from a saved cluster stays on this machine, where component-base/local-ports/ guards it. Pure. */
 import { isIPv4 } from 'node:net'
 import { routeToLoopback } from '../../component-base/simulated-networks.js'
 import type { ClusterSettings } from '../config/layout/settings.js'

@@ -12,7 +12,7 @@ import { byAddress } from './by-address.js'
 import { resolveOnNode } from './node-root.js'
 import type { Mount } from '../../../config/layout/settings.js'
 import { type ServiceAccessConfig, startServiceAccess } from '../../../services/service-access.js'
-import { nodeNetwork, type TunnelConfig } from './network.js'
+import { type LocalPortsConfig, localPortsOf, nodeNetwork, type TunnelConfig } from './network.js'
 import type { UpstreamNodeConfig } from './upstream/config.js'
 import type { UpstreamNode } from './upstream/upstream-node.js'
 import { handleControlRequest } from '../../../../components/kubelet/control.js'
@@ -28,6 +28,8 @@ export interface MachineConfig {
   readonly simulatedNetworks: readonly string[]
   /** If true, every host leads to the loopback address. Any address or name in a copy can be a real one of its source. */
   readonly loopbackOnly?: boolean
+  /** Set for a control plane node. */
+  readonly localPorts?: LocalPortsConfig
   readonly tunnel?: TunnelConfig | undefined
   readonly mounts?: readonly Mount[] | undefined
   /** Set for the node of `--runtime process`. */
@@ -45,6 +47,7 @@ export function startMachine(config: MachineConfig, deps: ComponentDeps): Runnin
     hostname: config.name,
     resolvePath: resolveOnNode({ dir: config.root, shared: config.shared, mounts: config.mounts }),
     ...(config.loopbackOnly ? { route: () => '127.0.0.1' } : nodeNetwork(config.simulatedNetworks, config.tunnel)),
+    ...(config.localPorts && { localPorts: localPortsOf(config.localPorts) }),
     hostedApiServers: byAddress(),
     hostedHealth: byAddress(),
     sharedEvents: new SharedEvents(),

@@ -1,7 +1,8 @@
 /** Determines where a node process connects to for an address of the cluster. */
-import type { HostedDeps } from '../../../../client/hosted.js'
+import type { HostedDeps, LocalPorts } from '../../../../client/hosted.js'
 import { routeToLoopback } from '../../../../component-base/simulated-networks.js'
-import { connectThrough, connectTo, isOutsideTunnel } from '../../../linux/container-host/tunnel.js'
+import { blockSize } from '../../../home/port-allotment.js'
+import { connectThrough, isOutsideTunnel } from '../../../linux/container-host/tunnel.js'
 
 /** The tunnel to the node of `--runtime cri`. */
 export interface TunnelConfig {
@@ -10,20 +11,38 @@ export interface TunnelConfig {
   readonly networks: readonly string[]
 }
 
+/** The facts that decide which ports of this machine are open to the cluster. */
+export interface LocalPortsConfig {
+  readonly cluster: string
+  readonly portBlock: number
+  /** The ports of --allow-local-ports. */
+  readonly listed: readonly number[]
+  /** The address of the node of `--runtime process`. */
+  readonly processNode?: string | undefined
+}
+
+export function localPortsOf({ cluster, portBlock, listed, processNode }: LocalPortsConfig): LocalPorts {
+  return {
+    isOpen: (port) => (port >= portBlock && port < portBlock + blockSize) || listed.includes(port),
+    howToOpen: (port) => `run "quorate up ${cluster} --allow-local-ports ${[...listed, port].join(',')}"`,
+    processNode,
+  }
+}
+
 const loopback = '127.0.0.1'
 
 /** Only the node knows which pod addresses are its own. Any other address belongs to a simulated pod, and leads to the loopback address. */
-export function nodeNetwork(simulatedNetworks: readonly string[], tunnel: TunnelConfig | undefined): Pick<HostedDeps, 'route' | 'dial'> {
+export function nodeNetwork(simulatedNetworks: readonly string[], tunnel: TunnelConfig | undefined): Pick<HostedDeps, 'route' | 'tunnel'> {
   const route = routeToLoopback(simulatedNetworks)
   if (!tunnel) return { route }
   const routeTunneled = routeToLoopback(tunnel.networks)
   const isTunneled = (host: string): boolean => routeTunneled(host) !== host
   return {
     route: (host) => (isTunneled(host) ? host : route(host)),
-    async dial(host, port) {
-      if (!isTunneled(host)) return connectTo(host, port, false)
+    async tunnel(host, port, direct) {
+      if (!isTunneled(host)) return direct(host, port)
       return connectThrough(tunnel.socket, host, port, false).catch((error: unknown) => {
-        if (isOutsideTunnel(error)) return connectTo(loopback, port, false)
+        if (isOutsideTunnel(error)) return direct(loopback, port)
         throw error
       })
     },

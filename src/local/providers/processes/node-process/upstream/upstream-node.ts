@@ -1,10 +1,11 @@
 /** The parts that a node's process adds when its static pods are upstream's components. */
 import type { Socket } from 'node:net'
 import type { Container } from '../../../../../api/types/core-v1.js'
-import { messageOf } from '../../../../../base/errors.js'
+import { assert, messageOf } from '../../../../../base/errors.js'
 import type { HostedDeps } from '../../../../../client/hosted.js'
 import type { Address } from '../../../../../client/https/address.js'
 import { connectKubeconfig } from '../../../../../client/kubeconfig/connect.js'
+import { guardedDial } from '../../../../../component-base/local-ports/guarded-dial.js'
 import type { Program } from '../../../../../kubelet/runtimes/native/program.js'
 import { connectTo } from '../../../../linux/container-host/tunnel.js'
 import { serveResourceMetrics, startAddOnControllers } from './add-ons.js'
@@ -26,14 +27,23 @@ interface NodeIdentity {
 }
 
 export async function startUpstreamNode(node: NodeIdentity, config: UpstreamNodeConfig, deps: HostedDeps): Promise<UpstreamNode> {
-  const { clock, random, logger, route = (host) => host, dial = (host, port) => connectTo(host, port, true) } = deps
+  const { clock, random, logger, route = (host) => host, tunnel, localPorts } = deps
+  assert(localPorts, 'a control plane node has local ports')
   const { directory, serviceSubnet } = config
   const client = connectKubeconfig('/etc/kubernetes/super-admin.conf', deps, { userAgent: 'quorate-add-ons' })
   const metrics = await serveResourceMetrics(client, deps)
+  // The proxy cannot see whether the API server will verify a server, so every connection passes the guard.
+  const dial = guardedDial({
+    route,
+    tunnel,
+    localPorts,
+    list: async (resource) => (await client.resource(resource).list()).items,
+    allowHalfOpen: true,
+  })
   const open = async (target: Address): Promise<Socket> => {
     if (target.host === metricsHost) return connectTo('127.0.0.1', metrics.port, true)
     const { host, port } = await behindClusterIp(target, { client, random, serviceSubnet })
-    return dial(await behindKwokAddress(route(host), client), port)
+    return dial(route(host) === host ? await behindKwokAddress(host, client) : host, port)
   }
   const egress = await serveEgress(config.egressSocket, open)
   const controllers = startAddOnControllers(client, config.loadBalancerCidr, deps)
