@@ -55,6 +55,11 @@ export interface ClusterOptions {
   readonly permissive?: boolean
   /** If true, the cluster serves the FaultRule resource, which `Cluster.inject` needs. Defaults to false. */
   readonly faults?: boolean
+  /**
+   * Lists the ports of this machine on which the cluster may reach any program, such as through a simulated pod's proxy. On other ports, it
+   * reaches only a server that a caBundle verifies. Defaults to none.
+   */
+  readonly allowLocalPorts?: readonly number[]
   /** Sets the default time limit of `waitFor` and `settle`. Defaults to 4 seconds, which is less than a test's in Vitest and Jest. */
   readonly timeout?: Duration
 }
@@ -76,6 +81,7 @@ const optionShapes = {
   serve: 'any',
   permissive: 'boolean',
   faults: 'boolean',
+  allowLocalPorts: { list: 'integer' },
   timeout: 'any',
 } satisfies Record<keyof ClusterOptions, Shape>
 
@@ -115,6 +121,9 @@ export function checkOptions(options: ClusterOptions): void {
   require(clusterIpFamilies.includes(ipFamily), 'ipFamily', "'ipv4', 'ipv6' or 'dual'")
   require(Number.isFinite(seed), 'seed', 'a number')
   require(!serve || serve === true || isWhole(serve, 65_535), 'serve', 'a boolean or a port number')
+  require((options.allowLocalPorts ?? []).every(
+    (port) => port > 0 && isWhole(port, 65_535),
+  ), 'allowLocalPorts', 'a list of ports from 1 to 65535')
   require(clock === undefined || typeof clock?.timer === 'function', 'clock', 'a Clock, such as new VirtualClock()')
   require(logger === undefined ||
     typeof logger?.child === 'function', 'logger', 'a Logger, with the methods debug, info, warn, error and child')

@@ -65,9 +65,15 @@ async function start(permissive: boolean) {
 describe('an admission webhook whose pod is simulated', () => {
   it('fails with the address that was tried and the next steps', async () => {
     const { server, addPod, addService, addWebhook, expectCreate } = await start(false)
-    await Promise.all([server.close(), addPod(), addService(), addWebhook()])
+    await Promise.all([server.close(), addPod(), addService(), addWebhook(server.caBundle)])
     const upstream = '^500 Internal error occurred: failed calling webhook "a.example.com": .*connection refused'
-    await expectCreate(`${upstream}. Pod default/backend is simulated.* 127.0.0.1:${server.port}.*caBundle${advice}`)
+    await expectCreate(`${upstream}. Pod default/backend is simulated.* tried 127.0.0.1:${server.port}${advice}`)
+  })
+
+  it('is not called without a caBundle', async () => {
+    const { server, addPod, addService, addWebhook, expectCreate } = await start(false)
+    await Promise.all([addPod(), addService(), addWebhook()])
+    await expectCreate(`^500 .*allowLocalPorts.* is simulated.* leads to 127.0.0.1:${server.port}.*set the caBundle${advice}`)
   })
 
   it('names the simulation if the pod waits, but not if there is no pod', async () => {
@@ -105,7 +111,7 @@ describe('an admission webhook whose pod is simulated', () => {
 it('never skips or excuses a webhook whose pod is real', async () => {
   const { client, server, addPod, addService, addWebhook, expectCreate } = await start(true)
   await client.resource(resources.nodes).create({ metadata: { name: 'real' } })
-  await Promise.all([server.close(), addPod({ nodeName: 'real' }), addService(), addWebhook()])
+  await Promise.all([server.close(), addPod({ nodeName: 'real' }), addService(), addWebhook(server.caBundle)])
   await expectCreate('^500 .*no endpoints available for service "backend"$')
   const status = {
     podIP: '10.244.9.9',

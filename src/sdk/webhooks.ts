@@ -3,7 +3,6 @@ import { isDeepStrictEqual } from 'node:util'
 import type { GroupVersionResource, KubeObject, TypedResource } from '../api/object.js'
 import type { WebhookCaller } from '../apiserver/admission/webhooks/caller.js'
 import type { UserInfo } from '../apiserver/authn/authenticator.js'
-import { webhookCaller } from '../apiserver/webhooks/webhook-caller.js'
 import { messageOf } from '../base/errors.js'
 import { resources } from '../client/resources.js'
 
@@ -55,8 +54,7 @@ export interface WebhookConfiguration {
 export class FunctionWebhooks {
   readonly #functions = new Map<string, { readonly admit: Admit; readonly isMutating: boolean }>()
 
-  caller(route: (host: string) => string): WebhookCaller {
-    const overNetwork = webhookCaller(route)
+  caller(overNetwork: WebhookCaller): WebhookCaller {
     return (call, signal) => (call.host === host ? this.#review(call.path, call.body) : overNetwork(call, signal))
   }
 

@@ -6,7 +6,7 @@ import { repeated } from '../repeated-flag.js'
 import { withDistributionOptions } from './distribution-options.js'
 import { labSubnet } from './driver-choice.js'
 import { registryAddress, registryMirrors, zoneList } from './layout-values.js'
-import { portNumber, wholeNumber, withChoices } from './values.js'
+import { portList, portNumber, wholeNumber, withChoices } from './values.js'
 
 export interface UpFlags extends OptionValues {
   /** The node image of `quorate kind create cluster`. */
@@ -20,6 +20,7 @@ export interface UpFlags extends OptionValues {
 const parsers: Readonly<Record<NonNullable<ValueSyntax['parser']>, (option: Option) => Option>> = {
   count: (option) => option.argParser(wholeNumber),
   port: (option) => option.argParser(portNumber),
+  ports: (option) => option.argParser(portList),
   list: (option) => option.argParser(repeated),
   zones: (option) => option.argParser(zoneList),
   registry: (option) => option.argParser(registryAddress),

@@ -24,7 +24,16 @@ import { chooseLabRelease } from './up-release.js'
 import { blockSize, isPortFree } from '../../local/home/port-allotment.js'
 
 /** The file decides all others. */
-const allowedOptions: readonly OptionName[] = ['restore', 'trust', 'driver', 'apiPort', 'kubeconfig', 'nodeImage', 'kubernetesDir']
+const allowedOptions: readonly OptionName[] = [
+  'restore',
+  'trust',
+  'driver',
+  'apiPort',
+  'kubeconfig',
+  'nodeImage',
+  'kubernetesDir',
+  'allowLocalPorts',
+]
 
 export async function restoreFromFile(context: LocalContext, name: string, file: string, flags: UpFlags, work: Work): Promise<UpOutcome> {
   checkFlags(flags)
@@ -63,6 +72,7 @@ async function providerOptions(context: LocalContext, cluster: SavedCluster, fla
     layout: { settings: { ...cluster.settings, ...(upstream && { upstream }) } },
   })
   if (cluster.kind === 'lab') {
+    checkNeeds(flags, { simulatedPods: false })
     const driver = engineFor(cluster, flags)
     const { upstream, engineInfo } = version === undefined ? {} : await chooseLabRelease(context, request, driver, work)
     return { ...common, runtime: 'hosts', driver, engineInfo, init: cluster.init, offline: cluster.offline, ...withRelease(upstream) }

@@ -19,6 +19,14 @@ export function portNumber(text: string): number {
   return port
 }
 
+/** Parses comma-separated ports, or "none". The ports of a repeated flag add up. */
+export function portList(text: string, earlier: readonly number[] = []): number[] {
+  const ports = text === 'none' ? [] : text.split(',').map((each) => (/^\d+$/.test(each.trim()) ? Number(each) : 0))
+  if (ports.some((port) => port < 1 || port > 65_535))
+    throw new InvalidArgumentError('Specify comma-separated ports from 1 to 65535, or "none".')
+  return [...new Set([...earlier, ...ports])].sort((one, other) => one - other)
+}
+
 export function duration(text: string): number {
   const invalid = () => new InvalidArgumentError('Specify a duration such as 90s or 2m.')
   const ms = durationMs(text, invalid)

@@ -54,6 +54,12 @@ export const apiServerOwnFlags: readonly FlagDefinition[] = [
     section: 'Quorate',
     help: "Number of nodes to simulate in the API server's process, together with the scheduler. It needs a loopback --bind-address.",
   },
+  {
+    name: 'allow-local-ports',
+    type: 'strings',
+    section: 'Quorate',
+    help: 'Ports of this machine that the proxy subresources may reach in place of a simulated pod or node. It needs --simulated-nodes.',
+  },
 ]
 
 export const controllerManagerOwnFlags: readonly FlagDefinition[] = [

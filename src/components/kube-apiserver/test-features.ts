@@ -30,6 +30,11 @@ export function checkTestFlags(flags: Flags): void {
       "Use the names of kube-controller-manager's --controllers flag.",
     )
   if (nodes < 0 || nodes > simulatedNodesMax) throw new FlagError(`--simulated-nodes must be from 0 to ${simulatedNodesMax}`)
+  const ports = flags.list('allow-local-ports')
+  if (ports.length > 0 && nodes === 0)
+    throw new FlagError('--allow-local-ports needs --simulated-nodes', 'For a cluster of `quorate up`, pass the flag to that command.')
+  const invalid = ports.find((port) => !/^[1-9]\d*$/.test(port) || Number(port) > 65_535)
+  if (invalid !== undefined) throw new FlagError(`--allow-local-ports: ${JSON.stringify(invalid)} is not a port from 1 to 65535`)
 }
 
 export class TestFeatures {
@@ -86,6 +91,10 @@ export class TestFeatures {
         client: clientOf('system:nodes'),
         nodes: numberedNodes(count),
         ipFamilies,
+        localPorts: {
+          isOpen: (port) => this.#flags.list('allow-local-ports').includes(String(port)),
+          howToOpen: (port) => `start the API server with --allow-local-ports=${port}`,
+        },
         // envtest has no kubelet settings with which a test could allow them.
         allowedUnsafeSysctls: namespacedSysctls,
       })

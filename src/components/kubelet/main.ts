@@ -189,6 +189,7 @@ async function start(
     logger,
     version: packageVersion,
     logsDir: resolvePath('/var/log/pods'),
+    localPorts: deps.localPorts,
     program(name, { container }) {
       const other = deps.otherProgram?.(name, container)
       return other ? Promise.resolve(other) : programOf(name, deps)

@@ -1,5 +1,6 @@
 /** Installations that the simulation blocks: the doctor names it, unless the cluster is permissive or the user made a mistake. */
 import { expect, onTestFinished, test } from 'vitest'
+import { closedPortMessage } from '../../api/simulation.js'
 import { viewCluster } from '../cluster-view.js'
 import { diagnose, examine } from '../diagnose.js'
 import { takeSnapshot } from '../snapshot.js'
@@ -47,6 +48,8 @@ test('a new webhook whose pod is simulated is one finding, unless a server respo
   const patient = await start()
   await addWebhook(patient)
   expect(await causesOf(patient)).toMatchObject([{ cause: expect.stringMatching(/are simulated.*127.0.0.1:9443/), advice }])
+  const closed = { status: 503, body: closedPortMessage({ host: '127.0.0.1', port: 9443 }, 'list it') }
+  expect(await causesOf(patient, closed)).toMatchObject([{ cause: expect.stringMatching(/no server that a caBundle verifies.*:9443/) }])
   expect(await causesOf(patient, { status: 404, body: '' })).toEqual([])
 })
 

@@ -21,6 +21,8 @@ export interface UpOptions {
   readonly apiPort: number | undefined
   readonly kubeconfig: string | undefined
   readonly layout?: Layout | undefined
+  /** The ports of this machine on which a simulated cluster may reach any program. They replace those of an existing cluster. */
+  readonly localPorts?: readonly number[] | undefined
   /** The first contents of a new cluster. */
   readonly seed?: Seed | undefined
   /** The file from which a new cluster is restored. */

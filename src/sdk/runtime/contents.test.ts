@@ -10,6 +10,7 @@ import { objectsOfKind } from '../../copy/copy.js'
 import { applyManifests } from '../../copy/seed/apply.js'
 import { seedOf } from '../../copy/seed/seed.js'
 import { exportedAtMs, exportOf, type Platform, stored } from '../../copy/testdata/exports.js'
+import { createCa } from '../../pki/certificates.js'
 import { clusterOf } from '../cluster.js'
 import { startRuntime } from './runtime.js'
 
@@ -137,7 +138,7 @@ test.skipIf(process.platform === 'darwin')('a copy reaches every host at 127.0.0
     webhooks: [
       {
         name: 'elsewhere.example.com',
-        clientConfig: { url: `https://127.0.0.2:${port}` },
+        clientConfig: { url: `https://127.0.0.2:${port}`, caBundle: btoa((await createCa('hooks', { nowMs: Date.now() })).cert) },
         rules: [{ apiGroups: [''], apiVersions: ['v1'], resources: ['secrets'], operations: ['CREATE'] }],
         sideEffects: 'None',
         admissionReviewVersions: ['v1'],

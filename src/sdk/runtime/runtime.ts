@@ -5,7 +5,6 @@ import { isKwokNode, simulatedLoadBalancerCidr } from '../../api/simulation.js'
 import type { Node } from '../../api/types/core-v1.js'
 import { gitVersion, platformName } from '../../api/version.js'
 import { kwokNodeAnnotation } from '../../api/well-known.js'
-import { remoteServers } from '../../apiserver/aggregation/remote-server.js'
 import type { UserInfo } from '../../apiserver/authn/authenticator.js'
 import type { ApiRequest, Responder } from '../../apiserver/handler.js'
 import { inProcessTransport } from '../../apiserver/in-process-transport.js'
@@ -19,6 +18,8 @@ import { VirtualClock } from '../../base/virtual-clock.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { restClient } from '../../client/rest-client.js'
+import { guardedRemoteServers, guardedWebhookCaller } from '../../component-base/local-ports/guarded-callers.js'
+import { listFromCaches, type SimulatedNetwork } from '../../component-base/local-ports/guarded-dial.js'
 import { type ControllerSettings, createStorageClass } from '../../components/in-process/controllers.js'
 import { InProcessNodes, numberedNodes } from '../../components/in-process/nodes.js'
 import { selectControllers } from '../../controllers/names.js'
@@ -32,7 +33,7 @@ import { UsageStore } from '../../metrics-server/usage.js'
 import { createCa, createSigningKey, type KeyPair } from '../../pki/certificates.js'
 import { validAtAnyTime } from '../../pki/validity.js'
 import { type ClusterOptions, validateNodeObjects } from '../options.js'
-import { routeSimulatedPods } from '../simulated-addresses.js'
+import { localPortsOf, routeSimulatedPods } from '../simulated-addresses.js'
 import { FunctionWebhooks } from '../webhooks.js'
 import { Activity } from './activity.js'
 import { ControlPlane, masterUser, maxRequestBytes } from './control-plane.js'
@@ -149,6 +150,7 @@ export class Runtime {
       // A copy lacks the Secrets and ConfigMaps of its pods.
       permissive: permissive || contents !== undefined,
       ipFamilies: this.#ipFamilies,
+      localPorts: localPortsOf(this.#options),
     })
     await Promise.all([synced, this.#simulation.fleet.ready])
     for (let number = 2; number <= controlPlanes; number++) await this.#boot(`cp-${number}`)
@@ -265,7 +267,8 @@ export class Runtime {
     const verifierClock = serve && clock ? realClock() : undefined
     // Any address in a copy can be a real one of its source.
     const route = (host: string): string => (this.#options.contents ? '127.0.0.1' : routePods(host))
-    const server = new ApiServer({
+    const network: SimulatedNetwork = { route, localPorts: localPortsOf(this.#options), list: listFromCaches(() => server.access) }
+    const server: ApiServer = new ApiServer({
       ...this.#deps,
       store: this.store,
       routineClock: this.#options.isQuiet ? withRareRepeats(this.#routineClock ?? this.clock) : this.#routineClock,
@@ -288,8 +291,8 @@ export class Runtime {
           () => access.client,
           async ({ namespace }) => this.#simulation?.usage(namespace) ?? new UsageStore(),
         ),
-      aggregate: (access) => remoteServers(access, { random: this.#deps.random, route }),
-      webhooks: this.webhooks.caller(route),
+      aggregate: (access) => guardedRemoteServers(access, { random: this.#deps.random }, network),
+      webhooks: this.webhooks.caller(guardedWebhookCaller(network)),
       simulation: { permissive, route },
       faults,
       intercept,

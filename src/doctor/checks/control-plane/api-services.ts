@@ -57,7 +57,7 @@ async function findingOf(cluster: Snapshot, api: APIService, message: string): P
       ? { remedy: 'If the add-on was uninstalled, delete its APIService.', commands: lastResort(subjectOf('APIService', api)) }
       : {
           remedy: isSimulated
-            ? `Run the server on the address that the API server tried. ${blockedBySimulationAdvice}`
+            ? `Run the server on your machine, as the APIService's message describes. ${blockedBySimulationAdvice}`
             : 'Check that its pods are running, and that no NetworkPolicy or firewall blocks the API servers from reaching them.',
           commands: [sh`kubectl get pods -n ${namespace}`],
         }),

@@ -1,5 +1,5 @@
 /** Inspects the Service behind a webhook or an aggregated API. */
-import { blockedBySimulationAdvice, isSimulatedNode, isSimulatedPod, permissiveSimulation } from '../../../api/simulation.js'
+import { blockedBySimulationAdvice, closedPortIn, isSimulatedNode, isSimulatedPod, permissiveSimulation } from '../../../api/simulation.js'
 import type { ServiceReference } from '../../../api/types/admissionregistration-v1.js'
 import type { Deployment } from '../../../api/types/apps-v1.js'
 import type { Pod, Service } from '../../../api/types/core-v1.js'
@@ -93,10 +93,12 @@ export async function simulationProblem(cluster: Snapshot, server: WebhookServer
   const { namespace, name, port, problem, isSimulated } = server
   if (problem || !isSimulated) return undefined
   const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/services/https:${encodeURIComponent(name)}:${port}/proxy/`
-  const [, address] = /ECONNREFUSED ([\d.]+:\d+)/.exec((await cluster.forwarded(path))?.body ?? '') ?? []
+  const body = (await cluster.forwarded(path))?.body ?? ''
+  const [, refused] = /ECONNREFUSED ([\d.]+:\d+)/.exec(body) ?? []
+  const address = refused ?? closedPortIn(body)
   if (!address) return undefined
   return {
-    why: `the pods of Service ${namespace}/${name} are simulated, and nothing listens on ${address}`,
+    why: `the pods of Service ${namespace}/${name} are simulated, and ${refused ? 'nothing' : 'no server that a caBundle verifies'} listens on ${address}`,
     remedy: `Run the webhook server on ${address}, and put its CA in the caBundle. ${blockedBySimulationAdvice}`,
   }
 }

@@ -1,9 +1,10 @@
 import { once } from 'node:events'
-import { type AddressInfo, createServer } from 'node:net'
+import type { AddressInfo } from 'node:net'
+import { createServer } from 'node:tls'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { ValidatingWebhook } from '../../../api/types/admissionregistration-v1.js'
 import type { Service } from '../../../api/types/core-v1.js'
-import { createCa } from '../../../pki/certificates.js'
+import { createCa, createLeaf } from '../../../pki/certificates.js'
 import { deploymentOf, type Patient, podOf, resources, startPatient } from '../../testdata/patient.js'
 import { checks } from '../checks.js'
 import { webhooks } from './webhooks.js'
@@ -11,15 +12,18 @@ import { webhooks } from './webhooks.js'
 const settledMs = 180_000
 const yearMs = 365 * 24 * 3600 * 1000
 
-/** Stands in for the simulated pods. The doctor only checks that something listens. */
-const server = createServer((socket) => socket.destroy())
+/** Stands in for the simulated pods. The doctor only checks that it has a certificate from the caBundle. */
+const server = createServer({}, (socket) => socket.destroy())
 let patient: Patient
 let caBundle: string
 const authority = async (nowMs: number) => Buffer.from((await createCa('ca', { nowMs, days: 360 })).cert).toString('base64')
 beforeAll(async () => {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   patient = await startPatient()
-  caBundle = await authority(patient.clock.now())
+  const nowMs = patient.clock.now()
+  const ca = await createCa('ca', { nowMs, days: 360 })
+  caBundle = btoa(ca.cert)
+  server.setSecureContext(await createLeaf(ca, { commonName: 'server', usages: ['server'], dnsNames: ['server.default.svc'], nowMs }))
   // Nothing is called: the rules are about a resource that the tests do not touch.
   await patient.client.resource(resources.pods).create(podOf('server'))
   for (const name of ['server', 'empty']) await patient.client.resource(resources.services).create(serviceOf(name))

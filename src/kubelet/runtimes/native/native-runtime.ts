@@ -27,6 +27,7 @@ import {
 } from '../../runtime.js'
 import { LogFile } from './log-file.js'
 import { readLog } from './log-reader.js'
+import type { LocalPorts } from '../../../client/hosted.js'
 import { forwardPort, forwardStreams } from './port-forward.js'
 import type { Program, RunningProgram } from './program.js'
 
@@ -36,6 +37,8 @@ export interface NativeRuntimeOptions extends ComponentDeps {
   readonly logsDir: string
   /** Default: "native". */
   readonly name?: string
+  /** If set, only these ports can be forwarded. */
+  readonly localPorts?: LocalPorts | undefined
   /** Returns the program for a component name, or undefined if there is none. */
   program(name: string, of: { readonly pod: Pod; readonly container: Container }): Promise<Program> | undefined
   /** Maps an image to the name for `program`, or to undefined if it is unsupported. Defaults to `componentOf`. */
@@ -360,11 +363,11 @@ export class NativeRuntime implements Runtime {
   }
 
   portForward(_uid: string, port: number, connection: ByteStream): Promise<void> {
-    return forwardPort(port, connection)
+    return forwardPort(port, connection, this.#options.localPorts)
   }
 
   portForwardStreams(_uid: string, connection: ByteStream): Promise<void> {
-    return forwardStreams(connection)
+    return forwardStreams(connection, this.#options.localPorts)
   }
 
   logs(uid: string, name: string, options: LogOptions): AsyncIterable<Uint8Array> {

@@ -56,3 +56,17 @@ test('malformed headers close only the connection', async () => {
   await new Promise<void>((resolve) => client.resume().once('end', resolve))
   client.destroy()
 })
+
+test('forwards only open ports on a machine that the cluster shares with its user', async () => {
+  const [open, closed] = [await listen((socket) => socket.pipe(socket)), await listen((socket) => socket.pipe(socket))]
+  const localPorts = { isOpen: (port: number) => port === open, howToOpen: () => 'list it' }
+  const kubelet = await listen((socket) => {
+    void forwardStreams({ incoming: socket, write: (chunk) => void socket.write(chunk), end: () => void socket.end() }, localPorts)
+  })
+  const client = new SpdyConnection(connect(kubelet, '127.0.0.1'), new Uint8Array())
+  expect(await Promise.all([ask(client, '0', open), ask(client, '1', closed)])).toEqual([
+    { data: 'hello', error: '' },
+    { data: '', error: expect.stringContaining('To forward it, list it') },
+  ])
+  client.close()
+})

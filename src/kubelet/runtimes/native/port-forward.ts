@@ -3,12 +3,20 @@ import { connect } from 'node:net'
 import { Duplex, type Writable } from 'node:stream'
 import { messageOf } from '../../../base/errors.js'
 import { pump, relay, writerOf } from '../../../base/node/backpressure.js'
+import type { LocalPorts } from '../../../client/hosted.js'
 import { Incoming } from '../../incoming.js'
 import { type ByteStream, RuntimeError } from '../../runtime.js'
 import { SpdyConnection, type SpdyStream } from '../cri/streaming/spdy.js'
 
 /** Pipes a connection to a loopback port. Resolves when both directions have closed. */
-export async function forwardPort(port: number, connection: ByteStream): Promise<void> {
+export async function forwardPort(port: number, connection: ByteStream, localPorts?: LocalPorts): Promise<void> {
+  if (localPorts && !localPorts.isOpen(port)) {
+    connection.end()
+    throw new RuntimeError(
+      'PortForwardError',
+      `port ${port} belongs to your machine, not to the cluster. To forward it, ${localPorts.howToOpen(port)}`,
+    )
+  }
   const socket = connect({ host: '127.0.0.1', port, allowHalfOpen: true })
   await new Promise<void>((resolve, reject) => {
     socket.once('connect', resolve)
@@ -34,7 +42,7 @@ export function feed(from: AsyncIterable<Uint8Array> | undefined, to: Writable):
  * Serves portforward.k8s.io over SPDY. Each connection has a data stream and an error stream with the same `requestid`. Resolves when the
  * client disconnects.
  */
-export async function forwardStreams({ incoming, write, end, closed }: ByteStream): Promise<void> {
+export async function forwardStreams({ incoming, write, end, closed }: ByteStream, localPorts?: LocalPorts): Promise<void> {
   const errors = new Map<string, SpdyStream>()
   const chunks = incoming[Symbol.asyncIterator]()
   const socket: Duplex = new Duplex({
@@ -60,7 +68,7 @@ export async function forwardStreams({ incoming, write, end, closed }: ByteStrea
       errors.get(request)?.end()
       errors.delete(request)
     }
-    void forwardPort(Number(headers.get('port')), { incoming: bytes, write: stream.write, end: stream.end })
+    void forwardPort(Number(headers.get('port')), { incoming: bytes, write: stream.write, end: stream.end }, localPorts)
       .catch(failed)
       .then(over)
     return { data: (chunk) => bytes.push(chunk), end: () => bytes.end() }

@@ -28,7 +28,7 @@ export interface ValueSyntax {
   /** The placeholder in the help. */
   readonly name: string
   /** The parser that the command line applies. Without it, the value is a string. */
-  readonly parser?: 'count' | 'port' | 'list' | 'zones' | 'registry' | 'mirrors' | 'subnet'
+  readonly parser?: 'count' | 'port' | 'ports' | 'list' | 'zones' | 'registry' | 'mirrors' | 'subnet'
   readonly choices?: readonly string[]
   /** Receives any other value in lowercase, and returns the flags that the user may have meant. */
   suggest?(value: string): string | undefined

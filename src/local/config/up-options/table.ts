@@ -23,6 +23,7 @@ export interface OptionValues extends DistributionFlags {
   readonly config?: string
   readonly runtime?: Runtime
   readonly permissive?: true
+  readonly allowLocalPorts?: readonly number[]
   readonly registry?: string
   readonly registryMirror?: RegistryMirror[]
   readonly ipFamily?: ClusterIpFamily
@@ -132,6 +133,17 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
     ],
     needs: ['simulatedPods', 'ownApiServer'],
     setting: 'permissive',
+  },
+  allowLocalPorts: {
+    flag: '--allow-local-ports',
+    value: { name: 'ports', parser: 'ports' },
+    help: [
+      groups.pods,
+      'Comma-separated ports of this machine on which the API server may reach any program in place of a simulated pod, or "none". ' +
+        "A server that a caBundle verifies needs no entry. Replaces an existing cluster's list",
+    ],
+    needs: ['simulatedPods'],
+    field: 'localPorts',
   },
   registry: {
     flag: '--registry',

@@ -55,6 +55,7 @@ export interface ClusterShape extends ClusterPlace {
   readonly runtime: RuntimeKind
   readonly kubeconfig: string | undefined
   readonly layout?: Layout | undefined
+  readonly localPorts?: readonly number[] | undefined
   /** The first contents of the embedded store. */
   readonly objects?: readonly UnknownObject[] | undefined
 }
@@ -118,6 +119,7 @@ export function planState(context: LocalContext, { etcdVersion, portBlock: block
     ...(etcdVersion ? { etcdVersion } : {}),
     ...(shape.etcdRelease ? { etcdRelease: shape.etcdRelease } : {}),
     fleetPort: fleetPort(block),
+    ...(shape.localPorts ? { localPorts: shape.localPorts } : {}),
     mergedInto: [resolve(userKubeconfig(context, shape.kubeconfig))],
     ...settingsField(settings),
   }

@@ -208,6 +208,12 @@ function writeMachineConfig(context: LocalContext, cluster: ProcessCluster, { na
     mounts: settings?.mounts,
     simulatedNetworks: simulatedNetworks(state.settings),
     loopbackOnly: state.settings?.copy !== undefined,
+    localPorts: {
+      cluster: state.name,
+      portBlock: state.portBlock,
+      listed: state.localPorts ?? [],
+      processNode: state.realNode?.runtime === 'process' ? state.realNode.address : undefined,
+    },
     tunnel: tunnelOf(context, cluster),
     upstream,
     kubeletVersion: kubeletVersionOf(state.settings),

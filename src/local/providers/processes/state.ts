@@ -25,6 +25,8 @@ export interface ClusterState extends CommonState {
   /** The release of etcd, such as v3.7.0, that `up` downloaded for the cluster. The cluster never runs another one. */
   readonly etcdRelease?: string
   readonly fleetPort: number
+  /** The ports of --allow-local-ports. They describe this machine, so they are not a setting, which a saved cluster would include. */
+  readonly localPorts?: readonly number[]
 }
 
 export interface ControlPlane extends WithSettings<NodeSettings> {

@@ -25,6 +25,7 @@ import { deleteFiles } from './delete.js'
 import { stopProcesses } from './down.js'
 import { writeFleetNodes } from './fleet-nodes.js'
 import { startMissing } from './launch.js'
+import { withLocalPorts } from './local-ports.js'
 import { resumeAll } from './pause.js'
 import { finishMove, securePorts } from './port-move.js'
 import { saveWorkerPower } from './power.js'
@@ -117,7 +118,7 @@ async function prepare(context: LocalContext, options: UpOptions, claims: BlockC
   if (resumed.length > 0) progress.done(`Resumed ${resumed.join(', ')}`)
   const powered = powerOnWorkers(existing, progress)
   await finishInterrupted(context, powered, progress)
-  const secured = await securePorts(context, powered, Boolean(options.apiPort))
+  const secured = await securePorts(context, await withLocalPorts(powered, options.localPorts, progress), Boolean(options.apiPort))
   if (secured.claim) claims.push(secured.claim)
   const { cluster, messages } = await finishMove(context, secured.cluster)
   for (const message of messages) progress.done(message)
@@ -329,6 +330,7 @@ async function create(context: LocalContext, options: UpOptions, claims: BlockCl
     ...(await choosePlace(context, options, claims)),
     kubeconfig: options.kubeconfig,
     layout: options.layout,
+    localPorts: options.localPorts,
     objects: options.seed?.objects,
   })
   options.progress.done('Generated certificates, kubeconfigs and static pod manifests')
