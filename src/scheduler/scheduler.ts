@@ -9,6 +9,7 @@ import type { ComponentDeps } from '../base/component.js'
 import type { Cancel } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
 import { Metrics } from '../base/metrics.js'
+import { retried, warning } from '../base/warning.js'
 import type { Client } from '../client/client.js'
 import type { ActionRecorder } from '../client/event-recorder.js'
 import type { Lister } from '../client/informer.js'
@@ -177,15 +178,8 @@ class Scheduler {
     logger.info('Caches are synced', { nodes: this.#cache.nodes.order.length, pods: this.#cache.podCount })
     if (signal.aborted) return
     this.#running = true
-    this.#cancelFlush = this.#every(flushEveryMs, () => this.#updates.apply(() => this.#flush()))
+    this.#cancelFlush = this.#every(flushEveryMs, () => this.#updates.apply(() => this.#queue.flushUnschedulablePods()))
     this.#wake()
-  }
-
-  #flush(): void {
-    const { clock, logger } = this.#options
-    this.#queue.flushUnschedulablePods()
-    for (const { key } of this.#cache.expire(clock.monotonic()))
-      logger.warn('Removed an assumed pod from the cache because the watch never confirmed its binding', { pod: key })
   }
 
   #stop(): void {
@@ -424,7 +418,7 @@ class Scheduler {
     if (isReplaced) return
     const current = this.#pods.get(info.key)
     if (hasReason(error, 'NotFound') || !current || current.spec?.nodeName) return this.#queue.delete(info.key)
-    logger.warn('Failed to bind a pod', { pod: info.key, node, error: messageOf(error) })
+    logger.warn(warning('Failed to bind a pod', retried), { pod: info.key, node, error: messageOf(error) })
     this.#failed(queued, profile, messageOf(error), startedMs)
   }
 

@@ -1,6 +1,6 @@
 /**
  * The scheduler's cache of nodes and their pods. It includes assumed pods, whose binding the watch has not confirmed yet, so that later
- * cycles account for their resources. An assumed pod is removed if its binding fails or is never confirmed.
+ * cycles account for their resources. An assumed pod never expires, because its node would be overcommitted while the watch lags.
  */
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import { NodeTable } from './node-table.js'
@@ -11,12 +11,9 @@ import type { NamespaceLabels } from './pod-term.js'
 interface CachedPod {
   readonly info: PodInfo
   readonly slot: number
-  /** The expiration time of an assumed pod, or Infinity while its binding is in flight. Undefined for a confirmed pod. */
-  readonly assumedUntilMs: number | undefined
+  /** The time at which an assumed pod's binding succeeded, or Infinity while it is in flight. Undefined for a confirmed pod. */
+  readonly boundAtMs: number | undefined
 }
-
-/** How long an assumed pod waits for the watch to confirm its binding. */
-const assumedMsMax = 15 * 60_000
 
 export class Cache {
   readonly nodes = new NodeTable()
@@ -62,17 +59,17 @@ export class Cache {
     this.#hold(info, node, Infinity)
   }
 
-  /** Records that the binding succeeded, which starts the assumed pod's expiration. */
+  /** Records that the binding succeeded. */
   finishBinding(key: string, nowMs: number): void {
     const held = this.#pods.get(key)
-    if (held?.assumedUntilMs === undefined) return
-    this.#pods.set(key, { ...held, assumedUntilMs: nowMs + assumedMsMax })
+    if (held?.boundAtMs === undefined) return
+    this.#pods.set(key, { ...held, boundAtMs: nowMs })
   }
 
   /** Removes an assumed pod after a failed binding. A pod that the watch has confirmed stays. */
   forgetPod(key: string): void {
     const held = this.#pods.get(key)
-    if (held?.assumedUntilMs !== undefined) this.#drop(held)
+    if (held?.boundAtMs !== undefined) this.#drop(held)
   }
 
   isAssumed(key: string): boolean {
@@ -86,27 +83,15 @@ export class Cache {
   /** Returns the assumed pods whose binding had succeeded by that time. */
   boundBy(atMs: number): PodInfo[] {
     const assumed = [...this.#assumed].flatMap((key) => this.#pods.get(key) ?? [])
-    return assumed.filter(({ assumedUntilMs = Infinity }) => assumedUntilMs <= atMs + assumedMsMax).map(({ info }) => info)
+    return assumed.filter(({ boundAtMs = Infinity }) => boundAtMs <= atMs).map(({ info }) => info)
   }
 
-  /** Removes and returns the assumed pods that have expired. */
-  expire(nowMs: number): readonly PodInfo[] {
-    const gone: PodInfo[] = []
-    for (const key of this.#assumed) {
-      const held = this.#pods.get(key)
-      if (held?.assumedUntilMs === undefined || held.assumedUntilMs > nowMs) continue
-      this.#drop(held)
-      gone.push(held.info)
-    }
-    return gone
-  }
-
-  #hold(info: PodInfo, node: string, assumedUntilMs: number | undefined): void {
+  #hold(info: PodInfo, node: string, boundAtMs: number | undefined): void {
     const slot = this.nodes.slotFor(node)
     this.nodes.place(slot, info)
     this.index.add(slot, info)
-    this.#pods.set(info.key, { info, slot, assumedUntilMs })
-    if (assumedUntilMs !== undefined) this.#assumed.add(info.key)
+    this.#pods.set(info.key, { info, slot, boundAtMs })
+    if (boundAtMs !== undefined) this.#assumed.add(info.key)
   }
 
   #drop({ info, slot }: CachedPod): void {

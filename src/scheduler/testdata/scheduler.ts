@@ -3,6 +3,7 @@ import type { Node, Pod, PodSpec } from '../../api/types/core-v1.js'
 import { silentLogger } from '../../base/logger.js'
 import { Metrics } from '../../base/metrics.js'
 import { seededRandom } from '../../base/random.js'
+import type { Clock } from '../../base/clock.js'
 import { realClock } from '../../base/real-clock.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
@@ -24,6 +25,7 @@ export async function testScheduler(
   config: Partial<SchedulerConfig> = {},
   before?: (client: Client) => Promise<void>,
   post?: Post,
+  clock: Clock = realClock(),
 ): Promise<TestScheduler> {
   const api = await testApiServer()
   const ending = new AbortController()
@@ -32,7 +34,7 @@ export async function testScheduler(
   await before?.(api.client)
   const { synced } = runScheduler({
     client: api.client,
-    clock: realClock(),
+    clock,
     random: seededRandom(1),
     logger: silentLogger,
     events: { event: (about, _, reason, message) => events.push(`${reason} ${about.metadata.name}: ${message}`) },
