@@ -2,6 +2,7 @@
 import { requirementError, type Requirements } from './requirements.js'
 import type { Topology } from './topology.js'
 import { counted } from '../base/counted.js'
+import { type Warning, type WarningReason, warning } from '../base/warning.js'
 
 /** The limits from "Considerations for large clusters" on kubernetes.io. A cluster must meet all of them. */
 export const upstreamLimits = { nodes: 5_000, pods: 150_000, podsPerNode: 110 } as const
@@ -60,7 +61,11 @@ export function workersFor(pods: number, { survive, zones }: Pick<Requirements, 
   return left + Math.ceil(left / (zones - 1))
 }
 
-export function sizeWarnings({ workers, pods: given }: Requirements, { pods }: Capacity): string[] {
+const describesRequirements: WarningReason = {
+  changesNoResult: 'the design has the requested size, and the warning is part of its assessment',
+}
+
+export function sizeWarnings({ workers, pods: given }: Requirements, { pods }: Capacity): Warning[] {
   const { nodes, pods: podsMax } = upstreamLimits
   const beyond = 'Kubernetes is not designed or tested for more. Split the workload across several clusters.'
   return [
@@ -68,14 +73,17 @@ export function sizeWarnings({ workers, pods: given }: Requirements, { pods }: C
     ...(given !== undefined && pods > podsMax
       ? [`${counted(pods, 'pod')} exceed the Kubernetes limit of ${counted(podsMax, 'pod')}. ${beyond}`]
       : []),
-  ]
+  ].map((text) => warning(text, describesRequirements))
 }
 
-export function limitWarnings(requirements: Requirements, capacity: Capacity): string[] {
+export function limitWarnings(requirements: Requirements, capacity: Capacity): Warning[] {
   const { pods, podsPerHostAfterLoss } = capacity
   const { podsPerNode } = upstreamLimits
   const ofDensity =
     `In the worst case, each node must run ${podsPerHostAfterLoss} pods, but a kubelet accepts ${podsPerNode} by default, so the rest would stay Pending. ` +
     `Use ${counted(workersFor(pods, requirements), 'worker')}, or raise maxPods in the kubelet configuration.`
-  return [...sizeWarnings(requirements, capacity), ...(podsPerHostAfterLoss > podsPerNode ? [ofDensity] : [])]
+  return [
+    ...sizeWarnings(requirements, capacity),
+    ...(podsPerHostAfterLoss > podsPerNode ? [warning(ofDensity, describesRequirements)] : []),
+  ]
 }

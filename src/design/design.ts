@@ -16,6 +16,7 @@ import { reasonsFor, zoneWarnings } from './reasons.js'
 import { checkZones, type Requirements } from './requirements.js'
 import { type MachineSize, sizesOf } from './sizes.js'
 import { chooseTopology, toleratedHostFailures, survivesAnyZone, type Topology } from './topology.js'
+import type { Warning } from '../base/warning.js'
 
 /** A recommended cluster design. `-o json` prints it as it is, so its keys are a public interface. */
 export interface Design {
@@ -25,7 +26,7 @@ export interface Design {
   readonly survives: { readonly machines: number; readonly anyZone: boolean }
   readonly machines: readonly MachineGroup[]
   readonly endpoint: Endpoint
-  readonly warnings: readonly string[]
+  readonly warnings: readonly Warning[]
   readonly reasons: readonly string[]
   readonly alternatives: readonly Alternative[]
   readonly sizes: readonly MachineSize[]

@@ -4,6 +4,7 @@ import type { Design } from './design.js'
 import { canMeet, hostedPlatforms, platformNames } from './platform-files/planners.js'
 import { type Platform, type PlatformId, platforms } from './platforms.js'
 import { counted } from '../base/counted.js'
+import { warning } from '../base/warning.js'
 
 export const purposes = ['learning', 'development', 'production'] as const
 export type Purpose = (typeof purposes)[number]
@@ -28,8 +29,10 @@ export interface Recommendation {
 /** A rule of thumb: up to this size, real nodes fit on one machine, and a cluster on hosts counts as small. */
 const smallWorkersMax = 10
 
-export const productionWarning =
-  'Quorate is not recommended for production. It is young, is not certified by the CNCF, and lacks some features (docs/reference/limitations.md).'
+export const productionWarning = warning(
+  'Quorate is not recommended for production. It is young, is not certified by the CNCF, and lacks some features (docs/reference/limitations.md).',
+  { changesNoResult: 'it is advice, and the design is the same for every purpose' },
+)
 
 const realContainers = 'To run real containers on Linux without Docker, use "quorate up --runtime cri".'
 const createLab =

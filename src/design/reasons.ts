@@ -5,6 +5,7 @@ import { spread, zoneName } from './placement.js'
 import type { Requirements } from './requirements.js'
 import { survivesAnyZone, type Topology } from './topology.js'
 import { counted } from '../base/counted.js'
+import { type Warning, warning } from '../base/warning.js'
 
 export function reasonsFor(topology: Topology, requirements: Requirements, capacity: Capacity): string[] {
   return [quorumReason(topology.etcd.members), ...zoneReason(topology, requirements), capacityReason(capacity, requirements)]
@@ -38,12 +39,12 @@ function capacityReason({ hosts, lost, usablePercent, podsPerHostAfterLoss }: Ca
 }
 
 /** Warns about two zones, because it is a common mistake to think that two are enough. */
-export function zoneWarnings({ etcd }: Topology, zones: number): string[] {
+export function zoneWarnings({ etcd }: Topology, zones: number): Warning[] {
   if (zones !== 2 || etcd.members === 1) return []
   const [most = 0, rest = 0] = spread(etcd.members, zones)
-  return [
+  const text =
     `With two zones, a zone failure can stop the cluster. ${zoneName(0)} has ${most} of the ${etcd.members} etcd members. If it fails, only ${rest} ` +
-      `${rest === 1 ? 'remains' : 'remain'} and writes stop, because quorum is ${quorumOf(etcd.members)}. The cluster survives only the loss of ${zoneName(1)}, and adding hosts does not help. ` +
-      `Add a third zone with one small host (--zones 3), or accept the risk and keep snapshots in ${zoneName(1)}.`,
-  ]
+    `${rest === 1 ? 'remains' : 'remain'} and writes stop, because quorum is ${quorumOf(etcd.members)}. The cluster survives only the loss of ${zoneName(1)}, and adding hosts does not help. ` +
+    `Add a third zone with one small host (--zones 3), or accept the risk and keep snapshots in ${zoneName(1)}.`
+  return [warning(text, { chosenWith: '--zones 2' })]
 }

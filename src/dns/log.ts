@@ -1,9 +1,11 @@
+import type { Warning } from '../base/warning.js'
+
 /** Writes log lines in CoreDNS's format, such as "[INFO] plugin/reload: …". */
 export interface DnsLog {
   /** Writes a line without a prefix. */
   line(text: string): void
   info(text: string): void
-  warning(text: string): void
+  warning(text: Warning): void
   error(text: string): void
   fatal(text: string): void
   /** Returns a logger that prefixes lines with a plugin's name. */

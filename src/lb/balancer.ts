@@ -12,6 +12,7 @@ import type { Clock } from '../base/clock.js'
 import { answersTcp } from '../base/node/tcp-answer.js'
 import type { Logger } from '../base/logger.js'
 import { scaled } from '../base/timeout-scale.js'
+import { warning } from '../base/warning.js'
 import { firstAnswer } from './first-answer.js'
 
 export interface Backend {
@@ -181,7 +182,7 @@ async function serve(client: Socket, { targets, limits, options }: Serving): Pro
     if (clock.monotonic() >= deadline) break
     await clock.sleep(retryMs)
   }
-  logger.warn('Cannot connect to any API server')
+  logger.error('Cannot connect to any API server')
   client.destroy()
 }
 
@@ -271,7 +272,10 @@ function onUnreachable(target: Target, targets: readonly Target[], { startedAtMs
 
 function markUnhealthy(target: Target, why: string, logger: Logger): void {
   target.healthy = false
-  logger.warn(balancerMessages.dropped, { server: target.backend.name, why })
+  logger.warn(warning(balancerMessages.dropped, { changesNoResult: 'connections go to the other API servers until it passes a check' }), {
+    server: target.backend.name,
+    why,
+  })
 }
 
 async function checkBackend(

@@ -2,6 +2,7 @@
 import type { Cancel, Clock } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
 import type { Logger } from '../base/logger.js'
+import { warning } from '../base/warning.js'
 import { coversAll, type Page, readPage, UsageStore } from './usage.js'
 
 export interface SamplerOptions {
@@ -98,7 +99,7 @@ export class OnDemandSampler {
           pages.set(node, readPage(await read(node), clock.now()))
           respondedMs = clock.monotonic()
         } catch (error) {
-          logger.warn('Failed to scrape node', { node, error: messageOf(error) })
+          logger.warn(warning('Failed to scrape node', { sameAs: 'Kubernetes' }), { node, error: messageOf(error) })
         }
       }
     }

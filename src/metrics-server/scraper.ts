@@ -5,6 +5,7 @@ import type { Cancel, Clock } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
 import type { Logger } from '../base/logger.js'
 import { scaled } from '../base/timeout-scale.js'
+import { retried, warning } from '../base/warning.js'
 import type { Client, Transport, TransportResponse } from '../client/client.js'
 import { resources } from '../client/resources.js'
 import { readPage, type UsageStore } from './usage.js'
@@ -47,7 +48,7 @@ export class Scraper {
     const { clock, logger, periodMs } = this.#options
     const beganMs = clock.monotonic()
     this.scrape()
-      .catch((error: unknown) => logger.warn('Failed to list nodes', { error: messageOf(error) }))
+      .catch((error: unknown) => logger.warn(warning('Failed to list nodes', retried), { error: messageOf(error) }))
       .finally(() => {
         if (!this.#stopped) this.#cancel = clock.timer(Math.max(0, periodMs - (clock.monotonic() - beganMs)), () => this.start())
       })
@@ -73,7 +74,7 @@ export class Scraper {
       const text = pageText(await this.#pageOf(node, name, used))
       store.record(name, readPage(text, clock.now()))
     } catch (error) {
-      logger.warn('Failed to scrape node', { node: name, error: messageOf(error) })
+      logger.warn(warning('Failed to scrape node', retried), { node: name, error: messageOf(error) })
     }
   }
 

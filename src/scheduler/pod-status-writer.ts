@@ -9,6 +9,7 @@ import { hasReason } from '../api/status.js'
 import { type Clock, timestamp } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
 import type { Logger } from '../base/logger.js'
+import { warning } from '../base/warning.js'
 import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
 
@@ -99,7 +100,7 @@ export class PodStatusWriter {
     } catch (error) {
       // The pod was deleted, or replaced by one with the same name.
       if (hasReason(error, 'NotFound') || hasReason(error, 'Conflict') || signal.aborted) return
-      logger.warn('Failed to update the status of a pod', { pod: keyOf(pod), error: messageOf(error) })
+      logger.warn(warning('Failed to update the status of a pod', { sameAs: 'Kubernetes' }), { pod: keyOf(pod), error: messageOf(error) })
     }
   }
 }

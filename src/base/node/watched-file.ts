@@ -6,6 +6,7 @@ import { messageOf } from '../errors.js'
 import type { Logger } from '../logger.js'
 import type { Counter } from '../metrics.js'
 import { readTextFile } from './text-file.js'
+import { warning } from '../warning.js'
 
 export interface WatchedFile {
   readonly path: string
@@ -58,7 +59,11 @@ export function watchFile({ path, flag, clock, logger, reloads, readDirectory, a
     watcher.on('error', () => undefined)
   } catch (error) {
     // The host may have reached its inotify limits.
-    logger.warn('Failed to watch a file, so it is checked for changes once a minute', { flag, path, error: messageOf(error) })
+    logger.warn(warning('Failed to watch a file, so it is checked for changes once a minute', { sameAs: 'Kubernetes' }), {
+      flag,
+      path,
+      error: messageOf(error),
+    })
   }
   scheduleReload(pollIntervalMs)
   return () => {

@@ -11,6 +11,7 @@ import { wholeNumber } from '../local/values.js'
 import { askPurpose } from './ask-purpose.js'
 import { designText, platformText } from './text.js'
 import { writeFiles } from './write-files.js'
+import { type WarningReason, warning, warningLine } from '../../base/warning.js'
 
 interface Flags extends Requirements {
   readonly purpose?: Purpose
@@ -86,13 +87,19 @@ function shouldAsk(command: Command): boolean {
   return !hasFlags && process.stdin.isTTY && process.stdout.isTTY && !process.env.CI
 }
 
+const isTemplate: WarningReason = { changesNoResult: 'the placeholders are reserved for documentation, so they lead to no host' }
+
 /** Prints the configuration to stdout and the warnings to stderr. */
 function printConfiguration({ configuration, warnings, topology, endpoint }: Design, purpose: Purpose | undefined): void {
-  if (purpose === 'production') console.error(`warning: ${productionWarning}`)
-  for (const warning of warnings) console.error(`warning: ${warning}`)
+  if (purpose === 'production') console.error(warningLine(productionWarning))
+  for (const each of warnings) console.error(warningLine(each))
   if (endpoint.isPlaceholder)
-    console.error(`warning: ${endpoint.address} is a placeholder. Specify your control plane endpoint with --endpoint.`)
+    console.error(
+      warningLine(warning(`${endpoint.address} is a placeholder. Specify your control plane endpoint with --endpoint.`, isTemplate)),
+    )
   if (topology.etcd.kind === 'external')
-    console.error('warning: the etcd addresses are placeholders. Replace them with the addresses of your etcd hosts.')
+    console.error(
+      warningLine(warning('the etcd addresses are placeholders. Replace them with the addresses of your etcd hosts.', isTemplate)),
+    )
   process.stdout.write(yamlDocuments(configuration))
 }

@@ -2,6 +2,7 @@
 import { counted } from '../../base/counted.js'
 import { pathArgument, sh } from '../../base/shell-word.js'
 import { table } from '../../base/table.js'
+import { warningLine } from '../../base/warning.js'
 import type { Step } from '../../design/commands.js'
 import type { Design } from '../../design/design.js'
 import { waysToApi } from '../../design/endpoint.js'
@@ -25,7 +26,7 @@ export function designText(design: Design, options: TextOptions = {}): string {
   const text = [
     ...(hosting ? hostingText(hosting) : []),
     headline(design),
-    ...warnings.map((warning) => `WARNING: ${warning}`),
+    ...warnings.map(warningLine),
     machineTable(design),
     `Reasoning\n${listed(reasons)}`,
     table([

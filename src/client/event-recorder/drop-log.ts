@@ -1,6 +1,7 @@
 /** Logs the number of dropped events. It sums them over a few seconds, because events are dropped by the thousand. */
 import type { Cancel } from '../../base/clock.js'
 import type { ComponentDeps } from '../../base/component.js'
+import { warning } from '../../base/warning.js'
 
 const delayMs = 10_000
 
@@ -23,7 +24,8 @@ export class DropLog {
   flush(): void {
     this.#cancel?.()
     this.#cancel = undefined
-    for (const [cause, count] of this.#counts) this.#deps.logger.warn(`Dropped events because ${cause}`, { count })
+    for (const [cause, count] of this.#counts)
+      this.#deps.logger.warn(warning(`Dropped events because ${cause}`, { sameAs: 'Kubernetes' }), { count })
     this.#counts.clear()
   }
 }

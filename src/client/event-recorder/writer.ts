@@ -6,6 +6,7 @@ import { hasReason, ignoreNotFound, StatusError } from '../../api/status.js'
 import type { Event } from '../../api/types/core-v1.js'
 import type { ComponentDeps } from '../../base/component.js'
 import { messageOf } from '../../base/errors.js'
+import { warning } from '../../base/warning.js'
 import type { Client } from '../client.js'
 import { resources } from '../resources.js'
 import { DropLog } from './drop-log.js'
@@ -72,7 +73,12 @@ export class EventWriter {
       } catch (error) {
         const { reason, metadata } = write.event
         if (signal?.aborted) this.#drops.add('the component stopped')
-        else logger.warn('Failed to write an event', { reason, object: metadata.name, error: messageOf(error) })
+        else
+          logger.warn(warning('Failed to write an event', { sameAs: 'Kubernetes' }), {
+            reason,
+            object: metadata.name,
+            error: messageOf(error),
+          })
       }
     }
     this.#lanes.delete(lane)

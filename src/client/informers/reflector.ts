@@ -10,6 +10,7 @@ import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import type { Random } from '../../base/random.js'
 import { nextTurn } from '../../base/next-turn.js'
+import { retried, warning } from '../../base/warning.js'
 import { ConnectionError, type ResourceClient, type WatchEvent, type WatchOptions } from '../client.js'
 import { listAll } from '../list-all.js'
 import { ReflectorBackoff } from './backoff.js'
@@ -193,7 +194,7 @@ export class Reflector<T extends KubeObject> {
     }
     if (isDiscovered && isStatusError && error.code === 404)
       logger.info('The watched resource is not served', { resource: resource.of.resource })
-    else logger.warn('Failed to watch', { resource: resource.of.resource, error: messageOf(error) })
+    else logger.warn(warning('Failed to watch', retried), { resource: resource.of.resource, error: messageOf(error) })
     return 'later'
   }
 }

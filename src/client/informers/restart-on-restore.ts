@@ -3,6 +3,7 @@
  * ranges. A new run builds all of that from the restored state. Two runs never overlap.
  */
 import type { Logger } from '../../base/logger.js'
+import { warning } from '../../base/warning.js'
 
 export interface Run {
   /** Resolves when the run's caches are filled. */
@@ -24,7 +25,11 @@ export function restartOnRestore(
   const restart = async (): Promise<void> => {
     signal.removeEventListener('abort', end)
     if (signal.aborted) return
-    logger.warn('The store was restored to an earlier state; restarting with new caches')
+    logger.warn(
+      warning('The store was restored to an earlier state; restarting with new caches', {
+        changesNoResult: 'the component starts over from the restored state',
+      }),
+    )
     await restartOnRestore({ signal, logger }, start).stopped
   }
   return { synced, stopped: stopped.then(restart) }

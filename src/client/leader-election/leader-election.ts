@@ -10,6 +10,7 @@ import type { Lease, LeaseSpec } from '../../api/types/coordination-v1.js'
 import type { ComponentDeps } from '../../base/component.js'
 import { assert, messageOf } from '../../base/errors.js'
 import { untilAborted } from '../../base/until-aborted.js'
+import { retried, warning } from '../../base/warning.js'
 import type { Client } from '../client.js'
 import type { EventRecorder } from '../event-recorder.js'
 import { resources } from '../resources.js'
@@ -202,7 +203,7 @@ class Election implements LeaderElection {
       // Another candidate created the Lease first. The next attempt observes it.
       if (hasReason(error, 'AlreadyExists')) return false
       if (!this.#stopping.signal.aborted)
-        logger.warn('Failed to acquire or renew the Lease', { lease: this.#leaseName, error: messageOf(error) })
+        logger.warn(warning('Failed to acquire or renew the Lease', retried), { lease: this.#leaseName, error: messageOf(error) })
       return false
     } finally {
       cancel()
@@ -253,7 +254,7 @@ class Election implements LeaderElection {
       await untilAborted(this.#clearHolder(lease, limit.signal), limit.signal)
       logger.info('Released the Lease', { lease: this.#leaseName })
     } catch (error) {
-      logger.warn('Failed to release the Lease', { lease: this.#leaseName, error: messageOf(error) })
+      logger.warn(warning('Failed to release the Lease', { sameAs: 'Kubernetes' }), { lease: this.#leaseName, error: messageOf(error) })
     } finally {
       cancel()
     }

@@ -3,6 +3,7 @@ import { messageOf } from '../../base/errors.js'
 import { readIfPresent, writeFileAtomically } from '../../base/node/files.js'
 import type { Logger } from '../../base/logger.js'
 import { isRecord } from '../../base/record.js'
+import { warning } from '../../base/warning.js'
 import type { Backend } from '../balancer.js'
 
 /** Returns an empty list if the file is missing or unreadable, because the file is only a cache. */
@@ -11,7 +12,12 @@ export function readServers(file: string, logger: Logger): Backend[] {
     const value = JSON.parse(readIfPresent(file) ?? '[]') as unknown
     return Array.isArray(value) ? value.filter(isBackend) : []
   } catch (error) {
-    logger.warn('Failed to read the saved list of API servers', { file, error: messageOf(error) })
+    logger.warn(
+      warning('Failed to read the saved list of API servers', {
+        changesNoResult: 'the file only caches the list, which the API provides again',
+      }),
+      { file, error: messageOf(error) },
+    )
     return []
   }
 }

@@ -8,6 +8,7 @@ import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import { joinHostPort } from '../../base/host-port.js'
 import type { Logger } from '../../base/logger.js'
+import { retried, warning } from '../../base/warning.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import type { Backend } from '../balancer.js'
@@ -35,7 +36,7 @@ export async function followApiServers(options: FollowOptions): Promise<void> {
       await watchOnce(options)
     } catch (error) {
       if (signal.aborted) return
-      logger.warn('Failed to watch the list of API servers', { error: messageOf(error) })
+      logger.warn(warning('Failed to watch the list of API servers', retried), { error: messageOf(error) })
       options.onFailure?.()
       await clock.sleep(retryMs, signal).catch(() => undefined)
     }

@@ -155,7 +155,7 @@ describe('a holder whose API server rejects new clients', () => {
     expect(await node.until('dropped', 5_000)).toBeUndefined()
     expect(after(15_000, 'announce')).toEqual([16_000, 18_000, 20_000])
     expect(node.stored.lease).toBe(lease)
-    expect(node.warnings).toEqual([expect.stringContaining('rejects a new client')])
+    expect(node.errors).toEqual([expect.stringContaining('rejects a new client')])
     node.verdicts.own = 'accepted'
     await node.advanceTo(22_000)
     expect(node.stored.lease).not.toBe(lease)
@@ -168,15 +168,15 @@ describe('a holder whose API server rejects new clients', () => {
 })
 
 it.each([
-  { own: 'ready', atMs: 3_499, warnings: 0 },
-  { own: 'ready', atMs: 3_500, warnings: 1 },
-  { own: 'down', atMs: 10_000, warnings: 0 },
-] as const)('a server that is $own and rejects new clients has caused $warnings warnings at $atMs', async ({ own, atMs, warnings }) => {
+  { own: 'ready', atMs: 3_499, errors: 0 },
+  { own: 'ready', atMs: 3_500, errors: 1 },
+  { own: 'down', atMs: 10_000, errors: 0 },
+] as const)('a server that is $own and rejects new clients has caused $errors errors at $atMs', async ({ own, atMs, errors }) => {
   node.rejectWrites()
   Object.assign(node.health, { own, peers: 'down' })
   node.verdicts.own = 'rejected'
   await runTo(atMs)
-  expect(node.warnings).toHaveLength(warnings)
+  expect(node.errors).toHaveLength(errors)
 })
 
 it.each(['unknown', 'hangs'] as const)('a holder renews the Lease on time while its check of new clients %s', async (verdict) => {

@@ -2,6 +2,7 @@
 import { type ElectionNode, steadiness } from './node.js'
 import { type HolderView, mayAnnounce, reasonToYield, type Rival } from './rules.js'
 import { type Times, timesOf } from './times.js'
+import { warning } from '../../base/warning.js'
 
 /** The only control plane node has no successor, so it saves CPU time, and its address outlasts a longer stall. */
 const aloneSlowdown = 5
@@ -107,7 +108,8 @@ export class Holder {
   #reportRejection(isRejecting: boolean): void {
     const { logger, times } = this.#node
     const isLasting = this.#steadyRejectionMs(isRejecting) >= times.leaseDurationMs && isRejecting
-    if (isLasting && !this.#hasReported) logger.warn("This node's API server rejects a new client. Check the host's clock and certificates")
+    if (isLasting && !this.#hasReported)
+      logger.error("This node's API server rejects a new client. Check the host's clock and certificates")
     this.#hasReported = isLasting
   }
 
@@ -117,7 +119,11 @@ export class Holder {
     const nowMs = clock.monotonic()
     if (this.#heard && nowMs - this.#heard.lastAtMs > 2 * times.refreshMs) this.#heard = undefined
     if (mac === undefined) return undefined
-    if (!this.#heard) logger.warn('Another host announces the virtual IP', { mac })
+    if (!this.#heard)
+      logger.warn(
+        warning('Another host announces the virtual IP', { changesNoResult: 'the rules of the election make one of the two nodes yield' }),
+        { mac },
+      )
     this.#heard = { firstAtMs: this.#heard?.firstAtMs ?? nowMs, lastAtMs: nowMs }
     return { forMs: nowMs - this.#heard.firstAtMs, winsTie: mac > address.mac, wasDisplaced: mac === this.#displaced }
   }

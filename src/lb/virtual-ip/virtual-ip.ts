@@ -6,6 +6,7 @@
  * because etcd decides which writes succeed.
  */
 import { messageOf } from '../../base/errors.js'
+import { warning } from '../../base/warning.js'
 import type { LinkAddress } from './address.js'
 import { type HealthCheck, Probe } from './health.js'
 import { Holder } from './holder.js'
@@ -69,7 +70,12 @@ async function alternateRoles(node: ElectionNode): Promise<void> {
       // Clients keep their connections if this process crashes and restarts before the address expires.
       const inherited = await address.isAssigned()
       const takeover: Takeover | undefined = inherited ? undefined : await new Standby(node, lastTerm).untilNeeded()
-      if (takeover?.isForRejection) logger.warn("The holder of the virtual IP rejects a new client that this node's API server accepts")
+      if (takeover?.isForRejection)
+        logger.warn(
+          warning("The holder of the virtual IP rejects a new client that this node's API server accepts", {
+            changesNoResult: 'this node takes over the virtual IP',
+          }),
+        )
       const sinceMs = clock.monotonic()
       const { reason, hasSuccessor } = await new Holder(node, takeover?.displaced).untilYielded({ inherited })
       lastTerm = { hasSuccessor, wasOverruled: takeover?.isForRejection === true && clock.monotonic() - sinceMs < times.trustMs }

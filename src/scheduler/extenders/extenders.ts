@@ -5,6 +5,7 @@
 import type { Node } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { warning } from '../../base/warning.js'
 import type { NodeTable } from '../cache/node-table.js'
 import type { PodInfo } from '../cache/pod-info.js'
 import type { Cycle, CycleResult, Feasible, Unplaced } from '../framework/cycle.js'
@@ -86,7 +87,7 @@ export class Extenders {
         for (const { host, score } of await extender.prioritize(pod.pod, this.#nodesIn(slots)))
           scores.set(host, (scores.get(host) ?? 0) + score * factor)
       } catch (error) {
-        this.#logger.warn('Scoring nodes without an extender that failed', {
+        this.#logger.warn(warning('Scoring nodes without an extender that failed', { sameAs: 'Kubernetes' }), {
           extender: extender.name,
           pod: pod.key,
           error: messageOf(error),
@@ -156,7 +157,11 @@ export class Extenders {
 
   #isIgnored({ name, config }: Extender, { key }: PodInfo, error: unknown): boolean {
     if (config.ignorable)
-      this.#logger.warn('Skipping an ignorable extender that failed', { extender: name, pod: key, error: messageOf(error) })
+      this.#logger.warn(warning('Skipping an ignorable extender that failed', { chosenWith: 'ignorable' }), {
+        extender: name,
+        pod: key,
+        error: messageOf(error),
+      })
     return config.ignorable === true
   }
 }

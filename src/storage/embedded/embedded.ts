@@ -5,6 +5,7 @@ import type { Clock } from '../../base/clock.js'
 import { assert } from '../../base/errors.js'
 import { type Logger, silentLogger } from '../../base/logger.js'
 import { rmSync } from '../../base/node/busy-files.js'
+import { warning } from '../../base/warning.js'
 import { Engine } from '../engine/engine.js'
 import { creationPermitName, damageError, dataName, logNames, restoreAdvice } from './data-files.js'
 import { formatVersion } from './format/version.js'
@@ -86,10 +87,20 @@ async function prepareFiles({ dir, clock, mustExist, logger = silentLogger }: Em
     return undefined
   }
   const { data, commit, changes, tornTail, logFiles } = found
-  if (tornTail) logger.warn('Dropping the last write-ahead log entry, which was not written completely', { entry: tornTail })
+  if (tornTail)
+    logger.warn(
+      warning('Dropping the last write-ahead log entry, which was not written completely', {
+        changesNoResult: 'a write is acknowledged only after its entry is complete and synced',
+      }),
+      { entry: tornTail },
+    )
   finishInstallation(dir, logFiles)
   if (data.version < formatVersion) logger.info('Migrating the data directory', { dir, from: data.version, to: formatVersion })
-  else if (data.freePagesProblem) logger.warn('Rebuilding the data file; its records are intact', { file, problem: data.freePagesProblem })
+  else if (data.freePagesProblem)
+    logger.warn(
+      warning('Rebuilding the data file; its records are intact', { changesNoResult: 'every record is copied to the new file' }),
+      { file, problem: data.freePagesProblem },
+    )
   else return found
   await installFiles(dir, { source: { file, commit }, changes })
   return undefined

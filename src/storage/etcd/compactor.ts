@@ -5,6 +5,7 @@
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { retried, warning } from '../../base/warning.js'
 import type { Store } from '../store.js'
 import { CompactedError } from '../store.js'
 
@@ -54,7 +55,8 @@ export function startCompactor({ store, clock, logger, intervalMs }: CompactorOp
     try {
       await round()
     } catch (error) {
-      if (!(error instanceof CompactedError)) logger.warn('Failed to compact the etcd history', { error: messageOf(error) })
+      if (!(error instanceof CompactedError))
+        logger.warn(warning('Failed to compact the etcd history', retried), { error: messageOf(error) })
     }
     if (!stopped) cancel = clock.timer(intervalMs, () => void tick())
   }

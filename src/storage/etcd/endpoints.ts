@@ -11,6 +11,7 @@ import type { Logger } from '../../base/logger.js'
 import { Channel, type ChannelTls, RpcError, type Stream, type StreamHandlers } from '../../base/node/grpc/channel.js'
 import { grpcCode } from '../../base/node/grpc/status.js'
 import { scaled } from '../../base/timeout-scale.js'
+import { warning } from '../../base/warning.js'
 import { MemberOrder } from './member-order.js'
 import { headerResponse, methods, rangeRequest } from './rpc.js'
 import { type Probe, SlowMemberDetector } from './slow-member.js'
@@ -220,7 +221,12 @@ export class Endpoints {
 
   /** The comparison has just proved that the faster member reaches a leader, so writes need no new check. */
   #switchTo(faster: Channel): void {
-    this.#logger.warn('The etcd member is much slower than its peers', { endpoint: this.#channel().url, next: faster.url })
+    this.#logger.warn(
+      warning('The etcd member is much slower than its peers', {
+        changesNoResult: 'requests go to another member of the same etcd cluster',
+      }),
+      { endpoint: this.#channel().url, next: faster.url },
+    )
     this.#order.leaveSlowFor(faster)
     for (const stream of this.#streams) stream.close()
   }
@@ -235,11 +241,16 @@ export class Endpoints {
       const shouldLog = nowMs - (this.#loggedAtMs.get(channel) ?? Number.NEGATIVE_INFINITY) >= logEveryMs
       if (shouldLog) this.#loggedAtMs.set(channel, nowMs)
       if (shouldLog)
-        this.#logger.warn('The etcd member failed to respond', {
-          endpoint: channel.url,
-          error: messageOf(error),
-          next: this.#channel().url,
-        })
+        this.#logger.warn(
+          warning('The etcd member failed to respond', {
+            changesNoResult: 'the next member is tried, and a request that none serves fails',
+          }),
+          {
+            endpoint: channel.url,
+            error: messageOf(error),
+            next: this.#channel().url,
+          },
+        )
     }
     // The connection to the only member stays open, and its pings detect a dead peer. Dropping it would fail the other calls to a slow
     // member, and each of those failures would drop the next connection.

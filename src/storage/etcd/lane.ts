@@ -3,6 +3,7 @@ import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import { type Batch, CompactedError, type Entry, FutureRevisionError, type StoreEvent, StoreUnavailableError } from '../store.js'
 import type { RpcError, Stream } from '../../base/node/grpc/channel.js'
+import { warning } from '../../base/warning.js'
 import type { Endpoints } from './endpoints.js'
 import { keyBytes, rangeEnd } from './keys.js'
 import * as rpc from './rpc.js'
@@ -191,7 +192,10 @@ export class Lane {
         this.fail(new CompactedError(response.compactRevision))
         return this.#options.onEnd()
       }
-      this.#options.logger.warn('etcd canceled a watch', { root: this.root, reason: response.cancelReason })
+      this.#options.logger.warn(warning('etcd canceled a watch', { changesNoResult: 'the watch is opened again at its last revision' }), {
+        root: this.root,
+        reason: response.cancelReason,
+      })
       this.#stream?.close()
       return
     }

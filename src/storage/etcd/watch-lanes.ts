@@ -9,6 +9,7 @@
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { warning } from '../../base/warning.js'
 import { type Batch, type Entry, StoreUnavailableError } from '../store.js'
 import type { Endpoints } from './endpoints.js'
 import { Lane } from './lane.js'
@@ -146,7 +147,10 @@ export class WatchLanes {
     try {
       for (const key of roots) await this.#options.touch(key)
     } catch (error) {
-      this.#options.logger.warn('Failed to get the progress of etcd watches', { error: messageOf(error) })
+      this.#options.logger.warn(
+        warning('Failed to get the progress of etcd watches', { changesNoResult: 'a read waits for the progress, or else fails' }),
+        { error: messageOf(error) },
+      )
     } finally {
       this.#marking = false
     }

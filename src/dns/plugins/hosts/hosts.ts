@@ -1,5 +1,6 @@
 /** Serves A, AAAA and PTR records from a hosts file and from inline Corefile entries. The file is reloaded when it changes. */
 import { QuorateError } from '../../../base/errors.js'
+import { warning } from '../../../base/warning.js'
 import { authoritative, Body, failure, type Handler } from '../../answer.js'
 import { addressOfReverse } from '../../corefile/address.js'
 import type { Directive } from '../../corefile/corefile.js'
@@ -116,7 +117,7 @@ class HostsLink implements Link {
       text = readFile(this.#options.file)
     } catch (error) {
       if (error instanceof QuorateError) return this.#reject(error.message)
-      if (this.#text !== '') log.of('hosts').warning(`File does not exist: ${this.#options.file}`)
+      if (this.#text !== '') log.of('hosts').warning(warning(`File does not exist: ${this.#options.file}`, { sameAs: 'Kubernetes' }))
     }
     this.#rejection = undefined
     if (text === this.#text) return
@@ -128,7 +129,7 @@ class HostsLink implements Link {
 
   /** A file that cannot be decoded leaves the entries as they are, and is reported once. */
   #reject(message: string): void {
-    if (message !== this.#rejection) this.#setup.log.of('hosts').warning(message)
+    if (message !== this.#rejection) this.#setup.log.of('hosts').error(message)
     this.#rejection = message
   }
 }

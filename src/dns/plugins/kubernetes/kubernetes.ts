@@ -7,6 +7,7 @@ import type { Client } from '../../../client/client.js'
 import { type InformerFactory, informerFactory, type Selection } from '../../../client/informers/informers.js'
 import { resources } from '../../../client/resources.js'
 import { messageOf } from '../../../base/errors.js'
+import { warning } from '../../../base/warning.js'
 import { authoritative, Body, type Handler } from '../../answer.js'
 import type { Link, Plugin, Setup } from '../../plugin.js'
 import { rcodes } from '../../wire/constants.js'
@@ -70,7 +71,7 @@ class KubernetesLink implements Link {
     const timeout = clock.sleep(this.#options.startupTimeoutMs, giveUp.signal).catch(() => undefined)
     await Promise.race([synced, timeout])
     giveUp.abort()
-    if (!this.#synced) lines.warning('starting server with unsynced Kubernetes API')
+    if (!this.#synced) lines.warning(warning('starting server with unsynced Kubernetes API', { sameAs: 'Kubernetes' }))
   }
 
   ready(): boolean {

@@ -4,6 +4,7 @@ import { hasReason } from '../../../api/status.js'
 import { type Clock, timestamp } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
+import { warning } from '../../../base/warning.js'
 import type { Client } from '../../../client/client.js'
 import type { ActionRecorder } from '../../../client/event-recorder.js'
 import { resources } from '../../../client/resources.js'
@@ -48,7 +49,11 @@ async function evictOne(
   } catch (error) {
     // The pod was already deleted, or replaced by one with the same name.
     if (hasReason(error, 'NotFound') || hasReason(error, 'Conflict')) return true
-    logger.warn('Failed to preempt a pod', { pod: victim.key, preemptor: preemptor.key, error: messageOf(error) })
+    logger.warn(warning('Failed to preempt a pod', { sameAs: 'Kubernetes' }), {
+      pod: victim.key,
+      preemptor: preemptor.key,
+      error: messageOf(error),
+    })
     return false
   }
   const kind = { apiVersion: 'v1', kind: 'Pod' }

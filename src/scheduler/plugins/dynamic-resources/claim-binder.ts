@@ -2,6 +2,7 @@
 import { keyOf } from '../../../api/object.js'
 import type { AllocationResult, ResourceClaim } from '../../../api/types/resource-v1.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
+import { warning } from '../../../base/warning.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import type { PluginDeps } from '../../config/plugin-deps.js'
 import { until } from '../../framework/until.js'
@@ -63,7 +64,11 @@ export class ClaimBinder {
     for (const { claim, isExtended } of written) {
       const done = isExtended ? deleteClaim(claim, client) : withdrawReservation(claim, pod, client)
       done.catch((error: unknown) =>
-        logger.warn("Failed to release a pod's ResourceClaim", { pod: pod.key, claim: keyOf(claim), error: messageOf(error) }),
+        logger.warn(warning("Failed to release a pod's ResourceClaim", { sameAs: 'Kubernetes' }), {
+          pod: pod.key,
+          claim: keyOf(claim),
+          error: messageOf(error),
+        }),
       )
     }
   }

@@ -9,6 +9,7 @@ import { keyOf } from '../../../api/object.js'
 import { sameJson } from '../../../api/same-json.js'
 import { parseDurationMs } from '../../../base/duration.js'
 import { messageOf } from '../../../base/errors.js'
+import { warning } from '../../../base/warning.js'
 import type { Lister } from '../../../client/informer.js'
 import type { PluginDeps } from '../../config/plugin-deps.js'
 import type { PodInfo } from '../../cache/pod-info.js'
@@ -151,7 +152,12 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
       const freed = unused ?? left
       if (!freed) return { message: 'still not schedulable', isLast: false }
       const done = unused ? deallocate(unused, client) : deleteClaim(freed, client)
-      done.catch((error: unknown) => logger.warn('Failed to deallocate a ResourceClaim', { claim: keyOf(freed), error: messageOf(error) }))
+      done.catch((error: unknown) =>
+        logger.warn(warning('Failed to deallocate a ResourceClaim', { sameAs: 'Kubernetes' }), {
+          claim: keyOf(freed),
+          error: messageOf(error),
+        }),
+      )
       return { message: `${unused ? 'deallocation' : 'deletion'} of ResourceClaim completed`, isLast: false }
     },
     reserve(pod, slot) {

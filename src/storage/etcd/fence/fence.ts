@@ -8,6 +8,7 @@ import type { Cancel } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
 import { scaled } from '../../../base/timeout-scale.js'
+import { retried, warning } from '../../../base/warning.js'
 import { FenceState, type PendingRecord } from './fence-state.js'
 import { MemberViews, type MemberViewsOptions } from './member-views.js'
 import { rejoinCommand, type Replacement } from './records.js'
@@ -185,7 +186,7 @@ export class Fence {
     try {
       await this.#views.store(url, record)
     } catch (error) {
-      this.#options.logger.warn('Cannot store a fencing record in etcd; retrying', {
+      this.#options.logger.warn(warning('Cannot store a fencing record in etcd; retrying', retried), {
         endpoint: url,
         key: record.key,
         error: messageOf(error),
