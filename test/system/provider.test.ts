@@ -1,9 +1,11 @@
-/** The package that the built command ships to hosts. No host is involved: endpoint.test.ts creates a cluster over SSH. */
+/** The providers in the built command. No host is involved: endpoint.test.ts creates a cluster over SSH. */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
+import { createCa } from '../../src/pki/certificates.js'
+import { createKubeconfig, kubeconfigText } from '../../src/pki/kubeconfig.js'
 import { command } from '../support/cluster.js'
 
 describe('the providers', () => {
@@ -67,5 +69,34 @@ describe('the providers', () => {
     const { status, stderr } = quorate(['provider', 'ssh'], withoutPrograms)
     expect(status).not.toBe(0)
     expect(stderr).toContain('cannot read the tarball missing.tgz')
+  })
+
+  it('add a cluster to a kubeconfig, and reset only that cluster (needs sh)', { timeout: 60_000 }, async () => {
+    const home = join(dir, 'stand-in')
+    mkdirSync(join(home, 'kubernetes'), { recursive: true })
+    const write = (name: string, text: string) => writeFileSync(join(home, name), text, { mode: 0o755 })
+    const read = (name: string) => readFileSync(join(home, name), 'utf8')
+    const adminConf = async () => {
+      const ca = await createCa('kubernetes', { nowMs: 0 })
+      return kubeconfigText(await createKubeconfig({ ca, server: 'https://127.0.0.1:6443', user: 'kubernetes-admin', nowMs: 0 }))
+    }
+    const [mine, other] = [await adminConf(), await adminConf()]
+    // This ssh runs its last argument here, with the host's directories inside `home`.
+    write('ssh', `#!/bin/sh\nfor line; do :; done\nexec sh -c "$(printf %s "$line" | sed -E 's,/(etc|var/lib)/,${home}/,g')"\n`)
+    const { version } = JSON.parse(quorate(['version', '-o', 'json']).stdout) as { version: string }
+    write('quorate', `#!/bin/sh\necho "$1" >> ${home}/log\necho '{"version":"${version}"}'\n`)
+    write('hosts.yaml', 'apiVersion: quorate.dev/v1alpha1\nkind: Hosts\npackage: example\ncontrolPlanes: [{ name: a, address: 127.0.0.1 }]')
+    for (const name of ['admin', 'kubelet']) write(`kubernetes/${name}.conf`, mine)
+    write('config', other)
+    const args = ['provider', 'ssh', join(home, 'hosts.yaml'), `--kubeconfig=${home}/config`]
+    const provider = (...flags: string[]) => quorate([...args, ...flags], { ...process.env, PATH: `${home}:${process.env.PATH}` })
+
+    expect(provider('--reset')).toMatchObject({ status: 1, stderr: expect.stringContaining('belongs to another cluster') })
+    expect(read('log')).not.toContain('reset')
+    expect(provider()).toMatchObject({ status: 0, stderr: '' })
+    expect(read('config').match(/server:/g)).toHaveLength(2)
+    expect(provider('--reset')).toMatchObject({ status: 0, stderr: '' })
+    expect(read('log')).toContain('reset')
+    expect(read('config').replace(/current-context:.*/, '')).toBe(other.replace(/current-context:.*/, ''))
   })
 })

@@ -1,9 +1,9 @@
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, expect, it } from 'vitest'
-import { hostEdits } from './host-edits.js'
+import { hostEdits, oldestNode } from './host-edits.js'
 
 let dir: string
 beforeEach(() => {
@@ -42,4 +42,20 @@ it.skipIf(process.platform !== 'linux').each([
   execFileSync('bash', ['-euc', [hostEdits, edit, edit].join('\n'), 'bash', file])
 
   expect(readFileSync(file, 'utf8')).toBe(after)
+})
+
+it.skipIf(process.platform !== 'linux').each([
+  { node: undefined, status: 0 },
+  { node: 'echo v20.19.0', status: 0 },
+  { node: 'echo v24.1.0', status: 0 },
+  { node: 'echo v20.18.3', status: 1 },
+  { node: 'echo v8.17.0', status: 1 },
+  { node: 'exit 1', status: 1 },
+])("exits with $status if the host's own Node.js is `$node`", ({ node, status }) => {
+  if (node) for (const name of ['node', 'npm']) writeFileSync(join(dir, name), `#!/bin/sh\n${node}\n`, { mode: 0o755 })
+  expect(spawnSync('bash', ['-euc', `${hostEdits}\ncheck_node "$1"`, 'bash', dir]).status).toBe(status)
+})
+
+it('requires the Node.js that the package requires', () => {
+  expect(JSON.parse(readFileSync('package.json', 'utf8'))).toMatchObject({ engines: { node: `>=${oldestNode}` } })
 })

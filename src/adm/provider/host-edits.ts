@@ -1,3 +1,6 @@
+/** The `engines` field of package.json. */
+export const oldestNode = '20.19'
+
 /** The shell functions with which provision.sh changes a host's configuration files. None of them loses an administrator's settings. */
 export const hostEdits = `# back_up FILE copies the file to an unused, hidden name.
 back_up() {
@@ -13,6 +16,16 @@ add_line() {
   if grep -qsxF "$2" "$1"; then return; fi
   if [ -s "$1" ] && [ -n "$(tail -c 1 "$1")" ]; then echo >> "$1"; fi
   echo "$2" >> "$1"
+}
+
+# check_node DIRECTORY fails if the directory has a Node.js with which Quorate cannot be installed.
+check_node() {
+  [ -e "$1/node" ] || return 0
+  local found
+  found=$("$1/node" --version || true)
+  if [[ $found == v* ]] && printf '%s\\n' v${oldestNode} "$found" | sort -CV && PATH=$1:$PATH command -v npm > /dev/null; then return; fi
+  echo "cannot install Quorate with $1/node ($found): it needs Node.js ${oldestNode} or later, and npm. Upgrade or remove that Node.js." >&2
+  return 1
 }
 
 # disable_swap FILE turns the swap entries into comments.

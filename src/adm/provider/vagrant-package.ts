@@ -1,6 +1,7 @@
 /** Chooses the package that Vagrant VMs install. A VM sees the Vagrantfile's directory as /vagrant, and no other file of this machine. */
 import { existsSync } from 'node:fs'
 import { basename, isAbsolute, relative, resolve, sep } from 'node:path'
+import { type Warning, warning } from '../../base/warning.js'
 import { isTarballPath, readTarball } from './tarball.js'
 
 export interface VagrantPackage {
@@ -8,7 +9,7 @@ export interface VagrantPackage {
   readonly spec: string
   /** A tarball that must be written next to the Vagrantfile. */
   readonly file?: { readonly name: string; readonly content: Uint8Array }
-  readonly warning?: string
+  readonly warning?: Warning
 }
 
 const syncedFolder = '/vagrant/'
@@ -24,7 +25,12 @@ export function specifiedPackage(spec: string, dir: string): VagrantPackage {
   const path = resolve(dir, spec.startsWith(syncedFolder) ? spec.slice(syncedFolder.length) : spec)
   // A custom box can contain the tarball.
   if (spec.startsWith('/') && !spec.startsWith(syncedFolder) && !existsSync(path))
-    return { spec, warning: `${spec} does not exist on this machine. Provisioning fails unless the box contains that file.` }
+    return {
+      spec,
+      warning: warning(`${spec} does not exist on this machine. Provisioning fails unless the box contains that file.`, {
+        chosenWith: '--package',
+      }),
+    }
   const content = readTarball(path)
   const inDir = relative(dir, path)
   if (isAbsolute(inDir) || inDir.startsWith(`..${sep}`)) return shippedPackage(basename(path), content)

@@ -86,7 +86,12 @@ describe('Vagrant VMs', () => {
   })
 
   it('come with commands that the Windows Command Prompt can run', () => {
-    expect(vagrantSteps(options)).toContain('vagrant ssh worker-2 -c "sudo quorate join ..."')
+    expect(vagrantSteps(options)).toContain('vagrant ssh cp-1 -c "sudo quorate init ')
     expect(vagrantSteps(options)).not.toContain("'")
+  })
+
+  it('come with join commands that are no arguments of a program on the workstation', () => {
+    expect(vagrantSteps(options)).toContain('vagrant ssh worker-2\n    sudo quorate join ...')
+    expect(vagrantSteps(options)).not.toMatch(/vagrant .*join/)
   })
 })

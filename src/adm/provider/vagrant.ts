@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { quotedWord } from '../../base/shell-word.js'
+import { type Warning, warning } from '../../base/warning.js'
 import { systemdDriverCommands } from '../preflight/runtime-checks.js'
 import { hostEdits } from './host-edits.js'
 
@@ -32,9 +33,11 @@ export interface VagrantMachine {
 
 /** Their makers publish them only in HashiCorp's registry, so they serve users who already have them. Bento has none for libvirt. */
 export const defaultBoxes = { box: 'bento/debian-12', libvirtBox: 'debian/bookworm64' }
-export const boxRequest =
+export const boxRequest: Warning = warning(
   `no box was specified, and HashiCorp announced the end of its box registry for 2026-12-31. Unless "vagrant box list" shows ${defaultBoxes.box} ` +
-  `(for libvirt, ${defaultBoxes.libvirtBox}), run this command again with --force, and pass the URL or path of a Debian or Ubuntu box with --box-url.`
+    `(for libvirt, ${defaultBoxes.libvirtBox}), run this command again with --force, and pass the URL or path of a Debian or Ubuntu box with --box-url.`,
+  { changesNoResult: '"vagrant up" fails if it cannot get the box' },
+)
 export const podSubnet = '10.244.0.0/16'
 
 const virtualIpHost = 10
@@ -114,6 +117,8 @@ export DEBIAN_FRONTEND=noninteractive
 
 ${hostEdits}
 
+check_node /usr/local/bin
+
 apt-get update -qq
 apt-get install -y -qq containerd containernetworking-plugins nftables conntrack iptables iproute2 dbus curl xz-utils
 apt-get install -y -qq etcd-server etcd-client || apt-get install -y -qq etcd
@@ -137,7 +142,10 @@ add_line /etc/sysctl.d/99-kubernetes.conf 'net.ipv4.ip_forward = 1'
 sysctl -q -w net.ipv4.ip_forward=1
 
 version=${quotedWord(nodeVersion)}
-if [ "$(node --version 2>/dev/null)" != "$version" ]; then
+# Other programs may depend on the Node.js in /usr/local, so it is never replaced.
+if [ -e /usr/local/bin/node ]; then
+  PATH=/usr/local/bin:$PATH
+elif [ "$(node --version 2>/dev/null)" != "$version" ]; then
   case $(uname -m) in x86_64) arch=x64 ;; aarch64) arch=arm64 ;; *) echo "cannot install Node.js: unsupported architecture $(uname -m)" >&2; exit 1 ;; esac
   file=node-$version-linux-$arch.tar.xz
   # Use a private directory, so that no other user can replace the archive after it is verified.
@@ -155,16 +163,25 @@ set_node_ip /etc/default/kubelet "$address"
 `
 }
 
+/** A command to type in a VM's own shell. As an argument of `vagrant ssh`, its secrets would be visible to the workstation's other users. */
+export interface VmCommand {
+  readonly on: string
+  readonly run: string
+}
+
 /** Returns the commands that create a cluster on the running VMs and test it. `networkFlags` are flags of `quorate init`. */
-export function vagrantCommands(options: VagrantOptions, networkFlags: string): { init: string; joins: string[]; test: string } {
+export function vagrantCommands(options: VagrantOptions, networkFlags: string): { init: string; joins: VmCommand[]; test: string } {
   const { controlPlanes, workers } = machinesOf(options)
   const [first, ...others] = controlPlanes as [VagrantMachine, ...VagrantMachine[]]
   const shared = others.length > 0 ? ` --virtual-ip ${options.network}.${virtualIpHost} --upload-certs` : ''
   return {
     init: quorateOn(first, `init --apiserver-advertise-address ${first.address} ${networkFlags}${shared}`),
     joins: [
-      ...others.map((vm) => quorateOn(vm, `join ... --control-plane --certificate-key ... --apiserver-advertise-address ${vm.address}`)),
-      ...workers.map((vm) => quorateOn(vm, 'join ...')),
+      ...others.map(({ name, address }) => ({
+        on: name,
+        run: `sudo quorate join ... --control-plane --certificate-key ... --apiserver-advertise-address ${address}`,
+      })),
+      ...workers.map(({ name }) => ({ on: name, run: 'sudo quorate join ...' })),
     ],
     test: quorateOn(first, 'e2e --kubeconfig /etc/kubernetes/admin.conf'),
   }
@@ -176,8 +193,10 @@ export function vagrantSteps(options: VagrantOptions): string {
   return [
     '  vagrant up',
     `  ${init}`,
-    ...(joins.length > 0 ? ['', '"quorate init" prints the join commands. Run them on the other VMs:'] : []),
-    ...joins.map((join) => `  ${join}`),
+    ...(joins.length > 0
+      ? ['', '"quorate init" prints the join commands, which contain secrets. Run them in a shell on each other VM:']
+      : []),
+    ...joins.flatMap(({ on, run }) => [`  vagrant ssh ${on}`, `    ${run}`]),
     '',
     'When the nodes are Ready, which can take a minute, test the cluster:',
     `  ${test}`,

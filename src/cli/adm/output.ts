@@ -3,6 +3,7 @@ import { Option } from 'commander'
 import type { OutputObject } from '../../adm/output/objects.js'
 import { yamlDocuments } from '../../adm/output/yaml.js'
 import { escapeText } from '../../base/terminal-text.js'
+import { type Warning, warningLine } from '../../base/warning.js'
 
 export type OutputFormat = 'text' | 'json' | 'yaml'
 
@@ -16,6 +17,6 @@ export function objectsText(objects: readonly OutputObject[], format: 'json' | '
   return yamlDocuments(objects)
 }
 
-export function printWarning(text: string): void {
-  console.error(`warning: ${text}`)
+export function printWarning(text: Warning): void {
+  console.error(warningLine(text))
 }

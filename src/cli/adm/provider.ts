@@ -5,9 +5,10 @@ import { type Command, InvalidArgumentError } from 'commander'
 import { packageDigest, runningPackage, tarballDigest } from '../../adm/provider/build-digest.js'
 import { makeControlDir } from '../../adm/provider/ssh/control-dir.js'
 import { exampleHostsFile, readHostsFile } from '../../adm/provider/ssh/hosts-file.js'
-import { installCluster, removeCluster } from '../../adm/provider/ssh/install.js'
-import { checkKubeconfigOutput } from '../../adm/provider/ssh/kubeconfig-output.js'
+import { installCluster } from '../../adm/provider/ssh/install.js'
+import { checkKubeconfigOutput, clustersOn } from '../../adm/provider/ssh/kubeconfig-output.js'
 import { sshRemote } from '../../adm/provider/ssh/remote.js'
+import { removeCluster } from '../../adm/provider/ssh/remove.js'
 import { isTarballPath, packInstallation, readTarball } from '../../adm/provider/tarball.js'
 import { checkLayout } from '../../adm/provider/vagrant-checks.js'
 import { shippedPackage, specifiedPackage } from '../../adm/provider/vagrant-package.js'
@@ -27,6 +28,8 @@ import { sh } from '../../base/shell-word.js'
 import { hasControls } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { readText } from './options.js'
+import { printWarning } from './output.js'
+import { addCluster, dropCluster, existingKubeconfig } from './provider-kubeconfig.js'
 
 /** Explains how hosts get Quorate. `setting` names the place where the user specifies another package. */
 function installHelp(setting: string): string {
@@ -75,7 +78,7 @@ export function addProvider(program: Command): void {
     .description('Create a cluster on existing hosts over SSH. Run it again to resume after a failure or to add hosts')
     .argument('[file]', 'File that lists the hosts, in the format that --example prints', 'hosts.yaml')
     .option('--example', 'Print an example hosts file and exit')
-    .option('--kubeconfig <file>', 'File to write the admin kubeconfig to', 'kubeconfig')
+    .option('--kubeconfig <file>', 'Kubeconfig file to add the cluster to. With --reset, it identifies the cluster to delete', 'kubeconfig')
     .option('--reset', 'Delete the cluster by running "quorate reset --force" on every host')
     .addHelpText('after', installHelp('"package" in the hosts file'))
     .action(runSsh)
@@ -115,7 +118,7 @@ function runVagrant({ memory, package: specified, dir, force, ...flags }: Vagran
       remedy: 'Pass --force to overwrite, or choose a different directory with --dir.',
     })
   for (const [name, content] of Object.entries(files)) writeFileAtomically(join(dir, name), content, { mode: 0o644 })
-  for (const text of [...warnings, warning]) if (text) console.error(`warning: ${text}`)
+  for (const text of [...warnings, warning]) if (text) printWarning(text)
   console.log(
     `Wrote ${Object.keys(files).join(', ')} to ${resolve(dir)}. To create the cluster, run these commands in that directory:\n\n${vagrantSteps(options)}`,
   )
@@ -129,6 +132,8 @@ async function runSsh(
   if (example) return void process.stdout.write(exampleHostsFile)
   const file = readHostsFile(readText(path), path)
   if (!reset && command.getOptionValueSource('kubeconfig') === 'default') checkKubeconfigOutput(kubeconfig, file)
+  // A damaged file is reported before any host is changed.
+  const known = clustersOn(file, existingKubeconfig(kubeconfig))
   const specified = !reset && file.package && isTarballPath(file.package) ? readTarball(file.package) : file.package
   const controlDir = makeControlDir()
   const hosts = [...file.controlPlanes, ...file.workers]
@@ -138,11 +143,15 @@ async function runSsh(
     build: buildOf(specified),
     hostPackage: () => specified ?? packRunningCopy(),
     provision: (packageSpec: string) => provisionScript({ nodeVersion: process.version, packageSpec }),
+    saveKubeconfig: (text: string) => addCluster(kubeconfig, text),
     print: (host: string, line: string) => console.log(`${host.padEnd(Math.max(...hosts.map(({ name }) => name.length)))} ${line}`),
   }
   try {
-    if (reset) return await removeCluster(file, deps)
-    writeFileAtomically(kubeconfig, await installCluster(file, deps))
+    if (reset) {
+      for (const cluster of await removeCluster(file, { path: kubeconfig, clusters: known }, deps)) await dropCluster(kubeconfig, cluster)
+      return
+    }
+    await installCluster(file, deps)
     console.log(sh`\nThe cluster has ${hosts.length} nodes. To use it, run:\n  export KUBECONFIG=${resolve(kubeconfig)}`)
   } finally {
     if (controlDir) rmSync(controlDir, { recursive: true, force: true })

@@ -45,7 +45,8 @@ describe.skipIf(why)(`Vagrant (skipped: ${why ?? 'no'})`, { timeout }, () => {
     shell = await startWorkstation(engine, home)
     const box = await buildBox(engine, suites[DEBIAN] ?? expect.fail('DEBIAN must be 12 or 13.'), home)
     const printed = await shell(sh`quorate provider vagrant --control-planes=${CONTROL_PLANES} --workers=${WORKERS} --box-url=${box}`)
-    steps = printed.match(/^ +vagrant .*/gm) ?? []
+    // A test cannot type in a VM's shell.
+    steps = printed.replaceAll(/\n +(sudo .*)/g, ' -c "$1"').match(/^ +vagrant .*/gm) ?? []
   }, timeout)
 
   afterAll(async () => {

@@ -3,14 +3,15 @@
  * steps, so the same file can be run again after a failure, or with more hosts in it.
  */
 import { readFileSync } from 'node:fs'
+import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import { QuorateError } from '../../../base/errors.js'
-import { sh } from '../../../base/shell-word.js'
-import { unfinishedSetupPath } from '../../machine/unfinished.js'
-import type { HostsFile } from './hosts-file.js'
-import type { Remote, RemoteResult } from './remote.js'
+import { forAll, type Hosts, must } from './commands.js'
+import { type HostState, otherCluster, statesOf } from './host-state.js'
+import type { HostEntry, HostsFile } from './hosts-file.js'
+import { sharesCa } from './identity.js'
+import type { Remote } from './remote.js'
 
-export interface InstallDeps {
-  readonly remotes: ReadonlyMap<string, Remote>
+export interface InstallDeps extends Hosts {
   readonly version: string
   /** The digest of the build that hosts must have. It is unknown for a package that the hosts download, so only versions are compared. */
   readonly build: string | undefined
@@ -18,76 +19,73 @@ export interface InstallDeps {
   hostPackage(): Uint8Array | string
   /** Returns the script that prepares a host and installs `packageSpec`. Its $1 is the host's address. */
   provision(packageSpec: string): string
-  print(host: string, line: string): void
+  /** Receives admin.conf before any other host joins, because `--reset` needs it even if a join fails. */
+  saveKubeconfig(text: string): Promise<void>
 }
 
-interface State {
-  readonly isProvisioned: boolean
-  readonly isNode: boolean
-  readonly isControlPlane: boolean
+interface JoinSecrets {
+  readonly bootstrapToken: { readonly apiServerEndpoint: string; readonly token: string; readonly caCertHashes: readonly string[] }
+  readonly certificateKey: string | undefined
 }
 
-const probe = `quorate version -o json 2>/dev/null || echo none
-test -e /etc/kubernetes/kubelet.conf && test ! -e ${unfinishedSetupPath} && echo node || echo none
-test -e /etc/kubernetes/admin.conf && test ! -e ${unfinishedSetupPath} && echo control-plane || echo none`
 /** Only root can enter the new directory, so no other user can replace the tarball before npm reads it. */
 const upload = 'dir=$(mktemp -d) && { cat > "$dir/quorate.tgz" && echo "$dir/quorate.tgz" || { rm -rf "$dir"; exit 1; }; }'
 const removeUpload = 'rm -f "$1" && rmdir "$(dirname "$1")"'
 const configPath = '/etc/kubernetes/quorate-init.yaml'
 
-/** Returns the administrator's kubeconfig. Throws HostFailed, which names every host that failed. */
-export async function installCluster(file: HostsFile, deps: InstallDeps): Promise<string> {
+/** Throws HostFailed, which names every host that failed, or ClusterDiffers before it changes a host. */
+export async function installCluster(file: HostsFile, deps: InstallDeps): Promise<void> {
   const { controlPlanes, workers } = file
-  const remote = (name: string) => deps.remotes.get(name) as Remote
-  const states = new Map<string, State>()
-  const hosts = [...controlPlanes, ...workers]
-  await forAll(hosts, async ({ name }) => void states.set(name, await stateOf(remote(name), deps)))
-  const unprovisioned = hosts.filter(({ name }) => !states.get(name)?.isProvisioned)
+  const remote = ({ name }: HostEntry) => deps.remotes.get(name) as Remote
+  const states = await statesOf([...controlPlanes, ...workers], deps)
+  const listed = states.slice(0, controlPlanes.length)
+  const first = listed.find(({ isControlPlane }) => isControlPlane) ?? listed[0]
+  if (!first) throw new QuorateError('BadConfig', 'the hosts file lists no control plane node')
+  checkOneCluster(first, states)
+  for (const state of states) reportBuild(state, deps)
+  const unprovisioned = states.filter((state) => !isProvisioned(state, deps))
   if (unprovisioned.length > 0) {
     const hostPackage = deps.hostPackage()
-    await forAll(unprovisioned, ({ name }) => provisionHost(remote(name), hostPackage, deps))
+    await forAll(unprovisioned, ({ host }) => provisionHost(remote(host), hostPackage, deps))
   }
-  const first = controlPlanes.find(({ name }) => states.get(name)?.isControlPlane) ?? controlPlanes[0]
-  if (!first) throw new QuorateError('BadConfig', 'the hosts file lists no control plane node')
-  if (!states.get(first.name)?.isControlPlane) await makeFirst(remote(first.name), file, deps)
-  const missing = (hosts: typeof workers) => hosts.filter(({ name }) => name !== first.name && !states.get(name)?.isNode)
-  const [joiningPlanes, joiningWorkers] = [missing(controlPlanes), missing(workers)]
-  if (joiningPlanes.length + joiningWorkers.length > 0) {
-    const words = await joinWords(remote(first.name), joiningPlanes.length > 0, deps)
-    // These nodes join one at a time, because each one changes etcd's membership.
-    for (const { name, address } of joiningPlanes) {
-      await copyFiles(remote(name), file, deps)
-      await must(remote(name), [...words, '--node-name', name, '--apiserver-advertise-address', address], deps)
-    }
-    const plain = withoutControlPlane(words)
-    await forAll(joiningWorkers, async ({ name }) => void (await must(remote(name), [...plain, '--node-name', name], deps)))
+  if (!first.isControlPlane) await makeFirst(remote(first.host), file, deps)
+  await deps.saveKubeconfig((await must(remote(first.host), ['cat', '/etc/kubernetes/admin.conf'], deps, { quiet: true })).stdout)
+
+  const joining = states.filter((state) => state !== first && !state.isNode).map(({ host }) => host)
+  if (joining.length === 0) return
+  const joiningPlanes = joining.filter((host) => controlPlanes.includes(host))
+  const secrets = await createJoinSecrets(remote(first.host), joiningPlanes.length > 0, deps)
+  // These nodes join one at a time, because each one changes etcd's membership.
+  for (const host of joiningPlanes) {
+    await copyFiles(remote(host), file, deps)
+    await join(remote(host), secrets, deps)
   }
-  return (await must(remote(first.name), ['cat', '/etc/kubernetes/admin.conf'], deps, { quiet: true })).stdout
+  const joiningWorkers = joining.filter((host) => workers.includes(host))
+  await forAll(joiningWorkers, (host) => join(remote(host), { ...secrets, certificateKey: undefined }, deps))
 }
 
-/** Resets the workers first, because the API stops with the last control plane node. */
-export async function removeCluster({ controlPlanes, workers }: HostsFile, deps: InstallDeps): Promise<void> {
-  const reset = async ({ name }: { name: string }) =>
-    void (await must(deps.remotes.get(name) as Remote, ['quorate', 'reset', '--force'], deps))
-  await forAll(workers, reset)
-  for (const host of controlPlanes.toReversed()) await reset(host)
-}
-
-async function stateOf(remote: Remote, deps: InstallDeps): Promise<State> {
-  const asked = await must(remote, ['sh', '-c', probe], deps, { quiet: true })
-  const [found = '', node, controlPlane] = asked.stdout.trim().split('\n')
-  const state = {
-    isProvisioned: found.includes(deps.build ? `"build":"${deps.build}"` : `"version":"${deps.version}"`),
-    isNode: node === 'node',
-    isControlPlane: controlPlane === 'control-plane',
-  }
-  if (state.isProvisioned) deps.print(remote.host.name, state.isNode ? 'is already a cluster node' : 'is already provisioned')
-  if (state.isProvisioned && !deps.build)
-    deps.print(
-      remote.host.name,
-      `has version ${deps.version}, but may have another build. To compare builds, set "package" to a tarball file.`,
+/** A node of another cluster would count as joined, and get this build of Quorate. */
+function checkOneCluster(first: HostState, states: readonly HostState[]): void {
+  const hasOtherCa = ({ cluster }: HostState) => cluster.caHashes.length > 0 && !sharesCa(cluster, first.cluster)
+  const others = states.filter((state) => state !== first && state.isNode && hasOtherCa(state))
+  if (others.length > 0)
+    throw otherCluster(
+      others,
+      `the cluster of ${first.host.name}`,
+      'Correct the hosts file. To move a host to this cluster, run "quorate reset" on it first.',
     )
-  return state
+}
+
+function isProvisioned({ version }: HostState, deps: InstallDeps): boolean {
+  return version.includes(deps.build ? `"build":"${deps.build}"` : `"version":"${deps.version}"`)
+}
+
+function reportBuild(state: HostState, deps: InstallDeps): void {
+  if (!isProvisioned(state, deps)) return
+  const { name } = state.host
+  deps.print(name, state.isNode ? 'is already a cluster node' : 'is already provisioned')
+  if (!deps.build)
+    deps.print(name, `has version ${deps.version}, but may have another build. To compare builds, set "package" to a tarball file.`)
 }
 
 async function provisionHost(remote: Remote, hostPackage: Uint8Array | string, deps: InstallDeps): Promise<void> {
@@ -122,56 +120,29 @@ async function copyFiles(remote: Remote, { files }: HostsFile, deps: InstallDeps
   }
 }
 
-/** Returns the words of the join command. */
-async function joinWords(first: Remote, forControlPlanes: boolean, deps: InstallDeps): Promise<string[]> {
-  const quiet = { quiet: true }
-  const shared = forControlPlanes
-    ? await must(first, ['quorate', 'init', 'phase', 'upload-certs', '--upload-certs'], deps, quiet)
-    : undefined
-  const [key] = /^[0-9a-f]{64}$/m.exec(shared?.stdout ?? '') ?? []
-  const create = ['quorate', 'token', 'create', '--ttl', '1h', '--print-join-command', ...(key ? ['--certificate-key', key] : [])]
-  return (await must(first, create, deps, quiet)).stdout.trim().split(' ')
+async function createJoinSecrets(first: Remote, forControlPlanes: boolean, deps: InstallDeps): Promise<JoinSecrets> {
+  const printed = async (...args: string[]) => (await must(first, ['quorate', ...args], deps, { quiet: true })).stdout
+  const uploaded = forControlPlanes ? await printed('init', 'phase', 'upload-certs', '--upload-certs') : ''
+  const [certificateKey] = /^[0-9a-f]{64}$/m.exec(uploaded) ?? []
+  const command = await printed('token', 'create', '--ttl', '1h', '--print-join-command')
+  // The address is in quotes if it is an IPv6 address.
+  const [, apiServerEndpoint, token] = /join '?([^\s']+)'? --token (\S+)/.exec(command) ?? []
+  if (!apiServerEndpoint || !token || (forControlPlanes && !certificateKey))
+    throw new QuorateError('HostFailed', `${first.host.name} (${first.host.address}) printed no join command or no certificate key`, {
+      remedy: 'Check that "quorate token create --print-join-command" works on that host.',
+    })
+  return { bootstrapToken: { apiServerEndpoint, token, caCertHashes: command.match(/sha256:\w+/g) ?? [] }, certificateKey }
 }
 
-function withoutControlPlane(words: readonly string[]): string[] {
-  const at = words.indexOf('--control-plane')
-  return at < 0 ? [...words] : words.slice(0, at)
-}
-
-/** Throws HostFailed with the last lines of output if the command fails. */
-async function must(
-  remote: Remote,
-  command: readonly string[],
-  { print }: InstallDeps,
-  { input, quiet = false }: { input?: string | Uint8Array; quiet?: boolean } = {},
-): Promise<RemoteResult> {
+/** Joins a control plane node if there is a certificate key, and otherwise a worker. */
+async function join(remote: Remote, { bootstrapToken, certificateKey }: JoinSecrets, deps: InstallDeps): Promise<void> {
   const { name, address } = remote.host
-  const result = await remote.run(command, {
-    ...(input === undefined ? {} : { input }),
-    ...(quiet ? {} : { onLine: (line: string) => void (line.startsWith('[') && print(name, line)) }),
-  })
-  if (result.code === 0) return result
-  const said = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-12).join('\n  ')
-  const isSsh = result.code === 255
-  throw new QuorateError(
-    'HostFailed',
-    `${name} (${address}): ${isSsh ? 'SSH connection failed' : `"${command.slice(0, 2).join(' ')}" failed`}: ${said}`,
-    {
-      remedy: isSsh
-        ? sh`Test the connection with "ssh ${address}". Set the user, key and SSH options under "ssh" in the hosts file.`
-        : 'Fix the error, then run the command again. It skips the hosts that are already set up.',
-    },
-  )
-}
-
-/** Processes the items concurrently. A failure does not stop the others. */
-async function forAll<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
-  const failures = (await Promise.allSettled(items.map(work))).flatMap((outcome) =>
-    outcome.status === 'rejected' ? [outcome.reason as QuorateError] : [],
-  )
-  const [first] = failures
-  if (!first) return
-  throw failures.length === 1
-    ? first
-    : new QuorateError('HostFailed', failures.map(({ message }) => message).join('\n'), first.remedy ? { remedy: first.remedy } : {})
+  const configuration = {
+    apiVersion: 'kubeadm.k8s.io/v1beta4',
+    kind: 'JoinConfiguration',
+    nodeRegistration: { name },
+    discovery: { bootstrapToken },
+    ...(certificateKey ? { controlPlane: { certificateKey, localAPIEndpoint: { advertiseAddress: address } } } : {}),
+  }
+  await must(remote, ['quorate', 'join', '--config', '-'], deps, { input: writeYaml(configuration) })
 }

@@ -4,85 +4,64 @@ import { dirname } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { shellWord } from '../../../base/shell-word.js'
 import { isWindows } from '../../../base/testdata/windows.js'
-import { exampleHostsFile, readHostsFile } from './hosts-file.js'
-import { installCluster, type InstallDeps } from './install.js'
-import type { Remote, RemoteResult } from './remote.js'
-
-const version = '0.2.0'
-const build = 'a1'
-
-/** Returns fake hosts that record their commands and fail on the commands listed in `failing`. */
-function machines(made: Readonly<Record<string, 'node' | 'control-plane'>> = {}, failing: Readonly<Record<string, string>> = {}) {
-  const file = readHostsFile(exampleHostsFile, 'hosts.yaml')
-  const log: string[] = []
-  const remotes = new Map<string, Remote>(
-    [...file.controlPlanes, ...file.workers].map((host) => [
-      host.name,
-      {
-        host,
-        async run(command): Promise<RemoteResult> {
-          const line = command.join(' ')
-          const what = made[host.name]
-          if (line.startsWith('sh -c quorate version'))
-            return {
-              code: 0,
-              stdout: `${JSON.stringify({ version, build })}\n${what ? 'node' : 'none'}\n${what === 'control-plane' ? what : 'none'}\n`,
-              stderr: '',
-            }
-          if (line.startsWith('quorate')) log.push(`${host.name}: ${line}`)
-          if (failing[host.name] && line.includes(failing[host.name] as string)) return { code: 1, stdout: '', stderr: 'it hurts' }
-          const stdout = line.includes('--print-join-command')
-            ? `quorate join 10.0.0.5:6443 --token t${line.includes('--certificate-key') ? ' --control-plane --certificate-key k' : ''}`
-            : line.includes('upload-certs --upload')
-              ? 'a'.repeat(64)
-              : ''
-          return { code: 0, stdout, stderr: '' }
-        },
-      },
-    ]),
-  )
-  const deps: InstallDeps = {
-    remotes,
-    version,
-    build,
-    hostPackage: () => expect.unreachable('no host needs the package'),
-    provision: () => '',
-    print: () => undefined,
-  }
-  return { file, deps, log }
-}
+import { loadJoin } from '../../config/load.js'
+import { readHostsFile } from './hosts-file.js'
+import { installCluster } from './install.js'
+import type { Remote } from './remote.js'
+import { certificateKey, controlPlane, fakeHosts, otherCa, token, worker } from './testdata/fake-hosts.js'
 
 describe('installing a cluster over SSH', () => {
+  const steps = (log: readonly string[]) =>
+    log.filter((line) => /(init|join) --config|saved/.test(line)).map((line) => line.split(' --')[0])
+
   it('initializes the first control plane node, joins the others one at a time, and then joins the workers', async () => {
-    const { file, deps, log } = machines()
+    const { file, deps, log } = fakeHosts()
     await installCluster(file, deps)
-    const joins = log.filter((line) => / (init --config|join) /.test(line)).map((line) => line.split(' ', 4).join(' '))
-    expect(joins).toEqual([
-      'cp-1: quorate init --config',
-      ...['cp-2', 'cp-3', 'worker-1'].map((name) => `${name}: quorate join 10.0.0.5:6443`),
-    ])
-    expect(log.at(-1)).not.toContain('--control-plane')
+    const joins = ['cp-2', 'cp-3', 'worker-1'].map((name) => `${name}: quorate join`)
+    expect(steps(log)).toEqual(['cp-1: quorate init', 'saved the kubeconfig', ...joins])
+  })
+
+  it('sends the token and the certificate key as input, and the key only to control plane nodes', async () => {
+    const { file, deps, log, inputs } = fakeHosts()
+    await installCluster(file, deps)
+    const joinOf = (name: string) => loadJoin({ name, text: String(inputs.get(name)) }, { hostname: 'host', address: '10.9.9.9' }).join
+    const bootstrapToken = { apiServerEndpoint: '10.0.0.5:6443', token, caCertHashes: [expect.stringMatching(/^sha256:/)] }
+    expect(joinOf('cp-2')).toMatchObject({
+      nodeRegistration: { name: 'cp-2' },
+      discovery: { bootstrapToken, tlsBootstrapToken: token },
+      controlPlane: { certificateKey, localAPIEndpoint: { advertiseAddress: '10.0.0.12' } },
+    })
+    expect(joinOf('worker-1').controlPlane).toBeUndefined()
+    for (const secret of [token, certificateKey]) expect(log.join()).not.toContain(secret)
   })
 
   it('skips the hosts that an earlier run installed', async () => {
-    const { file, deps, log } = machines({ 'cp-1': 'control-plane', 'cp-2': 'control-plane', 'cp-3': 'control-plane' })
+    const { file, deps, log } = fakeHosts({ 'cp-1': controlPlane, 'cp-2': controlPlane, 'cp-3': controlPlane })
     await installCluster(file, deps)
-    expect(log.filter((line) => / (init --config|join) /.test(line))).toHaveLength(1)
-    expect(log.at(-1)).toMatch(/^worker-1: quorate join/)
+    expect(steps(log)).toEqual(['saved the kubeconfig', 'worker-1: quorate join'])
+  })
+
+  it.each([{}, { 'cp-1': controlPlane }])('changes no host if one is a node of another cluster (%#)', async (hosts) => {
+    const { file, deps, log, inputs } = fakeHosts({ ...hosts, 'worker-1': { ...worker, ca: otherCa } })
+    await expect(installCluster(file, { ...deps, build: 'b2' })).rejects.toMatchObject({
+      code: 'ClusterDiffers',
+      message: expect.stringContaining('worker-1 (10.0.0.21) belongs to another cluster'),
+    })
+    expect([...log, ...inputs]).toEqual([])
   })
 
   it.each([
     ['provisions a host that has another build of the same version', 'b2', 'is being provisioned'],
     ['reports that it cannot compare the build of a package that hosts download', undefined, 'may have another build'],
   ])('%s', async (_, wanted, expected) => {
-    const { file, deps } = machines()
+    const { file, deps } = fakeHosts()
     const lines: string[] = []
-    await installCluster(file, { ...deps, build: wanted, hostPackage: () => 'example', print: (_host, line) => lines.push(line) })
+    await installCluster(file, { ...deps, build: wanted, print: (_host, line) => lines.push(line) })
     expect(lines.filter((line) => line.includes(expected))).toHaveLength(deps.remotes.size)
   })
 
   it('reports the host that failed and its output', async () => {
-    const { file, deps } = machines({}, { 'cp-2': 'join' })
+    const { file, deps } = fakeHosts({ 'cp-2': { failing: 'quorate join' } })
     await expect(installCluster(file, deps)).rejects.toMatchObject({
       code: 'HostFailed',
       message: 'cp-2 (10.0.0.12): "quorate join" failed: it hurts',
@@ -93,11 +72,11 @@ describe('installing a cluster over SSH', () => {
 describe('provisioning a host', () => {
   /** Runs the upload, the given script and the cleanup in a local shell. Returns the script's output, and the error if there is one. */
   async function provision(hostPackage: Uint8Array | string, script: (word: string) => string) {
-    const { file, deps } = machines()
-    const worker = deps.remotes.get('worker-1') as Remote
+    const { file, deps } = fakeHosts()
+    const fake = deps.remotes.get('worker-1') as Remote
     let output = ''
     const run: Remote['run'] = async ([program = '', ...args], { input } = {}) => {
-      if (program === 'quorate') return worker.run([program, ...args])
+      if (program === 'quorate') return fake.run([program, ...args])
       if (args[1]?.startsWith('quorate version')) return { code: 0, stdout: 'none\nnone\nnone\n', stderr: '' }
       const { status, stdout, stderr } = spawnSync(program, args, { input: input ?? '', encoding: 'utf8' })
       if (program === 'bash') output = stdout
@@ -105,7 +84,7 @@ describe('provisioning a host', () => {
     }
     const error = await installCluster(file, {
       ...deps,
-      remotes: new Map([...deps.remotes, ['worker-1', { host: worker.host, run }]]),
+      remotes: new Map([...deps.remotes, ['worker-1', { host: fake.host, run }]]),
       hostPackage: () => hostPackage,
       provision: (spec) => script(shellWord(spec)),
     }).then(
