@@ -33,12 +33,14 @@ export function planVagrant(design: Design): PlatformPlan {
   }
   const { init, joins } = vagrantCommands(options, `--pod-network-cidr ${podCidr} --service-cidr ${serviceCidr}`)
   const names = Object.values(machinesOf(options)).map((machines) => machines.map(({ name }) => name))
+  const onWorkstation = (run: string) => ({ on: 'your machine', run })
   const kubectl = 'kubectl --kubeconfig kubeconfig'
-  const create = [
+  const beforeJoins = [
     sh`quorate provider vagrant --control-planes ${controlPlanes} --workers ${workers} --box-url BOX_URL --force`,
     'vagrant up',
     init,
-    ...joins,
+  ]
+  const afterJoins = [
     '(umask 077 && vagrant ssh cp-1 --no-tty -c "sudo cat /etc/kubernetes/admin.conf" > kubeconfig)',
     ...(workers === 0 ? [`${kubectl} taint nodes --all ${controlPlaneLabel}-`] : []),
     ...labelCommands(kubectl, zones, ...names),
@@ -52,10 +54,10 @@ export function planVagrant(design: Design): PlatformPlan {
     notes: [
       'These commands install Quorate, not upstream Kubernetes. Quorate is not for production.',
       'The first command adds the tarball of Quorate, and rewrites both files for your box. BOX_URL is the URL or path of a Debian or Ubuntu box.',
-      `The VMs need ${((controlPlanes + workers) * smallVm.memoryMiB) / 1024} GiB of memory. "quorate init" prints the complete join commands.`,
+      `The VMs need ${((controlPlanes + workers) * smallVm.memoryMiB) / 1024} GiB of memory. "quorate init" prints the complete join commands. Run each after "vagrant ssh NAME".`,
     ],
-    create: create.map((run) => ({ on: 'your machine', run })),
-    delete: [{ on: 'your machine', run: 'vagrant destroy' }],
+    create: [...beforeJoins.map(onWorkstation), ...joins, ...afterJoins.map(onWorkstation)],
+    delete: [onWorkstation('vagrant destroy')],
     nodes: nodeGroupsOf(design, { ...smallVm.allocatable, maxPods: upstreamLimits.podsPerNode }),
     upgradeFlags: [],
   }

@@ -4,7 +4,9 @@
 export const criticalPaths = {
   "Deletes or overwrites a user's files": [
     'src/adm/machine/backup.ts',
+    'src/adm/provider/ssh/identity.ts',
     'src/adm/provider/ssh/kubeconfig-output.ts',
+    'src/adm/provider/ssh/remove.ts',
     'src/base/node/backup-path.ts',
     'src/base/node/default-output.ts',
     'src/local/config/layout/mount-paths.ts',

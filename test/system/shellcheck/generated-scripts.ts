@@ -24,7 +24,6 @@ const hosts = 'src/local/providers/hosts'
 /** The additional scripts of a module, as names of its constants or as calls of its functions. */
 const others = {
   'src/adm/provider/host-edits.ts': ['hostEdits'],
-  'src/adm/provider/ssh/install.ts': ['probe'],
   'src/adm/provider/vagrant.ts': [({ provisionScript }) => provisionScript({ nodeVersion: '22.0.0', packageSpec: 'quorate.tgz' })],
   'src/adm/service/init-script.ts': [
     ({ initScriptText }) => initScriptText(kubeletSpec, { node: '/node', entry: '/quorate.js' }, { pidFile: '/pid', logFile: '/log' }),
