@@ -98,4 +98,46 @@ describe('NodeRestriction', () => {
     expect(await rejection(token('p', 'u', ['vault', 'elsewhere']))).toMatch(/0 or 1 audiences/)
     expect(await rejection(token('q', 'v', ['vault']))).toMatch(/different node/)
   })
+
+  it("issues a token that is bound to a kubelet's own Node only for a ServiceAccount that RBAC names", async () => {
+    const authorizer: Authorizer = {
+      name: 'role',
+      authorize: ({ verb, resource }) => ({
+        outcome: verb === 'request-node-bound-token' && resource?.name === 'granted' ? 'allow' : 'no opinion',
+        reason: '',
+      }),
+    }
+    const { admit } = setUp({ enable: ['NodeRestriction'], authorizer })
+    const token = (account: string, ref: object = {}, audiences: string[] = []) =>
+      admit({
+        resource: resources.serviceAccounts,
+        subresource: 'token',
+        user: kubelet,
+        name: account,
+        object: { spec: { audiences, boundObjectRef: { apiVersion: 'v1', kind: 'Node', name: 'n1', ...ref } } },
+      })
+    await token('granted')
+    expect(await rejection(token('default'))).toMatch(/not bound to a pod/)
+    expect(await rejection(token('granted', { name: 'n2' }))).toMatch(/not bound to a pod/)
+    expect(await rejection(token('granted', { kind: 'Secret' }))).toMatch(/not bound to a pod/)
+    expect(await rejection(token('granted', {}, ['vault']))).toMatch(/not bound to a pod/)
+  })
+
+  it('lets an agent of the pod network change the status of only the Node in its token', async () => {
+    const { admit } = setUp({ enable: ['NodeRestriction'] })
+    const patch = (account: string, nodes: string[], subresource = 'status') => {
+      const user = {
+        name: `system:serviceaccount:kube-system:${account}`,
+        groups: [],
+        extra: { 'authentication.kubernetes.io/node-name': nodes },
+      }
+      const object = { metadata: { name: 'n1' } }
+      return admit({ resource: resources.nodes, subresource, user, object, oldObject: object })
+    }
+    await patch('quorate-network', ['n1'])
+    await patch('quorate-network', [])
+    await patch('quorate-network', ['n2'], '')
+    await patch('other', ['n2'])
+    expect(await rejection(patch('quorate-network', ['n2']))).toMatch(/pod network of node "n2" is not allowed to modify node "n1"/)
+  })
 })

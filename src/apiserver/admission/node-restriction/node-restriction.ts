@@ -6,6 +6,7 @@ import type { Node, PersistentVolumeClaim, Pod } from '../../../api/types/core-v
 import { nodeLeaseNamespace } from '../../../api/well-known.js'
 import { resources } from '../../../client/resources.js'
 import { readRequest } from '../../../pki/signing-requests.js'
+import { boundNode, userName } from '../../authn/service-account/claims.js'
 import { nodeNameOf } from '../../authz/node/identity.js'
 import { sameJson } from '../../../api/same-json.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
@@ -53,11 +54,21 @@ export function nodeRestriction({ access, authorizer }: AdmissionDeps): Admissio
     // As upstream, this runs before validation, so a forbidden write gets 403 instead of a validation error.
     mutate(request) {
       const node = nodeNameOf(request.user)
-      if (node === undefined) return undefined
+      if (node === undefined) return checkPodNetwork(request)
       if (node === '') throw admissionForbidden(request, `could not determine node from user "${request.user.name}"`)
       return rules.get(resourceText(request.resource, request.subresource))?.(node, request)
     },
   }
+}
+
+const podNetworkUser = userName('kube-system', 'quorate-network')
+
+/** RBAC must let Quorate's pod network patch the status of every Node. Each of its agents needs only the Node in its token. */
+function checkPodNetwork(request: AdmissionRequest): void {
+  if (request.user.name !== podNetworkUser || resourceText(request.resource, request.subresource) !== 'nodes/status') return
+  const node = boundNode(request.user.extra)
+  if (node !== undefined && node !== nameOf(request))
+    throw admissionForbidden(request, `the pod network of node "${node}" is not allowed to modify node "${nameOf(request)}"`)
 }
 
 const podOf = (object: UnknownObject | undefined) => object as unknown as Pod | undefined

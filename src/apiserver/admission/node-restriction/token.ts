@@ -9,6 +9,9 @@ import { liveObject } from '../../live-objects.js'
 import type { AdmissionRequest } from '../admission.js'
 import { type AdmissionDeps, admissionForbidden } from '../plugin.js'
 
+/** Quorate's own verb on `serviceaccounts/token`, with which a compact node gets tokens for the add-ons that it runs as static pods. */
+export const nodeBoundTokenVerb = 'request-node-bound-token'
+
 /** A kubelet gets tokens bound to its own pods only, for audiences that those pods ask for (KEP-4412). */
 export async function checkTokenRequest(
   { access, authorizer }: Pick<AdmissionDeps, 'access' | 'authorizer'>,
@@ -17,6 +20,10 @@ export async function checkTokenRequest(
 ): Promise<void> {
   const { spec } = request.object as unknown as TokenRequest
   const ref = spec?.boundObjectRef
+  if (ref?.kind === 'Node' && ref.name === node && !spec?.audiences?.length) {
+    const { outcome } = await authorizer.authorize(aboutNodeBinding(request))
+    if (outcome === 'allow') return
+  }
   if (!ref || ref.apiVersion !== 'v1' || ref.kind !== 'Pod' || !ref.name)
     throw admissionForbidden(request, `node requested token not bound to a pod`)
   if (!ref.uid) throw admissionForbidden(request, `node requested token with a pod binding without a uid`)
@@ -31,6 +38,15 @@ export async function checkTokenRequest(
   const { outcome } = await authorizer.authorize(aboutAudience(request, audience))
   if (outcome !== 'allow')
     throw admissionForbidden(request, `${request.user.name} is not authorized to request tokens for audience ${JSON.stringify(audience)}`)
+}
+
+function aboutNodeBinding({ user, resource, namespace, name }: AdmissionRequest): Attributes {
+  const { group, version } = resource
+  return {
+    user,
+    verb: nodeBoundTokenVerb,
+    resource: { group, version, resource: 'serviceaccounts', subresource: 'token', namespace, name },
+  }
 }
 
 /** Returns the attributes that authorize an additional audience. The resource is the audience, and the name is the ServiceAccount. */
