@@ -11,3 +11,8 @@ export const aptSourceFile = '/etc/apt/sources.list.d/kubernetes.list'
 
 /** The kubelet of a compact node reports and crashes its components through this socket. */
 export const compactControlSocket = '/var/lib/kubelet/control.sock'
+
+/** Returns the directory with the token and the configuration of an add-on that a compact node hosts. */
+export function hostedAddonDirectory(name: string): string {
+  return `/var/lib/quorate/${name}`
+}

@@ -19,8 +19,8 @@ import type { HostedApiServer, HostedDeps } from '../hosted.js'
 import { type ClusterAccess, readKubeconfig } from './read-kubeconfig.js'
 import { currentPair } from './client-pair.js'
 
-/** How long the text of a token file is used before the file is read again (client-go's period). */
-const tokenFileMs = 60_000
+/** How long the text of a token file is used before the file is read again. A node that was stopped starts with an expired one. */
+const tokenFileMs = 1_000
 
 export interface KubeconfigClientOptions {
   /** The component's name, which starts the user agent and is the default field manager. */

@@ -10,6 +10,8 @@ export interface CompactControlOptions {
   readonly socket: string
   readonly kubelet: KubeletControl
   readonly clock: Clock
+  /** Replaces the add-ons' tokens that are due. */
+  renewTokens(): Promise<void>
   /** Stops everything that needs the other nodes, except etcd. */
   prepareShutdown(): Promise<void>
   /** Ends the kubelet's process, which systemd then starts again. */
@@ -23,6 +25,7 @@ export async function serveCompactControl({
   socket,
   kubelet,
   clock,
+  renewTokens,
   prepareShutdown,
   fail,
 }: CompactControlOptions): Promise<ControlServer> {
@@ -33,9 +36,10 @@ export async function serveCompactControl({
     )
     return prepareShutdown()
   }
-  const server = await serveControl(socket, (request) =>
-    request.op === 'prepare-shutdown' ? prepare() : handleControlRequest(kubelet, request),
-  )
+  const server = await serveControl(socket, (request) => {
+    if (request.op === 'prepare-shutdown') return prepare()
+    return request.op === 'renew-tokens' ? renewTokens() : handleControlRequest(kubelet, request)
+  })
   chmodSync(socket, 0o600)
   return {
     close() {

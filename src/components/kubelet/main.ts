@@ -62,6 +62,7 @@ import { withPrefix } from './with-prefix.js'
 import { SharedEvents } from '../../client/shared-events.js'
 import type { ControlServer } from '../../base/node/control-socket.js'
 import { compactControlSocket } from '../../manifests/host-paths.js'
+import { renewAddonTokens } from './addon-tokens.js'
 import { placeOnCompactNode } from './compact-placement.js'
 import { serveCompactControl } from './compact-control.js'
 import type { KubeletControl } from './control.js'
@@ -266,10 +267,13 @@ async function start(
     nodeName: node.name,
     addresses: () => kubelet.node.node?.status?.addresses ?? statusOfNode(node, undefined, clock.now()).addresses ?? [],
   })
+  const nodeUid = () => kubelet.node.node?.metadata.uid
+  const addonTokens = isCompact ? renewAddonTokens({ client, clock, logger, resolvePath, nodeName: node.name, nodeUid }) : undefined
   const servers: { close(how?: { crash?: boolean }): Promise<void> }[] = []
   const stopKubelet = async (how?: { crash?: boolean }): Promise<void> => {
     manifests.stop()
     certificates.stop()
+    addonTokens?.stop()
     for (const server of servers) await server.close(how)
     stopSweeping()
     await kubelet.stop()
@@ -307,12 +311,13 @@ async function start(
     if (api) servers.push(api)
     certificates.start(api)
     if (hasMachine) servers.push(await (await import('../../kubelet/host/pods-api.js')).servePodsApi(rootDir, kubelet))
-    if (isCompact) {
+    if (addonTokens) {
       const socket = resolvePath(compactControlSocket)
       control = await serveCompactControl({
         socket,
         kubelet: controlOf(() => ({ kubelet, runtime, manifests })),
         clock,
+        renewTokens: addonTokens.renew,
         prepareShutdown,
         fail,
       })
