@@ -1,66 +1,41 @@
 /**
  * kube-proxy and the pod network on compact nodes. They are static pods there, because a pod from the API never runs in the kubelet's
- * process. A static pod cannot use a ConfigMap or a ServiceAccount, so each node copies the settings and a token when it is set up.
+ * process. A static pod cannot use a ConfigMap or a ServiceAccount, so each node copies the settings and requests a first token when it is
+ * set up. The kubelet renews the token.
  */
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
-import type { KubeObject } from '../../api/object.js'
-import type { ConfigMap, Secret } from '../../api/types/core-v1.js'
+import { hasReason } from '../../api/status.js'
+import type { ConfigMap } from '../../api/types/core-v1.js'
 import type { Clock } from '../../base/clock.js'
 import { parseDurationMs } from '../../base/duration.js'
-import { QuorateError } from '../../base/errors.js'
-import { poll } from '../../base/poll.js'
-import { scaledDuration } from '../../base/timeout-scale.js'
+import { retry } from '../../base/poll.js'
 import type { Client } from '../../client/client.js'
 import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 import { resources } from '../../client/resources.js'
-import { group } from '../../manifests/bootstrap-objects.js'
-import { cniConfDirectory } from '../../manifests/host-paths.js'
+import { type HostedAddon, requestAddonToken } from '../../components/kubelet/addon-tokens.js'
+import { cniConfDirectory, hostedAddonDirectory } from '../../manifests/host-paths.js'
 import { nativeImage } from '../../manifests/images.js'
 import { type StaticPodOptions, staticPod } from '../../manifests/static-pod.js'
 import { networkName } from '../../network/manifests.js'
 import { serviceAccountKubeconfig } from '../../pki/kubeconfig.js'
 import { defaultBackend } from '../config/network.js'
 import { parseStoredConfig } from '../config/stored.js'
-import { stateDirectory } from '../endpoint/manifests.js'
-import { granted } from '../endpoint/objects.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { writePod } from '../manifests/manifests.js'
 import { kubeletKubeconfigPath } from '../service/kubelet-service.js'
-
-export const hostedAddons = ['kube-proxy', networkName] as const
-export type HostedAddon = (typeof hostedAddons)[number]
+import { sharedToken } from './shared-tokens.js'
 
 type Data = Readonly<Record<string, string>>
 
 const namespace = 'kube-system'
 const pollMs = 50
 
-const secretOf = (name: HostedAddon): string => `${name}-token`
-
-/** Returns the Secret with the token of the addon's ServiceAccount, and the RBAC objects that let nodes call `writeHostedAddon`. */
-export function hostedAddonObjects(name: HostedAddon): KubeObject[] {
-  const secret = {
-    apiVersion: 'v1',
-    kind: 'Secret',
-    metadata: { name: secretOf(name), namespace, annotations: { 'kubernetes.io/service-account.name': name } },
-    type: 'kubernetes.io/service-account-token',
-  }
-  const readable = (resource: string, object: string): KubeObject[] =>
-    granted(`quorate:compact-nodes:${object}`, namespace, group('system:nodes'), {
-      apiGroups: [''],
-      resources: [resource],
-      resourceNames: [object],
-      verbs: ['get'],
-    })
-  return [secret, ...readable('secrets', secretOf(name)), ...readable('configmaps', name)]
-}
-
 export interface AddonNode {
   readonly client: Client
   readonly files: NodeFiles
   readonly clock: Clock
   readonly nodeName: string
-  /** How long to wait for the token, such as "1m0s". */
+  /** How long to wait for the kubelet to register the Node, such as "1m0s". */
   readonly timeout: string
 }
 
@@ -69,7 +44,7 @@ export async function writeHostedAddon(name: HostedAddon, node: AddonNode): Prom
   const { client, files, nodeName } = node
   const { data: settings = {} } = await client.resource<ConfigMap>(resources.configMaps).get(namespace, name)
   const token = await tokenOf(name, node)
-  const directory = `${stateDirectory}/${name}`
+  const directory = hostedAddonDirectory(name)
   const kubeconfig = `${directory}/kubeconfig.conf`
   const { server, ca = '' } = readKubeconfig(files.locate(kubeletKubeconfigPath), files.locate)
   files.write(`${directory}/token`, token)
@@ -87,17 +62,19 @@ export async function writeHostedAddon(name: HostedAddon, node: AddonNode): Prom
   writePod(files, { ...pod, metadata: { ...pod.metadata, labels: { 'k8s-app': name } } })
 }
 
-async function tokenOf(name: HostedAddon, { client, clock, timeout }: AddonNode): Promise<string> {
-  const { data } = await poll(
-    { clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: pollMs },
-    () => client.resource<Secret>(resources.secrets).get(namespace, secretOf(name)),
-    (secret) => Boolean(secret.data?.token),
-  )
-  if (data?.token) return Buffer.from(data.token, 'base64').toString()
-  const message = `kube-controller-manager did not add a token to Secret ${namespace}/${secretOf(name)} within ${scaledDuration(timeout)}`
-  throw new QuorateError('ControlPlaneNotHealthy', message, {
-    remedy: 'Check its log in /var/log/pods on a control plane node, then run the command again.',
-  })
+async function tokenOf(name: HostedAddon, { client, clock, nodeName, timeout }: AddonNode): Promise<string> {
+  try {
+    return await retry(
+      { clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: pollMs },
+      () => requestAddonToken(client, name, nodeName),
+      (error) => hasReason(error, 'NotFound'),
+    )
+  } catch (error) {
+    // A cluster that has not been migrated offers nothing else.
+    const shared = hasReason(error, 'Forbidden') ? await sharedToken(client, name) : undefined
+    if (shared === undefined) throw error
+    return shared
+  }
 }
 
 function proxyConfigText(settings: Data, kubeconfig: string): string {

@@ -14,7 +14,9 @@ import { joinCommand } from '../../tokens/join-command.js'
 import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext, patched } from './context.js'
 import { hasCompactNodes } from '../../config/feature-gates.js'
-import { type HostedAddon, hostedAddonObjects, writeHostedAddon } from '../../compact/addons.js'
+import { writeHostedAddon } from '../../compact/addons.js'
+import { hostedAddonObjects } from '../../compact/objects.js'
+import type { HostedAddon } from '../../../components/kubelet/addon-tokens.js'
 
 export const addonPhase: Phase<InitContext> = {
   name: 'addon',
@@ -66,9 +68,7 @@ async function installNodeAddon(context: InitContext, name: HostedAddon, objects
   const client = await context.client()
   if (!hasCompactNodes(cluster)) return ensureObjects(client, objects)
   const shared = objects.filter(({ kind }) => kind !== 'DaemonSet')
-  await ensureObjects(client, shared)
-  // The token controller deletes a Secret whose ServiceAccount does not exist yet.
-  await ensureObjects(client, hostedAddonObjects(name))
+  await ensureObjects(client, [...shared, ...hostedAddonObjects(name)])
   if (dryRun) return print(`[dryrun] Would write the credentials and the static Pod manifest of ${name}`)
   await writeHostedAddon(name, { client, files, clock, nodeName: init.nodeRegistration.name, timeout: init.timeouts.kubernetesAPICall })
 }

@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { decodeJwt } from 'jose'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import type { ConfigMap, Node, Secret, Service } from '../../../api/types/core-v1.js'
 import type { DaemonSet } from '../../../api/types/apps-v1.js'
@@ -10,7 +11,7 @@ import { resources } from '../../../client/resources.js'
 import { testApiServer, type TestApiServer } from '../../../client/testdata/api-server.js'
 import { VirtualClock } from '../../../base/virtual-clock.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
-import { createCa } from '../../../pki/certificates.js'
+import { createCa, createSigningKey } from '../../../pki/certificates.js'
 import { nativeImage } from '../../../manifests/images.js'
 import { loadInit } from '../../config/load.js'
 import { nodeFiles } from '../../machine/node-files.js'
@@ -31,7 +32,7 @@ import { realClock } from '../../../base/real-clock.js'
 import { kubeconfigPhase } from './kubeconfig.js'
 import { controlPlanePhase, etcdPhase } from './control-plane.js'
 import { kubeletStartPhase } from './kubelet.js'
-import { hostedAddons } from '../../compact/addons.js'
+import { hostedAddons } from '../../../components/kubelet/addon-tokens.js'
 import { isCompactNode } from '../../compact/node.js'
 import { manifestDirectory } from '../../manifests/manifests.js'
 
@@ -46,10 +47,14 @@ apiVersion: kubeadm.k8s.io/v1beta4
 kind: InitConfiguration
 bootstrapTokens: [{ token: abcdef.0123456789abcdef, ttl: 1h0m0s }]
 `
+const { key: signingKeyPem } = await createSigningKey()
 const roots: string[] = []
 let api: TestApiServer
 beforeEach(async () => {
-  api = await testApiServer()
+  const serviceAccounts = { issuers: ['https://issuer'], keyPems: [], signingKeyPem }
+  api = await testApiServer(undefined, {
+    authentication: { clientCertificates: true, bootstrapTokens: false, anonymous: true, serviceAccounts },
+  })
   for (const name of ['kube-system', 'kube-public'])
     await api.client
       .resource(resources.namespaces)
@@ -291,11 +296,9 @@ describe('a cluster of compact nodes', () => {
     const cluster = defaultCluster({ featureGates: { CompactNodes: true }, networking: { podSubnet: '10.244.0.0/16' } })
     const service = { ...base.service, start: async () => undefined }
     const made: InitContext = { ...base, cluster, service, clock: realClock(), network: { backend: 'host-gw' } }
-    const secrets = api.client.resource<Secret>(resources.secrets)
-    const issueToken = (name: string) =>
-      vi.waitFor(() => secrets.patch('kube-system', `${name}-token`, { type: 'merge', body: { data: { token: btoa(name) } } }), 20_000)
     await runPhases([kubeconfigPhase, etcdPhase, controlPlanePhase, kubeletStartPhase], made)
-    await Promise.all([runPhases([addonPhase], made), ...hostedAddons.map(issueToken)])
+    await api.client.resource(resources.nodes).create({ metadata: { name: 'cp-1' } })
+    await runPhases([addonPhase], made)
 
     const { files } = made
     const manifests = files.list(manifestDirectory).map((name) => files.read(`${manifestDirectory}/${name}`))
@@ -305,7 +308,10 @@ describe('a cluster of compact nodes', () => {
     expect(await installedBackend(api.client)).toBe('host-gw')
     expect(isCompactNode(files)).toBe(true)
     expect(cluster.encryptionAlgorithm).toBe('ECDSA-P256')
-    for (const name of hostedAddons) expect(files.read(`/var/lib/quorate/${name}/token`)).toBe(name)
+    for (const name of hostedAddons)
+      expect(decodeJwt(files.read(`/var/lib/quorate/${name}/token`) ?? '')).toMatchObject({
+        'kubernetes.io': { serviceaccount: { name }, node: { name: 'cp-1' } },
+      })
     expect((await api.client.resource(resources.daemonSets).list({})).items).toEqual([])
     expect(await api.client.resource(resources.deployments).get('kube-system', 'coredns')).toMatchObject({ spec: { replicas: 1 } })
   })

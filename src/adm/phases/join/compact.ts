@@ -1,6 +1,7 @@
 /** The parts of `join` that apply only to a cluster of compact nodes. */
 import { hasReason } from '../../../api/status.js'
-import { hostedAddons, writeHostedAddon } from '../../compact/addons.js'
+import { hostedAddons } from '../../../components/kubelet/addon-tokens.js'
+import { writeHostedAddon } from '../../compact/addons.js'
 import { isCompactNode } from '../../compact/node.js'
 import { hasCompactNodes } from '../../config/feature-gates.js'
 import { clusterClient } from '../../machine/cluster-client.js'
