@@ -30,3 +30,8 @@ export async function killHostedComponent(host: Host, component: string, timeout
 export async function prepareShutdown(host: Host, timeoutMs: number): Promise<void> {
   await host.withSocket(compactControlSocket, (address) => sendControlRequest(address, { op: 'prepare-shutdown' }, timeoutMs))
 }
+
+/** Rejects if a token stays due, or if the node's image has a kubelet that cannot renew tokens. */
+export async function renewAddonTokens(host: Host, timeoutMs: number): Promise<void> {
+  await host.withSocket(compactControlSocket, (address) => sendControlRequest(address, { op: 'renew-tokens' }, timeoutMs))
+}

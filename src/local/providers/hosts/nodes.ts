@@ -21,6 +21,7 @@ import { untilReady } from './ready.js'
 import { type HostReport, reportsOf } from './removal/host-report.js'
 import { planRemoval } from './removal/plan.js'
 import { removeMember } from './removal/remove-member.js'
+import { migrateSharedTokens } from './shared-tokens.js'
 import { mountInResetPaths } from './user-mounts.js'
 import { binariesFor } from '../../upstream/binaries.js'
 import { obtainRelease } from '../../upstream/obtain.js'
@@ -94,6 +95,7 @@ export function removeNode(context: LocalContext, name: string, node: string): P
     } finally {
       lab.save({ hosts: lab.state.hosts.filter((host) => host.name !== node) })
     }
+    if (isSetUp) await migrateSharedTokens(lab)
   })
 }
 

@@ -32,6 +32,7 @@ import { ensureGateway, ensureNetwork } from './network.js'
 import { needsPodNetwork, untilReady } from './ready.js'
 import { rejoinPending } from './recover.js'
 import { untilServicesWork } from './services-ready.js'
+import { migrateSharedTokens } from './shared-tokens.js'
 import { removeLab } from './teardown.js'
 import { mountWarnings } from './user-mounts.js'
 import { restoreNeedsNewCluster } from '../../saved/plan.js'
@@ -66,6 +67,7 @@ export async function upLab(context: LocalContext, options: ProviderOptions): Pr
     await untilReady(lab, { nodes, systemPods: bootstrapped, waitMs, progress, signal, assertPossible: () => assertNoneFenced(lab) })
     // The kubelet of a fenced node can be Ready through another node's API server.
     await assertNoneFenced(lab)
+    if (!report.created) await migrateSharedTokens(lab)
     if (!bootstrapped && !report.needsPodNetwork) await untilServicesWork(lab, { nodes, waitMs, progress, signal })
   } catch (error) {
     if (signal.aborted) throw new QuorateError('Interrupted', `interrupted: cluster "${name}" is running, but may not be Ready yet`)
