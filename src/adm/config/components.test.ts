@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
+import { kubernetesVersion, minorVersionOf } from '../../api/version.js'
 import { controlPlaneComponents } from '../../manifests/control-plane.js'
 import { componentMain } from '../../component-base/components/mains.js'
 import { endpointApiVersion } from '../endpoint/configuration.js'
@@ -165,7 +166,7 @@ describe('the command line that a component gets', () => {
 })
 
 describe('settings without effect', () => {
-  it('get a warning each, with their place', async () => {
+  it('are rejected if they change a result, and otherwise get a warning, each with its place', async () => {
     const profiles = [{ plugins: { bind: { disabled: [{ name: 'DefaultBinder' }] } } }]
     const head = { apiVersion: 'kubescheduler.config.k8s.io/v1', kind: 'KubeSchedulerConfiguration' }
     files.write('/scheduler.yaml', JSON.stringify({ ...head, typo: 1, profiles }))
@@ -178,19 +179,23 @@ describe('settings without effect', () => {
       }) +
       kubelet({ localStorageCapacityIsolation: false, featureGates: { KMSv1: true } }) +
       proxy({ typo: 1, ipvs: { strictARP: true }, featureGates: { Typo: true } })
-    expect((await validate(text)).warnings.map((line) => line.replace(/ is not honored: .*/, ''))).toEqual([
-      'ClusterConfiguration: dns.imageTag',
-      'ClusterConfiguration: apiServer.extraArgs: --runtime-config=api/all=true',
-      'ClusterConfiguration: apiServer.extraArgs: --allow-privileged=false (for the add-ons)',
-      'ClusterConfiguration: controllerManager.extraArgs: --logging-format',
-      'ClusterConfiguration: scheduler.extraArgs: typo in /scheduler.yaml',
-      'ClusterConfiguration: scheduler.extraArgs: profiles[0].plugins.bind in /scheduler.yaml',
-      'KubeletConfiguration: localStorageCapacityIsolation',
-      'KubeletConfiguration: featureGates.KMSv1',
-      'KubeProxyConfiguration: typo',
-      'KubeProxyConfiguration: ipvs.strictARP',
-      'KubeProxyConfiguration: featureGates.Typo',
-    ])
+    await expect(validate(text)).rejects.toThrow(/cannot honor.*localStorageCapacityIsolation/s)
+    const { warnings } = await validate(text + init({ nodeRegistration: { ignorePreflightErrors: ['ComponentSettings'] } }))
+    expect(new Set(warnings.map((line) => line.replace(/ is not honored: .*/, '')))).toEqual(
+      new Set([
+        'ClusterConfiguration: dns.imageTag',
+        'ClusterConfiguration: apiServer.extraArgs: --runtime-config=api/all=true',
+        'ClusterConfiguration: apiServer.extraArgs: --allow-privileged=false (for the add-ons)',
+        'ClusterConfiguration: controllerManager.extraArgs: --logging-format',
+        'ClusterConfiguration: scheduler.extraArgs: typo in /scheduler.yaml',
+        'ClusterConfiguration: scheduler.extraArgs: profiles[0].plugins.bind in /scheduler.yaml',
+        'KubeletConfiguration: localStorageCapacityIsolation',
+        'KubeletConfiguration: featureGates.KMSv1',
+        'KubeProxyConfiguration: typo',
+        'KubeProxyConfiguration: ipvs.strictARP',
+        'KubeProxyConfiguration: featureGates.Typo',
+      ]),
+    )
   })
 
   it('include the proxy mode iptables, whose section is still validated', async () => {
@@ -212,9 +217,35 @@ it('validates an EndpointConfiguration as init does', () => {
 })
 
 describe('kubernetesVersion', () => {
-  it('gets a warning if the built-in control plane serves another version', async () => {
-    expect((await validate(cluster({ kubernetesVersion: 'v1.35.2' }))).warnings).toEqual([expect.stringMatching(/v1.35.2.*serves only/)])
-    expect((await validate(cluster({ kubernetesVersion: 'stable' }))).warnings).toEqual([])
-    expect((await validate(cluster({ kubernetesVersion: 'v1.35.2', imageRepository: 'example.com/k8s' }))).warnings).toEqual([])
+  it.each(['v1.35.2', 'stable-1.36', 'v1.99.0'])(
+    'is rejected as %s, where a built-in control plane would serve another',
+    async (version) => {
+      const text = cluster({ kubernetesVersion: version })
+      await expect(validate(text)).rejects.toThrow('serves only')
+      expect(await errorsOf(text, { phase: 'upload-certs' })).toEqual([])
+      expect((await validate(cluster({ kubernetesVersion: version, imageRepository: 'example.com/k8s' }))).warnings).toEqual([])
+    },
+  )
+
+  it('may be a label or another patch release of the version that is served', async () => {
+    const minor = `1.${minorVersionOf(kubernetesVersion)}`
+    for (const label of ['stable', `stable-${minor}`]) expect((await validate(cluster({ kubernetesVersion: label }))).warnings).toEqual([])
+    expect((await validate(cluster({ kubernetesVersion: `v${minor}.99` }))).warnings).toEqual(matching(/serves only/))
   })
+})
+
+it('rejects a pinned version of CoreDNS or etcd, but not their mirrors', async () => {
+  const images = (fields: object, more: object = {}) => cluster({ dns: { ...fields, ...more }, etcd: { local: fields } })
+  await expect(validate(images({ imageTag: '1' }))).rejects.toThrow(/dns.imageTag.*etcd.local.imageTag/s)
+  await expect(validate(images({ imageTag: '1' }, { disabled: true }))).rejects.not.toThrow('dns.imageTag')
+  expect((await validate(images({ imageRepository: 'example.com' }))).warnings).toEqual(matching(/dns.imageRepo/, /etcd.local.imageRepo/))
+})
+
+it('rejects an advertise address that does not have the family of the first Service CIDR', async () => {
+  const networking = { serviceSubnet: 'fd00:10:96::/112,10.96.0.0/16' }
+  const text = cluster({ networking })
+  expect(await errorsOf(text)).toEqual(matching(/the first Service CIDR is IPv6/))
+  expect(await errorsOf(text + init({ localAPIEndpoint: { advertiseAddress: 'fd89::11' } }))).toEqual([])
+  expect(await errorsOf(cluster({ networking, apiServer: { extraArgs: args({ 'endpoint-reconciler-type': 'none' }) } }))).toEqual([])
+  expect((await validate(text)).warnings).toEqual([])
 })

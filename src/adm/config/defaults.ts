@@ -1,6 +1,6 @@
 /** Fills in the unset fields of a configuration from kubeadm's defaults and from facts about the host. */
 import { isRecord } from '../../base/record.js'
-import { kubernetesVersion } from '../../api/version.js'
+import { kubernetesVersion, minorVersionOf } from '../../api/version.js'
 import type { ClusterConfiguration, InitConfiguration, JoinConfiguration, NodeRegistration, ResetConfiguration, Timeouts } from './types.js'
 import { compactNodesGate } from './feature-gates.js'
 
@@ -46,8 +46,13 @@ export const clusterDefaults = {
   scheduler: {},
 } as const
 
-/** A version label means the newest release. Quorate does not look it up, and uses the version that it serves. */
-const versionLabel = /^(stable|latest)(-1(\.\d+)?)?$/
+/** A label such as "stable" or "stable-1.36" means the newest release. Quorate does not look it up, and knows only the one that it serves. */
+function resolvedVersion(version: string): string {
+  const label = /^(?:stable|latest)(?:-1(?:\.(\d+))?)?$/.exec(version)
+  if (!label) return version.replace(/^(?=\d)/, 'v')
+  const [, minor] = label
+  return minor === undefined || Number(minor) === minorVersionOf(kubernetesVersion) ? kubernetesVersion : `v1.${minor}.0`
+}
 
 export function defaultCluster(given: Given): ClusterConfiguration {
   const { etcd, networking, kubernetesVersion: version = kubernetesVersion, apiServer, ...rest } = present(given)
@@ -58,7 +63,7 @@ export function defaultCluster(given: Given): ClusterConfiguration {
     ...clusterDefaults,
     ...(isEcdsa ? { encryptionAlgorithm: 'ECDSA-P256' } : {}),
     ...rest,
-    kubernetesVersion: versionLabel.test(String(version)) ? kubernetesVersion : String(version).replace(/^(?=\d)/, 'v'),
+    kubernetesVersion: resolvedVersion(String(version)),
     apiServer: withLowercaseSans(present(apiServer)),
     etcd:
       isRecord(etcd) && isRecord(etcd.external)

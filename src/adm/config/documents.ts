@@ -13,6 +13,7 @@ import { kubeletFields } from '../../kubelet/configuration/kubelet-fields.js'
 import { isStringField, knownPart, readFields } from '../../kubelet/configuration/read.js'
 import { isRecord } from '../../base/record.js'
 import { inputBudget } from '../../base/node/heap.js'
+import { type Warning, warning } from '../../base/warning.js'
 import { fromV1beta3, oldStartTimeout } from './migrate.js'
 import { networkApiVersion, networkKind, networkShape } from './network.js'
 import { type DocumentKind, schemas } from './schemas.js'
@@ -25,7 +26,7 @@ export interface Documents {
   readonly kubeProxy?: Record<string, unknown>
   readonly endpoint?: Record<string, unknown>
   readonly network?: Record<string, unknown>
-  readonly warnings: readonly string[]
+  readonly warnings: readonly Warning[]
 }
 
 const kubeletApiVersion = 'kubelet.config.k8s.io/v1beta1'
@@ -90,7 +91,7 @@ export function readDocuments(text: string, source: string, { strict = false }: 
     const timeouts = isRecord(init.timeouts) ? init.timeouts : {}
     kubeadm.InitConfiguration = { ...init, timeouts: { ...timeouts, controlPlaneComponentHealthCheck: startTimeout } }
   }
-  return { kubeadm, ...others, warnings }
+  return { kubeadm, ...others, warnings: warnings.map((line) => warning(line, { sameAs: 'kubeadm' })) }
 }
 
 /** Appends a message to `strictErrors` for each duplicate key. The last value of such a key wins. */

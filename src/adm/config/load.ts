@@ -1,6 +1,6 @@
 /** Builds a command's configuration from a configuration file and flags. Flags override the file. */
-import { ipFamilyOf } from '../../api/ip-families.js'
 import { isRecord } from '../../base/record.js'
+import type { Warning } from '../../base/warning.js'
 import type { FieldError } from '../../api/status.js'
 import { defaultCluster, defaultInit, defaultJoin, defaultReset, type MachineFacts } from './defaults.js'
 import { badConfig, type Documents, fieldErrorText, readDocuments } from './documents.js'
@@ -17,7 +17,7 @@ export interface LoadedInit {
   readonly kubeProxy?: Record<string, unknown>
   readonly endpoint: EndpointConfiguration
   readonly network: NetworkConfiguration
-  readonly warnings: readonly string[]
+  readonly warnings: readonly Warning[]
 }
 
 interface Headed {
@@ -38,16 +38,6 @@ export interface ConfigSource {
     readonly endpoint?: Record<string, unknown>
     readonly network?: Record<string, unknown>
   }
-}
-
-/** This is not an error, because phases such as `certs` work with such a configuration, and kubeadm accepts it. */
-function familyWarnings({ localAPIEndpoint: { advertiseAddress } }: InitConfiguration, { networking }: ClusterConfiguration): string[] {
-  const family = ipFamilyOf(networking.serviceSubnet.split(',')[0] ?? '')
-  if (ipFamilyOf(advertiseAddress) === family) return []
-  return [
-    `pods will not reach the API server, because the first Service CIDR is ${family} and the advertise address ${advertiseAddress} is not. ` +
-      'Change --apiserver-advertise-address or --service-cidr.',
-  ]
 }
 
 /** Throws QuorateError BadConfig with all validation errors. */
@@ -75,12 +65,11 @@ export function loadInit(source: ConfigSource, facts: MachineFacts): LoadedInit 
     ...documents.warnings,
     ...ignoredFieldWarnings('InitConfiguration', init),
     ...ignoredFieldWarnings('ClusterConfiguration', cluster),
-    ...familyWarnings(loaded.init, loaded.cluster),
   ]
   return { ...loaded, ...(kubelet ? { kubelet } : {}), ...(kubeProxy ? { kubeProxy } : {}), warnings }
 }
 
-export function loadJoin(source: ConfigSource, facts: MachineFacts): { join: JoinConfiguration; warnings: readonly string[] } {
+export function loadJoin(source: ConfigSource, facts: MachineFacts): { join: JoinConfiguration; warnings: readonly Warning[] } {
   const documents = read(source)
   if (!documents.kubeadm.JoinConfiguration) assertGiven(source, 'JoinConfiguration')
   const join = defaultJoin(mergeOverrides(documents.kubeadm.JoinConfiguration, source.overrides?.join), facts)
@@ -92,7 +81,7 @@ export function loadJoin(source: ConfigSource, facts: MachineFacts): { join: Joi
 }
 
 /** Applies defaults to every document in a file, and validates the result. */
-export function validateAll(text: string, name: string, facts: MachineFacts): { warnings: readonly string[] } {
+export function validateAll(text: string, name: string, facts: MachineFacts): { warnings: readonly Warning[] } {
   const { kubeadm, kubelet, kubeProxy, endpoint, network, warnings } = readDocuments(text, name, { strict: true })
   if (!kubelet && !kubeProxy && !endpoint && !network && Object.keys(kubeadm).length === 0)
     throw badConfig(name, ['no document with kind and apiVersion found'])
@@ -112,7 +101,7 @@ function validateEndpoint(endpoint: EndpointConfiguration, kubeadm: Documents['k
   return validateEndpointConfiguration(endpoint, defaultCluster(kubeadm.ClusterConfiguration), localAPIEndpoint)
 }
 
-export function loadReset(source: ConfigSource): { reset: ResetConfiguration; warnings: readonly string[] } {
+export function loadReset(source: ConfigSource): { reset: ResetConfiguration; warnings: readonly Warning[] } {
   const { kubeadm, warnings } = read(source)
   const { ResetConfiguration: reset } = kubeadm
   if (!reset) assertGiven(source, 'ResetConfiguration')

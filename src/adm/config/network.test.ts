@@ -29,9 +29,3 @@ describe('NetworkConfiguration', () => {
     expect(migrated(document('auto'), 'kubeadm.yaml')).toContain('backend: auto')
   })
 })
-
-it('warns if the advertise address does not have the family of the first Service CIDR', () => {
-  const source = { name: 'flags', overrides: { cluster: { networking: { serviceSubnet: 'fd00:10:96::/112,10.96.0.0/16' } } } }
-  expect(loadInit(source, facts).warnings).toEqual([expect.stringContaining('the first Service CIDR is IPv6')])
-  expect(loadInit(source, { ...facts, address: 'fd89::11' }).warnings).toEqual([])
-})

@@ -130,9 +130,9 @@ const reset = {
 
 const upgrade = {
   ...head,
-  apply: { fields: upgradeCommon },
+  apply: { fields: { ...upgradeCommon, kubernetesVersion: 'string' } },
   node: { fields: upgradeCommon },
-  plan: { fields: upgradeCommon },
+  plan: { fields: { ...upgradeCommon, kubernetesVersion: 'string' } },
   diff: 'any',
   timeouts,
 } satisfies Record<string, Shape>

@@ -197,7 +197,7 @@ describe.skipIf(isWindows)('with stand-ins for the programs', () => {
     const { host, root, printed } = withPrograms({ backup: storedDatabase('pair') })
     script(join(root, memberManifestPath), 'image: etcd:3.5.1-0')
     await host.withStaging(() => host.stage(join(root, 'backup'), 5, vi.fn()))
-    expect(printed).toEqual([expect.stringMatching(/^\[tag\] WARNING: .*could not be tried/)])
+    expect(printed).toEqual([expect.stringMatching(/^\[tag\] Warning: .*could not be tried/)])
   })
 
   it("opens a copy of its data next to a file, with the original's members", async () => {

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { renameSync } from '../../base/node/busy-files.js'
 import { makeDirectory, remove, syncDirectory } from '../../base/node/files.js'
+import { warningLine } from '../../base/warning.js'
 import { restoredRevision } from '../../storage/etcd/snapshot/restored-revision.js'
 import { storedClientUrls } from '../../storage/etcd/snapshot/snapshot-file.js'
 import { hasMemberData } from './data-directory.js'
@@ -63,7 +64,7 @@ export async function stageData(
     members: [{ name, peerUrl, dataDir: files.locate(inDataDir(machine, stagedDataDir)) }],
     workDir: files.locate(inDataDir(machine, stagingDir)),
     clock,
-    warn: (message) => print(`WARNING: ${message}`),
+    warn: (message) => print(warningLine(message)),
     firstStart: { clientUrl, run: prepare },
   })
 }

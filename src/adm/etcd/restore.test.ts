@@ -311,7 +311,7 @@ it('fences the old cluster after an interruption, even from the host of a former
   expect(s.serving()).toBe('a')
 })
 
-it('only warns if it cannot store its record', async () => {
+it('reports that it cannot store its record, and continues', async () => {
   const s = await situation()
   s.off('ab')
   const shell = s.patch(s.on('c'), 'c', () => ({
@@ -321,7 +321,7 @@ it('only warns if it cannot store its record', async () => {
   shell.memberHost.stage = (file, revision, prepare) =>
     stage(file, revision, () => prepare({ view: () => Promise.reject(new Error('full')) }))
   await shell.restore('backup')
-  expect([shell.printed.at(-1), shell.changes.at(-1)]).toEqual([expect.stringMatching(/^WARNING.*space exceeded/), 'wait'])
+  expect([shell.printed.at(-1), shell.changes.at(-1)]).toEqual([expect.stringMatching(/^Failed to record.*space exceeded/), 'wait'])
 })
 
 it('rejects a snapshot of the embedded store', async () => {

@@ -83,7 +83,7 @@ export function announceFence(host: MemberHost, history: History, found: Finding
 
 /** The history is stored before the swap, so that the new cluster fences the old one even if this command is interrupted. */
 export function stageNewCluster(host: MemberHost, snapshot: string, lastRevision: number, history: History): Promise<void> {
-  // `startNewCluster` tries again, and warns.
+  // `startNewCluster` tries again, and reports a failure.
   return host.stage(snapshot, lastRevision, (client) => storeHistory(client, history, host).catch(() => undefined))
 }
 
@@ -94,7 +94,7 @@ export function startNewCluster(host: MemberHost, history: History, afterStart: 
     await withMember(host.clientUrl, host.survey, (client) => storeHistory(client, history, host)).catch((error: unknown) =>
       // The new member list already fences the old cluster in the usual case.
       host.print(
-        `WARNING: cannot record which cluster was replaced: ${messageOf(error)}. Start the old members one at a time, and let each rejoin`,
+        `Failed to record which cluster was replaced: ${messageOf(error)}. Start the old members one at a time, and let each rejoin`,
       ),
     )
     await afterStart?.()

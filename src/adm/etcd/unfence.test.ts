@@ -67,7 +67,7 @@ it.each([
   await expect(shell.unfence()).rejects.toMatchObject({ code: 'ClusterAlive', remedy: expect.stringContaining('--force') })
   expect(shell.changes).not.toContain(lift)
   expect(await shell.unfence(force)).toMatchObject({ lifted: true, toRejoin: urls(toRejoin) })
-  expect(shell.printed.filter((line) => line.startsWith('WARNING'))).toHaveLength(1)
+  expect(shell.printed.filter((line) => line.startsWith('Warning:'))).toHaveLength(1)
   restore(s)
   expect(s.serving()).toBe('ab')
 })

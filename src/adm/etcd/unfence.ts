@@ -3,6 +3,7 @@
  * It changes no other data, so the same command on the other side undoes it.
  */
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { warning, warningLine } from '../../base/warning.js'
 import { endpointOf, reinstatementOf, roundOf, storedReplacement } from '../../storage/etcd/fence/cluster-views.js'
 import { fenceNoticeMs } from '../../storage/etcd/fence/fence.js'
 import type { MemberView } from '../../storage/etcd/fence/member-view.js'
@@ -132,7 +133,7 @@ async function fenceAll(
 }
 
 function passOnlyWithForce(obstacle: string, { force, print }: UnfenceOptions): void {
-  if (force) return print(`WARNING: ${obstacle}. Let its hosts rejoin as soon as they return`)
+  if (force) return print(warningLine(warning(`${obstacle}. Let its hosts rejoin as soon as they return`, { chosenWith: '--force' })))
   throw new QuorateError('ClusterAlive', `cannot fence the other etcd cluster, which may still be serving: ${obstacle}`, {
     remedy: 'Start its hosts, or heal the network. If they are lost or turned off, pass --force.',
   })

@@ -1,5 +1,6 @@
 /** Saves an administrator's file at a path that Quorate must use, because another program reads only that path. */
 import { backupPath } from '../../base/node/backup-path.js'
+import { warning, warningLine } from '../../base/warning.js'
 import type { NodeFiles } from './node-files.js'
 
 /** Copies a regular file and prints a warning, unless `isExpendable` accepts its text. Replacing a symbolic link leaves its target alone. */
@@ -8,7 +9,8 @@ export function backUp(files: NodeFiles, path: string, isExpendable: (text: stri
   if (text === undefined || isExpendable(text)) return
   const backup = backupPath(path, (each) => files.exists(each))
   files.write(backup, text)
-  console.error(`warning: replacing ${path}. Its previous contents are in ${backup}.`)
+  const message = `replacing ${path}. Its previous contents are in ${backup}.`
+  console.error(warningLine(warning(message, { changesNoResult: 'the command must write this file, and nothing is lost' })))
 }
 
 /** Writes a file, after saving any different contents. */

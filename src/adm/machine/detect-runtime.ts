@@ -8,10 +8,10 @@ import { kubeletCriSocket } from './installed.js'
 import type { NodeFiles } from './node-files.js'
 
 /**
- * Returns the endpoint that this host's kubelet uses, or else that of the only runtime on the host, or else containerd's. kubeadm rejects
- * a host with several runtimes. This only warns if containerd is among them, because scripts rely on it as the default.
+ * Returns the endpoint that this host's kubelet uses, or else that of the only runtime on the host, or else containerd's. As in kubeadm,
+ * it throws QuorateError BadUsage for a host with several runtimes.
  */
-export async function detectCriSocket(files: NodeFiles, warn: (text: string) => void): Promise<string> {
+export async function detectCriSocket(files: NodeFiles): Promise<string> {
   const exists = (endpoint: string) => files.kind(socketPath(endpoint)) === 'socket'
   const configured = readableCriSocket(files)
   // A runtime that is only stopped still has the node's pods, but a misspelled endpoint has none.
@@ -21,11 +21,9 @@ export async function detectCriSocket(files: NodeFiles, warn: (text: string) => 
   if (existing.length > 1)
     for (const endpoint of existing) if (await acceptsConnections(files.locate(socketPath(endpoint)))) listening.push(endpoint)
   if (listening.length <= 1) return listening[0] ?? existing[0] ?? defaultCriSocket
-  const problem = `found multiple CRI endpoints on the host: ${listening.join(', ')}`
-  const remedy = `Choose one with a flag such as --cri-socket=${listening.at(-1)}, or set criSocket in the configuration file.`
-  if (!listening.includes(defaultCriSocket)) throw new QuorateError('BadUsage', problem, { remedy })
-  warn(`${problem}. Using containerd. ${remedy}`)
-  return defaultCriSocket
+  throw new QuorateError('BadUsage', `found multiple CRI endpoints on the host: ${listening.join(', ')}`, {
+    remedy: `Choose one with a flag such as --cri-socket=${listening.at(-1)}, or set criSocket in the configuration file.`,
+  })
 }
 
 /** A damaged kubelet configuration must not keep `reset` from cleaning up. */

@@ -3,6 +3,7 @@
  * turns failures into warnings by ID.
  */
 import { QuorateError } from '../../base/errors.js'
+import { type Warning, type WarningReason, warning } from '../../base/warning.js'
 
 export interface Check<C> {
   /** kubeadm's ID, such as "IsPrivilegedUser". A function computes an ID that depends on the configuration, such as "Port-6443". */
@@ -17,12 +18,31 @@ export interface Finding {
   readonly cause: string
   /** The command or step that fixes the problem. */
   readonly remedy: string
-  /** True if the problem does not stop the command. */
-  readonly warning?: boolean
+  /** The reason why the problem does not stop the command. */
+  readonly warning?: WarningReason
 }
 
 export const fail = (cause: string, remedy: string): Finding => ({ cause, remedy })
-export const warn = (cause: string, remedy: string): Finding => ({ cause, remedy, warning: true })
+export const warn = (cause: string, remedy: string, reason: WarningReason): Finding => ({ cause, remedy, warning: reason })
+
+/** The reason for a problem that kubeadm only warns about, or does not look for. */
+export const kubeadmContinues: WarningReason = { sameAs: 'kubeadm' }
+export const ignoredByUser: WarningReason = { chosenWith: '--ignore-preflight-errors' }
+
+/** The ID "all" ignores every check. */
+export function isIgnored(id: string, ignored: readonly string[]): boolean {
+  return ignored.some((each) => ['all', id.toLowerCase()].includes(each.toLowerCase()))
+}
+
+/** Returns a warning in the format of kubeadm's preflight checks. */
+export function checkLine(id: string, message: Warning): string {
+  return `[WARNING ${id}]: ${message}`
+}
+
+/** Returns a warning in the format of kubeadm's phases. */
+export function phaseLine(phase: string, message: Warning): string {
+  return `[${phase}] WARNING: ${message}`
+}
 
 /** Returns the checks that apply to a run. One that resumes an unfinished command would otherwise fail on its own work. */
 export function checksFor<C>({ resumes }: { readonly resumes?: boolean }, checks: readonly Check<C>[]): readonly Check<C>[] {
@@ -30,12 +50,12 @@ export function checksFor<C>({ resumes }: { readonly resumes?: boolean }, checks
 }
 
 export interface Report {
+  /** The results of `checkLine`. */
   readonly warnings: readonly string[]
 }
 
-/** Throws QuorateError PreflightFailed with every failure that is not ignored. The ID "all" ignores every check. */
+/** Throws QuorateError PreflightFailed with every failure that is not ignored. */
 export async function runChecks<C>(checks: readonly Check<C>[], context: C, ignored: readonly string[]): Promise<Report> {
-  const quiet = new Set(ignored.map((id) => id.toLowerCase()))
   const warnings: string[] = []
   const failures: string[] = []
   const findings = await Promise.all(
@@ -43,9 +63,10 @@ export async function runChecks<C>(checks: readonly Check<C>[], context: C, igno
   )
   for (const { id, finding } of findings) {
     if (!finding) continue
-    const isIgnored = quiet.has('all') || quiet.has(id.toLowerCase())
-    const kind = finding.warning || isIgnored ? 'WARNING' : 'ERROR'
-    ;(kind === 'ERROR' ? failures : warnings).push(`[${kind} ${id}]: ${finding.cause}\n\t${finding.remedy}`)
+    const text = `${finding.cause}\n\t${finding.remedy}`
+    const reason = finding.warning ?? (isIgnored(id, ignored) ? ignoredByUser : undefined)
+    if (reason) warnings.push(checkLine(id, warning(text, reason)))
+    else failures.push(`[ERROR ${id}]: ${text}`)
   }
   if (failures.length > 0)
     throw new QuorateError('PreflightFailed', `[preflight] Some fatal errors occurred:\n\t${failures.join('\n\t')}`, {

@@ -1,8 +1,7 @@
 /** Checks for a host that will run an etcd member, as a static pod or as a service. */
 import { sh } from '../../base/shell-word.js'
-import { hasSystemd } from '../service/choose.js'
 import { servicePath } from '../service/machine-service.js'
-import { type Check, fail, warn } from './check.js'
+import { type Check, fail } from './check.js'
 import type { CheckedMachine } from './machine.js'
 
 export const etcdHostChecks: readonly Check<{ readonly machine: CheckedMachine }>[] = [
@@ -27,8 +26,8 @@ export const etcdHostChecks: readonly Check<{ readonly machine: CheckedMachine }
       const found = machine.findProgram('etcd')
       // A host with no etcd at all gets the error EtcdMissing.
       if (found === undefined || machine.findProgram('etcd', servicePath) !== undefined) return undefined
-      // Without systemd, the service inherits this command's PATH until the next reboot.
-      return (hasSystemd(machine.files) ? fail : warn)(
+      // Without systemd, the service would inherit this command's PATH, but only until the next reboot.
+      return fail(
         `etcd is at ${found}, which is not on the PATH of system services (${servicePath})`,
         sh`Copy it to a directory on that PATH: install ${found} /usr/local/bin/etcd`,
       )

@@ -1,6 +1,6 @@
 /** Warns about host firewalls that block cluster traffic. Quorate never changes their rules. */
 import { sh } from '../../base/shell-word.js'
-import { type Check, warn } from './check.js'
+import { type Check, kubeadmContinues, warn } from './check.js'
 import type { PreflightContext } from './context.js'
 
 /** The API server, etcd and the kubelet. */
@@ -24,6 +24,7 @@ export const firewallChecks: readonly Check<PreflightContext>[] = [
       return warn(
         'firewalld is active and may block the ports of the cluster and pod traffic',
         `Allow them: firewall-cmd --permanent ${ports.join(' ')} && firewall-cmd --permanent --zone=trusted ${sources.join(' ')} && firewall-cmd --reload`,
+        kubeadmContinues,
       )
     },
   },
@@ -43,6 +44,7 @@ export const firewallChecks: readonly Check<PreflightContext>[] = [
       return warn(
         'ufw is active and may block the ports of the cluster and pod traffic',
         `Allow them, with the subnet of your nodes as NODE_CIDR: ${commands.join(' && ')}`,
+        kubeadmContinues,
       )
     },
   },
@@ -57,6 +59,7 @@ export const firewallChecks: readonly Check<PreflightContext>[] = [
       return warn(
         `the FORWARD chain of ${programs.join(' and ')} has the policy DROP, which blocks pod traffic. Docker sets this policy`,
         `Run: ${programs.map((program) => `${program} -P FORWARD ACCEPT`).join(' && ')}. To keep Docker 28 or later from setting it again, add "ip-forward-no-drop": true to /etc/docker/daemon.json.`,
+        kubeadmContinues,
       )
     },
   },
@@ -69,6 +72,7 @@ export const firewallChecks: readonly Check<PreflightContext>[] = [
       return warn(
         `the nftables chain ${words.join(' ')} drops forwarded packets by default, which may block pod traffic`,
         sh`Accept traffic from and to the pod CIDR in that chain, or run: nft add chain ${words} '{ policy accept; }'. To keep the change, also make it in /etc/nftables.conf.`,
+        kubeadmContinues,
       )
     },
   },

@@ -5,7 +5,7 @@ import type { ClusterConfiguration } from '../config/types.js'
 import { clusterDataIn } from '../etcd/data-directory.js'
 import { socketPath } from '../machine/cri-socket.js'
 import { manifestDirectory } from '../manifests/manifests.js'
-import { type Check, fail, type Finding, warn } from './check.js'
+import { type Check, fail, type Finding, kubeadmContinues, warn } from './check.js'
 import type { PreflightContext } from './context.js'
 import { etcdHostChecks } from './etcd-checks.js'
 import { firewallChecks } from './firewall-checks.js'
@@ -59,6 +59,7 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
         : warn(
             `cannot resolve the hostname "${name}"`,
             `Add it to DNS, or run this command on every node: echo "ADDRESS ${name}" >> /etc/hosts`,
+            kubeadmContinues,
           ),
   },
   port(kubeletPort),
@@ -69,6 +70,7 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
         ? warn(
             'swap is enabled, and swap is supported for cgroup v2 only',
             'On cgroup v2, containers use no swap unless memorySwap.swapBehavior is LimitedSwap. On cgroup v1, or with failSwapOn: true, disable swap: swapoff -a',
+            kubeadmContinues,
           )
         : undefined,
   },
@@ -94,6 +96,7 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
         ? warn(
             'bridged traffic bypasses the rules for Services and NetworkPolicies',
             'The built-in pod network fixes this automatically. For another network plugin, run: sysctl -w net.bridge.bridge-nf-call-iptables=1',
+            kubeadmContinues,
           )
         : undefined,
   },
@@ -112,12 +115,16 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
   disk('/etc/kubernetes', () => '/etc/kubernetes', configBytesMin),
   disk('/var/lib/kubelet', () => '/var/lib/kubelet', configBytesMin),
   ...['nft', 'mount'].map((name) => program(name, fail)),
-  ...['conntrack', 'ip'].map((name) => program(name, warn)),
+  ...['conntrack', 'ip'].map((name) => program(name, (cause, remedy) => warn(cause, remedy, kubeadmContinues))),
   {
     id: 'MachineID',
     run: ({ machine }) =>
       (machine.files.read('/etc/machine-id') ?? '').trim() === ''
-        ? warn('/etc/machine-id is empty, so cloned hosts cannot be distinguished', 'Generate a machine ID: systemd-machine-id-setup')
+        ? warn(
+            '/etc/machine-id is empty, so cloned hosts cannot be distinguished',
+            'Generate a machine ID: systemd-machine-id-setup',
+            kubeadmContinues,
+          )
         : undefined,
   },
 ]
@@ -211,7 +218,9 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
     id: 'EtcdMembers',
     run({ cluster }) {
       const count = cluster.etcd.external?.endpoints.length ?? 1
-      return count % 2 === 0 ? warn(evenMembersText(count), 'Add or remove a member so that etcd has an odd number of members.') : undefined
+      return count % 2 === 0
+        ? warn(evenMembersText(count), 'Add or remove a member so that etcd has an odd number of members.', kubeadmContinues)
+        : undefined
     },
   },
   {
@@ -223,6 +232,7 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
       return warn(
         `syncing a write to ${dir ?? ''} takes ${ms.toFixed(0)} ms, but etcd needs less than ${syncMsMax} ms`,
         'Set etcd.local.dataDir to a directory on a faster disk.',
+        kubeadmContinues,
       )
     },
   },

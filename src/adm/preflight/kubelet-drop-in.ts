@@ -3,7 +3,7 @@ import { messageOf } from '../../base/errors.js'
 import { sh } from '../../base/shell-word.js'
 import { hasSystemd } from '../service/choose.js'
 import { upstreamDropIns } from '../service/upstream-kubelet.js'
-import { type Check, fail, warn } from './check.js'
+import { type Check, fail } from './check.js'
 import type { CheckedMachine } from './machine.js'
 
 export const kubeletDropInCheck: Check<{ readonly machine: CheckedMachine }> = {
@@ -19,7 +19,7 @@ export const kubeletDropInCheck: Check<{ readonly machine: CheckedMachine }> = {
         `Uninstall the kubeadm package, or disable the drop-in: ${moves.join(' && ')} && systemctl daemon-reload`,
       )
     } catch (error) {
-      return warn(
+      return fail(
         `cannot read the systemd drop-ins of the kubelet service: ${messageOf(error)}`,
         'Run "systemctl cat kubelet", and remove any drop-in that sets ExecStart.',
       )

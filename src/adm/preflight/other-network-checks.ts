@@ -3,7 +3,7 @@ import { sh } from '../../base/shell-word.js'
 import { containerd } from '../../kubelet/runtimes/cri/known-runtimes.js'
 import { cniConfDirectory } from '../../manifests/host-paths.js'
 import { conflistName, isOtherConfig } from '../../network/cni/conflist.js'
-import { type Check, warn } from './check.js'
+import { type Check, kubeadmContinues, warn } from './check.js'
 import type { PreflightContext } from './context.js'
 import { pluginDirectoryAdvice, runtimeOf } from './runtime-checks.js'
 
@@ -21,6 +21,7 @@ export const cniDirectoryCheck: Check<PreflightContext> = {
       return warn(
         "cannot check the container runtime's CNI plugin directory",
         `Make sure that it is ${pluginDirectory}, where most pod networks install their plugins.`,
+        kubeadmContinues,
       )
     if (directories.some((directory) => directory.replace(/\/$/, '') === pluginDirectory)) return undefined
     return warn(
@@ -28,6 +29,7 @@ export const cniDirectoryCheck: Check<PreflightContext> = {
       runtime.name === containerd.name
         ? `Before you install the pod network, run: ${switchDirectoryCommands(first).join(' && ')}`
         : pluginDirectoryAdvice(runtime, pluginDirectory),
+      kubeadmContinues,
     )
   },
 }
@@ -53,6 +55,7 @@ export const cniConfigurationCheck: Check<PreflightContext> = {
         ? warn(
             `${cniConfDirectory}/${conflistName} is left from the built-in pod network, which this cluster does not use`,
             'Remove that network from this host: quorate network --cleanup',
+            kubeadmContinues,
           )
         : undefined
     const others = names.filter(isOtherConfig)
@@ -65,6 +68,7 @@ export const cniConfigurationCheck: Check<PreflightContext> = {
     return warn(
       `found the CNI configuration of another network: ${pathsOf(others).join(', ')}. ${effect}`,
       'If the cluster should not use that network, move the configuration out of that directory. If it should, create the cluster with "quorate init --no-pod-network".',
+      kubeadmContinues,
     )
   },
 }

@@ -174,7 +174,6 @@ describe('preflight', () => {
     ['CNIVersion', { cniVersions: 'unknown' }],
     ['SandboxImage', { runtime: { sandboxImage: undefined } }],
     ['SandboxImage', { runtime: { sandboxImage: 'registry.invalid:5000/pause:3.10', hasSandboxImage: false } }],
-    ['EtcdServicePath', { etcdAt: '/opt/etcd' }],
     ['EtcdDiskSync', { syncMs: 40 }],
     ['EtcdMembers', { config: even, files: etcdFiles }],
     ['FileContent--proc-sys-net-bridge-bridge-nf-call-iptables', { files: { '/proc/sys/net/bridge/bridge-nf-call-iptables': '0\n' } }],
@@ -186,7 +185,7 @@ describe('preflight', () => {
   it.each<[string, Fake, RegExp]>([
     ['Service-Etcd', { services: ['etcd'] }, /is running.*\n.*systemctl disable --now etcd/],
     ['Service-Etcd', { enabled: ['etcd'] }, /is enabled.*\n.*systemctl disable --now etcd/],
-    ['EtcdServicePath', { files: systemd, etcdAt: '/opt/etcd' }, /install \/opt\/etcd\/etcd \/usr\/local\/bin\/etcd/],
+    ['EtcdServicePath', { etcdAt: '/opt/etcd' }, /install \/opt\/etcd\/etcd \/usr\/local\/bin\/etcd/],
     ['CNIPlugins', { runtime: ubuntuRuntime }, /Set bin_dir = "\/usr\/lib\/cni"/],
     ['CNIPlugins', { runtime: { ...ubuntuRuntime, cniKey: 'bin_dirs' } }, /Set bin_dirs = \["\/usr\/lib\/cni"\]/],
     ['CNIVersion', { cniVersions: ['0.3.1', '0.4.0'] }, /version 1\.0 or later .* into \/usr\/lib\/cni/],

@@ -9,7 +9,7 @@ import { cniVersion, pluginsNeeded } from '../../network/cni/conflist.js'
 import { socketPath } from '../machine/cri-socket.js'
 import type { InspectedRuntime } from '../machine/runtime-settings.js'
 import { hasSystemd } from '../service/choose.js'
-import { type Check, fail, type Finding, warn } from './check.js'
+import { type Check, fail, type Finding, kubeadmContinues, warn } from './check.js'
 import type { PreflightContext } from './context.js'
 
 /** Where the upstream release, Debian and Fedora install the plugins. */
@@ -25,6 +25,7 @@ export const cniPluginsCheck: Check<PreflightContext> = {
       return warn(
         `cannot check the CNI plugins: ${typeof runtime === 'string' ? runtime : 'the container runtime does not report its plugin directory'}`,
         `For the built-in pod network, make sure that the runtime's CNI plugin directory has ${pluginsNeeded.join(', ')}, in version 1.0 or later.`,
+        kubeadmContinues,
       )
     const { cniDirectories } = runtime
     const missingIn = (directories: readonly string[]) => neededBy(runtime).filter((name) => !pluginPath(context, directories, name))
@@ -74,6 +75,7 @@ export const cniVersionCheck: Check<PreflightContext> = {
     return warn(
       `cannot check which versions of the CNI specification ${silent.path} supports`,
       sh`Check that this command lists ${cniVersion}: CNI_COMMAND=VERSION ${silent.path}`,
+      kubeadmContinues,
     )
   },
 }
@@ -86,12 +88,14 @@ export const sandboxImageCheck: Check<PreflightContext> = {
       return warn(
         `cannot check the sandbox (pause) image: ${typeof runtime === 'string' ? runtime : 'the container runtime does not report it'}`,
         "Make sure that the sandbox image in the runtime's configuration is on this host or can be pulled.",
+        kubeadmContinues,
       )
     if (runtime.hasSandboxImage || (await seemsPullable(context, runtime.sandboxImage))) return undefined
     const command = runtimeNamed(runtime.name)?.importCommand
     return warn(
       `the sandbox image ${runtime.sandboxImage} is not on this host, and its registry may be unreachable`,
       `On x86-64 and arm64 with containerd or Docker Engine, the kubelet imports a built-in one if the pull fails. On other hosts, no pod starts until you import it${command ? `: ${command} FILE` : '.'}`,
+      kubeadmContinues,
     )
   },
 }
@@ -128,6 +132,7 @@ export const cgroupDriverCheck: Check<PreflightContext> = {
     return warn(
       'the container runtime uses the cgroupfs driver on a host with systemd, so systemd does not account for the resources of pods',
       `Switch the runtime to the systemd driver, which needs a running dbus service. ${systemdDriverAdvice.get(runtime.name) ?? 'See its documentation.'}`,
+      kubeadmContinues,
     )
   },
 }
@@ -142,7 +147,11 @@ export const oomScoreCheck: Check<PreflightContext> = {
     if ((!isDocker && runtime.restrictsOomScore !== false) || (await context.machine.canLowerOomScore())) return undefined
     // Docker has no setting for this, but its OCI runtime may ignore the score.
     if (isDocker)
-      return warn(`${fixedOomScores}, so Docker Engine cannot start pods with runc`, 'Grant the host that capability, or use containerd.')
+      return warn(
+        `${fixedOomScores}, so Docker Engine cannot start pods with runc`,
+        'Grant the host that capability, or use containerd.',
+        kubeadmContinues,
+      )
     return fail(
       `${fixedOomScores}, so containerd cannot start pods`,
       `Set restrict_oom_score_adj in containerd's configuration: ${restrictOomScoreCommands.join(' && ')}`,
@@ -155,7 +164,11 @@ export const socatCheck: Check<PreflightContext> = {
   async run(context) {
     const runtime = await runtimeOf(context)
     if (typeof runtime === 'string' || runtime.name !== dockerEngine.name || context.machine.hasProgram('socat')) return undefined
-    return warn('socat not found in system path, and cri-dockerd needs it for "kubectl port-forward"', 'Install the socat package.')
+    return warn(
+      'socat not found in system path, and cri-dockerd needs it for "kubectl port-forward"',
+      'Install the socat package.',
+      kubeadmContinues,
+    )
   },
 }
 
@@ -200,5 +213,7 @@ function pluginPath({ machine }: PreflightContext, directories: readonly string[
 
 /** A node that does not know the pod network only warns, because another network may install its own plugins. */
 function networkFinding({ builtInNetwork }: PreflightContext, cause: string, remedy: string): Finding {
-  return builtInNetwork ? fail(cause, remedy) : warn(`${cause}. The built-in pod network needs that fixed, but another one may not`, remedy)
+  return builtInNetwork
+    ? fail(cause, remedy)
+    : warn(`${cause}. The built-in pod network needs that fixed, but another one may not`, remedy, kubeadmContinues)
 }

@@ -1,10 +1,12 @@
 /** Reads a v1beta4 UpgradeConfiguration, which holds timeouts and the flags of `upgrade apply` and `upgrade node`. */
 import { isRecord } from '../../base/record.js'
+import type { Warning } from '../../base/warning.js'
 import { badConfig, readDocuments } from '../config/documents.js'
 import { clusterDocumentWarnings, ignoredFieldWarnings } from '../config/ignored-fields.js'
 import type { Timeouts } from '../config/types.js'
 
 export interface UpgradeSettings {
+  readonly kubernetesVersion?: string
   readonly certificateRenewal?: boolean
   readonly etcdUpgrade?: boolean
   readonly dryRun?: boolean
@@ -22,7 +24,7 @@ export function readUpgradeSettings(
   text: string,
   source: string,
   verb: 'plan' | 'apply' | 'node',
-  warn: (line: string) => void,
+  warn: (line: Warning) => void,
 ): UpgradeSettings {
   const documents = readDocuments(text, source)
   const { UpgradeConfiguration: document } = documents.kubeadm

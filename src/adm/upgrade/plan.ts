@@ -3,6 +3,7 @@ import { isReady } from '../../api/conditions.js'
 import { controlPlaneLabel } from '../../api/well-known.js'
 import type { Node } from '../../api/types/core-v1.js'
 import { QuorateError } from '../../base/errors.js'
+import { type Warning, warning } from '../../base/warning.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { compareVersions, isOrderUnknown, parseVersion, validateVersionSkew, type Version } from './versions.js'
@@ -54,11 +55,13 @@ export async function planWorkerUpgrade(client: Client, { targetText, name }: { 
 }
 
 /** Returns a warning for each build in the cluster that may be newer than the installed one. */
-export function buildWarnings({ target, cluster, nodes }: UpgradePlan): string[] {
+export function buildWarnings({ target, cluster, nodes }: UpgradePlan): Warning[] {
   const others = [cluster, ...nodes.map(({ version }) => version)].filter((version) => isOrderUnknown(version, target))
-  return [...new Set(others.map(({ buildId }) => buildId))].map(
-    (buildId) =>
+  return [...new Set(others.map(({ buildId }) => buildId))].map((buildId) =>
+    warning(
       `cannot determine whether the installed build ${target.buildId} is newer than the build ${buildId} in the cluster, because they have the same version. Check that this is not a downgrade, and upgrade the control plane nodes first.`,
+      { sameAs: 'kubeadm' },
+    ),
   )
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { compareVersions, isEarlierRelease, parseVersion, validateVersionSkew, type Version } from './versions.js'
+import { compareVersions, parseVersion, validateVersionSkew, type Version } from './versions.js'
 
 const version = (text: string) => parseVersion(text) as Version
 const skew = (target: string, cluster: string, kubelet = cluster) =>
@@ -24,12 +24,4 @@ describe('versions', () => {
     expect(skew('v1.37.0', 'v1.36.0', 'v1.34.0')).toEqual([])
     expect(skew('v1.37.0', 'v1.36.0', 'v1.33.0')).toEqual([expect.stringContaining('the kubelet on w-1 (v1.33.0)')])
   })
-})
-
-it('recognizes the versions of earlier releases', () => {
-  const isEarlier = (text: string) => isEarlierRelease(parseVersion(text) as Version, parseVersion('v1.37.0+quorate.0.2.0') as Version)
-  expect(['v1.35.0', 'v1.36.0', 'v1.36.0+quorate.0.1.0', 'v1.37.1', 'v1.38.0'].filter(isEarlier)).toEqual([
-    'v1.36.0',
-    'v1.36.0+quorate.0.1.0',
-  ])
 })

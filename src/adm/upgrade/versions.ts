@@ -22,8 +22,6 @@ export interface Skew {
   readonly kubelets: readonly { readonly node: string; readonly version: Version }[]
 }
 
-const firstMinor = 36
-
 /** Returns undefined if the string is not a Kubernetes version. */
 export function parseVersion(text: string): Version | undefined {
   const [, release = '', own = '0.0.0'] = /^v?(1\.\d+\.\d+)(?:[+_]quorate\.(\d+\.\d+\.\d+).*)?/.exec(text) ?? []
@@ -42,11 +40,6 @@ export function compareVersions(a: Version, b: Version): number {
 /** Returns whether these are different builds of one version, either of which may be the newer one. */
 export function isOrderUnknown(a: Version, b: Version): boolean {
   return compareVersions(a, b) === 0 && a.buildId !== b.buildId
-}
-
-/** Returns whether an earlier release of Quorate can have provided this version. The first release served v1.36.0. */
-export function isEarlierRelease(version: Version, installed: Version): boolean {
-  return version.minor >= firstMinor && version.minor < installed.minor
 }
 
 /** Returns a message for each violation of the version skew policy. */

@@ -14,10 +14,11 @@ import { generateCertificateKey } from '../../adm/tokens/token.js'
 import { humanDuration } from '../../api/tables/human-duration.js'
 import { realClock } from '../../base/real-clock.js'
 import { table } from '../../base/table.js'
+import { warning } from '../../base/warning.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { errorText } from '../safe-output.js'
 import { configOption, configSource, rootfsOption } from './options.js'
-import { formatOption, objectsText, type OutputFormat } from './output.js'
+import { formatOption, objectsText, type OutputFormat, printWarning } from './output.js'
 
 interface CertsFlags {
   readonly config?: string
@@ -98,7 +99,9 @@ async function readConfigurationText(files: NodeFiles, kubeconfig: string): Prom
   try {
     return clusterConfigurationText(await readClusterConfiguration(client, AbortSignal.timeout(requestTimeoutMs)))
   } catch (error) {
-    console.error(`warning: cannot read the configuration from the cluster (${errorText(error)}). Using the kubeadm defaults.`)
+    printWarning(
+      warning(`cannot read the configuration from the cluster (${errorText(error)}). Using the kubeadm defaults.`, { sameAs: 'kubeadm' }),
+    )
     return undefined
   } finally {
     await client.close()

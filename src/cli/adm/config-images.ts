@@ -8,10 +8,11 @@ import { machineFacts } from '../../adm/machine/facts.js'
 import { inspectRuntime } from '../../adm/machine/runtime-settings.js'
 import { imagesOutput } from '../../adm/output/objects.js'
 import { realClock } from '../../base/real-clock.js'
+import { warning } from '../../base/warning.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { chosenCriSocket, criSocketOption } from './cri-socket.js'
 import { configOption, configSource, defined, featureGatesOption, addIgnoredOptions } from './options.js'
-import { formatOption, objectsText, type OutputFormat } from './output.js'
+import { formatOption, objectsText, type OutputFormat, printWarning } from './output.js'
 
 interface ImagesFlags {
   readonly config?: string
@@ -59,7 +60,8 @@ async function sandboxOf(criSocket: string): Promise<{ image: string; isPresent:
   const reason = runtime
     ? 'the container runtime does not report it. Look it up in the configuration of the runtime.'
     : `cannot query the container runtime at ${criSocket}. To include it, run this command as root on a node, or pass --cri-socket.`
-  console.error(`warning: the sandbox (pause) image is not included: ${reason}`)
+  const builtIn = { changesNoResult: 'the runtime pulls the image when it needs it, or else the kubelet imports a built-in one' }
+  printWarning(warning(`the sandbox (pause) image is not included: ${reason}`, builtIn))
   return undefined
 }
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:
 import { createServer, type Server } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { chosenCriSocket } from './cri-socket.js'
 
 const containerd = 'unix:///var/run/containerd/containerd.sock'
@@ -42,13 +42,10 @@ describe.runIf(process.platform === 'linux')('the container runtime', () => {
     expect(await chosen()).toBe(docker)
   })
 
-  it('is containerd, with a warning, if another one listens too', async () => {
-    const warn = vi.spyOn(console, 'error').mockReturnValue()
-    onTestFinished(() => warn.mockRestore())
+  it('must be chosen if another one listens in addition to containerd', async () => {
     await listen(docker)
     await listen(containerd)
-    expect(await chosen()).toBe(containerd)
-    expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining(`--cri-socket=${docker}`))
+    await expect(chosen()).rejects.toMatchObject({ code: 'BadUsage', remedy: expect.stringContaining(`--cri-socket=${docker}`) })
   })
 
   it('must be chosen among several others, except for a phase that needs none', async () => {

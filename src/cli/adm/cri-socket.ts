@@ -14,7 +14,7 @@ const phasesWithRuntime: Readonly<Record<NodeConfigKind, readonly string[]>> = {
 export function criSocketOption(): Option {
   return new Option(
     '--cri-socket <path>',
-    "Path of the container runtime's CRI socket (default: the one that this node uses, the only one on the host, or containerd's)",
+    "Path of the container runtime's CRI socket (default: the one that this node uses, or the only one on the host)",
   )
 }
 
@@ -27,5 +27,5 @@ export async function chosenCriSocket(
 ): Promise<string | undefined> {
   if (flags.criSocket) return flags.criSocket
   if (namesCriSocket(source, kind) || (phase !== undefined && !phasesWithRuntime[kind].includes(phase))) return undefined
-  return detectCriSocket(nodeFiles(flags.rootfs), (text) => console.error(`warning: ${text}`))
+  return detectCriSocket(nodeFiles(flags.rootfs))
 }

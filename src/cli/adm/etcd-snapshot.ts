@@ -5,7 +5,7 @@ import { type SavedSnapshot, saveSnapshot } from '../../adm/etcd/save.js'
 import { ownDirectory } from '../../adm/etcd/survivor-directory.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { table } from '../../base/table.js'
-import { escapeLine } from '../../base/terminal-text.js'
+import { warning } from '../../base/warning.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { openCluster } from '../../local/clusters.js'
 import { assertSnapshotOf, readSnapshot } from '../../storage/etcd/snapshot/snapshot-file.js'
@@ -14,6 +14,7 @@ import { outputOption } from '../local/output.js'
 import { type AccessFlags, bytesText, fencedOption, usesEmbeddedStore, surveyOf, withAccess } from './etcd-options.js'
 import { addRestore } from './etcd-recovery.js'
 import { addSnapshotTest } from './etcd-snapshot-test.js'
+import { printWarning } from './output.js'
 
 export function addSnapshot(snapshot: Command): void {
   const save = withAccess(snapshot.command('save').description('Save a snapshot of the current etcd cluster to a file'))
@@ -41,8 +42,12 @@ async function runSave(file: string, { output, ...access }: AccessFlags & { outp
   const saved = await (access.cluster === undefined
     ? saveOnHost(file, access)
     : openCluster(localContext(), access.cluster).store.save(file))
-  if (!saved.hasQuorum) console.error('warning: etcd has no quorum, so the snapshot may be missing the most recent writes')
-  for (const line of saved.skipped ?? []) console.error(escapeLine(`warning: skipped ${line}`))
+  const problems = [
+    ...(saved.hasQuorum ? [] : ['etcd has no quorum, so the snapshot may be missing the most recent writes']),
+    ...(saved.skipped ?? []).map((line) => `skipped ${line}`),
+  ]
+  // etcdctl, with which Kubernetes clusters are backed up, also saves a member that has no quorum.
+  for (const problem of problems) printWarning(warning(problem, { sameAs: 'Kubernetes' }))
   if (output === 'json') return console.log(JSON.stringify({ file, ...saved }))
   console.log(`Saved a snapshot of ${saved.member} to ${file}: revision ${saved.revision}, ${bytesText(saved.sizeBytes)}`)
 }

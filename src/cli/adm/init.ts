@@ -3,9 +3,8 @@ import { hostname } from 'node:os'
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { keysFor } from '../../adm/certs/keys.js'
-import { reviewComponents, versionWarnings } from '../../adm/config/components.js'
+import { reviewComponents } from '../../adm/config/components.js'
 import { defaultBindPort } from '../../adm/config/defaults.js'
-import { badConfig } from '../../adm/config/documents.js'
 import { loadInit } from '../../adm/config/load.js'
 import { defaultBackend } from '../../adm/config/network.js'
 import { dryTransport } from '../../adm/dry-run/transport.js'
@@ -166,7 +165,7 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
     throw new QuorateError('BadUsage', `cannot use the pod network backend ${network.backend}: the built-in pod network needs a pod CIDR`, {
       remedy: 'Pass --pod-network-cidr, or set networking.podSubnet in the ClusterConfiguration.',
     })
-  for (const warning of [...warnings, ...versionWarnings(cluster)]) printWarning(warning)
+  for (const warning of warnings) printWarning(warning)
   const print = (line: string) => console.log(line)
   const dryRun = flags.dryRun === true || init.dryRun === true
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
@@ -208,8 +207,8 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
   }
   const skipPhases = context.skippedPhases ?? []
   const findings = await reviewComponents(context, { phase: path, skipPhases })
-  if (findings.errors.size > 0) throw badConfig(source.name, [...findings.errors])
-  for (const warning of findings.warnings) printWarning(warning)
+  const ignoredChecks = [...context.ignoredErrors, ...(init.nodeRegistration.ignorePreflightErrors ?? [])]
+  for (const warning of findings.acceptGiven(source.name, ignoredChecks)) printWarning(warning)
   try {
     if (path === undefined) print(`[init] Using Kubernetes version: ${cluster.kubernetesVersion}`)
     if (path === undefined) await runSetup(initSetup(context), context, (recorded) => runPhases(initPhases, recorded, skipPhases))

@@ -6,7 +6,6 @@ import type { Command } from 'commander'
 import { keysFor } from '../../adm/certs/keys.js'
 import { reviewJoin } from '../../adm/config/components.js'
 import { defaultBindPort } from '../../adm/config/defaults.js'
-import { badConfig } from '../../adm/config/documents.js'
 import { loadJoin } from '../../adm/config/load.js'
 import type { ClusterConfiguration } from '../../adm/config/types.js'
 import { discover, type FoundCluster } from '../../adm/discovery/discovery.js'
@@ -141,8 +140,8 @@ async function run(path: string | undefined, address: string | undefined, flags:
   const startsKubelet = path === undefined ? !skipped.includes('kubelet-start') : path === 'kubelet-start'
   if (startsKubelet) {
     const findings = await reviewJoin(join)
-    if (findings.errors.size > 0) throw badConfig(source.name, [...findings.errors])
-    for (const warning of findings.warnings) printWarning(warning)
+    const ignoredChecks = [...(flags.ignorePreflightErrors ?? []), ...(join.nodeRegistration.ignorePreflightErrors ?? [])]
+    for (const warning of findings.acceptGiven(source.name, ignoredChecks)) printWarning(warning)
   }
   const print = (line: string) => console.log(line)
   const dryRun = flags.dryRun === true || join.dryRun === true

@@ -7,7 +7,6 @@ import { clusterConfigurationText, readClusterConfiguration } from '../../adm/ob
 import { upgradePlanOutput } from '../../adm/output/objects.js'
 import { readUpgradeSettings, type UpgradeSettings } from '../../adm/upgrade/configuration.js'
 import { buildWarnings, planUpgrade, type UpgradePlan } from '../../adm/upgrade/plan.js'
-import { isEarlierRelease, parseVersion, type Version } from '../../adm/upgrade/versions.js'
 import { gitVersion, kubernetesVersion, releaseVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 import { table } from '../../base/table.js'
@@ -39,8 +38,9 @@ export function addUpgradePlan(command: Command): void {
 }
 
 async function showPlan(version: string | undefined, { config, kubeconfig, output, ...flags }: PlanFlags): Promise<void> {
-  assertOwnVersion(version)
-  const { printConfig } = { ...(config === undefined ? {} : readUpgradeSettings(readText(config), config, 'plan', printWarning)), ...flags }
+  const settings = config === undefined ? {} : readUpgradeSettings(readText(config), config, 'plan', printWarning)
+  assertOwnVersion(version ?? settings.kubernetesVersion)
+  const { printConfig } = { ...settings, ...flags }
   const client = clusterClient(nodeFiles(), [kubeconfig ?? kubeconfigPath('admin')])
   try {
     const plan = await planUpgrade(client, gitVersion)
@@ -76,15 +76,10 @@ export function planText({ target, cluster, nodes, errors }: UpgradePlan): strin
   ].join('\n')
 }
 
-/** Only the installed version can be applied. The version of an earlier release gets a warning, so that existing scripts keep working. */
+/** Only the installed version can be applied. */
 export function assertOwnVersion(version: string | undefined): void {
-  const asked = version === undefined ? undefined : parseVersion(version)
   if (version === undefined || [gitVersion, releaseVersion, kubernetesVersion].includes(version.replace(/^v?/, 'v'))) return
-  if (asked && isEarlierRelease(asked, parseVersion(gitVersion) as Version))
-    return console.error(
-      `[upgrade] WARNING: ignoring the version ${escapeLine(version)}, because the installed Quorate upgrades only to ${kubernetesVersion}.`,
-    )
   throw new QuorateError('BadUsage', `cannot upgrade to ${version}: the installed Quorate provides ${gitVersion}`, {
-    remedy: 'Install the Quorate release that provides that version first. See docs/guides/installing.md.',
+    remedy: 'Omit the version, or install the Quorate release that provides it. See docs/guides/installing.md.',
   })
 }

@@ -3,7 +3,7 @@ import { hostname } from 'node:os'
 import { resolve } from 'node:path'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { defaultInit } from '../../adm/config/defaults.js'
-import { upgradeWarnings } from '../../adm/config/review/stored.js'
+import { reviewUpgrade } from '../../adm/config/review/stored.js'
 import { readEndpointConfiguration } from '../../adm/endpoint/objects.js'
 import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
@@ -66,8 +66,7 @@ export function addUpgrade(program: Command): void {
     .option('-y, --yes', 'Skip the confirmation prompt')
     .option('-f, --force', 'Skip the confirmation prompt and ignore all pre-flight errors')
     .action((version: string | undefined, flags: UpgradeFlags) => {
-      assertOwnVersion(version)
-      return run(upgradeApplyPhases, withConfiguration(flags, 'apply'))
+      return run(upgradeApplyPhases, withConfiguration(version === undefined ? flags : { ...flags, kubernetesVersion: version }, 'apply'))
     })
   withExamples(apply, [
     [
@@ -136,8 +135,10 @@ function withConfiguration(flags: UpgradeFlags, verb: 'apply' | 'node'): Upgrade
 }
 
 async function run(phases: readonly Phase<UpgradeContext>[], flags: UpgradeFlags): Promise<void> {
+  assertOwnVersion(flags.kubernetesVersion)
   const work = async (context: UpgradeContext): Promise<void> => {
-    for (const warning of [...buildWarnings(context.plan), ...(await upgradeWarnings(context))]) printWarning(warning)
+    const accepted = (await reviewUpgrade(context)).acceptStored(context.force ? ['all'] : context.ignoredErrors)
+    for (const warning of [...buildWarnings(context.plan), ...accepted]) printWarning(warning)
     if (flags.printConfig) console.log(clusterConfigurationText(context.cluster))
     if (!flags.dryRun) return runPhases(phases, context, flags.skipPhases)
     console.log(planText(context.plan))

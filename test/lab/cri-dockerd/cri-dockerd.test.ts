@@ -37,9 +37,9 @@ describe.runIf(isOnPath('cri-dockerd'))('a lab with Docker Engine (needs cri-doc
   })
   afterAll(() => lab?.remove())
 
-  it('warns without --cri-socket, because containerd listens too', async () => {
-    expect(await ssh('cp-1', 'quorate init phase preflight --ignore-preflight-errors=all 2>&1')).toMatch(
-      /multiple CRI endpoints.*--cri-socket/s,
+  it('fails without --cri-socket, because containerd listens too', async () => {
+    expect(await ssh('cp-1', 'quorate init phase preflight --ignore-preflight-errors=all 2>&1 || echo failed')).toMatch(
+      /multiple CRI endpoints.*--cri-socket.*failed/s,
     )
   })
 

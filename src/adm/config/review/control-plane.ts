@@ -3,6 +3,7 @@ import { posix } from 'node:path'
 import type { Container, PodSpec } from '../../../api/types/core-v1.js'
 import { flagsIn } from '../../../base/flags-in.js'
 import { isWithin } from '../../../base/is-within.js'
+import { warning } from '../../../base/warning.js'
 import { componentOf } from '../../../kubelet/runtimes/native/native-runtime.js'
 import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
 import type { StaticPod } from '../../../manifests/static-pod.js'
@@ -58,9 +59,12 @@ export async function reviewControlPlane(
   const probePort = container.ports?.find(({ name }) => name === 'probe-port')?.containerPort
   if (probePort !== undefined && probePort !== flags.int('secure-port'))
     findings.warnings.add(
-      `${where}: --secure-port is ${flags.string('secure-port')}, but the pod's probes use port ${probePort} and will fail. ${
-        component === 'kube-apiserver' ? 'Set localAPIEndpoint.bindPort instead.' : 'Change probe-port with a patch.'
-      }`,
+      warning(
+        `${where}: --secure-port is ${flags.string('secure-port')}, but the pod's probes use port ${probePort} and will fail. ${
+          component === 'kube-apiserver' ? 'Set localAPIEndpoint.bindPort instead.' : 'Change probe-port with a patch.'
+        }`,
+        { sameAs: 'kubeadm' },
+      ),
     )
   // The paths of the generated flags are those of files that the command creates.
   const plain = podOf(component, { ...settings, cluster: { ...cluster, [section]: {} } }).spec as PodSpec
@@ -109,7 +113,7 @@ async function reviewFile({ component, where, flag, path, flags, files, onHost }
         ? 'no hostPath volume of the pod contains it. Mount the file'
         : `${hostPath} does not exist on this host. Create the file`
     const line = `${where}: the file of --${flag} was not checked, because ${cause} before ${component} starts.`
-    findings.warnings.add(line)
+    findings.warnings.add(warning(line, { sameAs: 'kubeadm' }))
     findings.unchecked.add(line)
     return
   }

@@ -5,6 +5,7 @@ import { withFlagValues } from '../../../components/kubelet/config-sources.js'
 import { ignoredKubeletFields } from '../../../components/kubelet/ignored-fields.js'
 import type { Document } from '../../../kubelet/configuration/read.js'
 import { checkCommandLine, rejections, rejectionText } from '../../../component-base/components/check-args.js'
+import { unusedInKubernetes } from '../../../component-base/ignored/ignored-settings.js'
 import { configOf } from '../../../proxy/config.js'
 import { kubeProxyConfigShape } from '../../../proxy/config-shape.js'
 import { pathsIn } from '../../manifests/container-pod.js'
@@ -62,6 +63,9 @@ export function reviewKubeProxy(document: Document, findings: Findings): void {
   ]
   findings.add(where, {
     errors: parts.flatMap((part) => rejections(() => configOf(part, ''))).map((error) => error.replace(/^KubeProxyConfiguration\./, '')),
-    ignored: [...unknown.map(({ path }) => ({ setting: path, reason: 'kube-proxy has no such field' })), ...ignoredProxyFields(document)],
+    ignored: [
+      ...unknown.map(({ path }) => ({ setting: path, reason: 'kube-proxy has no such field', impact: unusedInKubernetes })),
+      ...ignoredProxyFields(document),
+    ],
   })
 }

@@ -7,13 +7,17 @@ import { testApiServer } from '../../../client/testdata/api-server.js'
 import { componentMain } from '../../../component-base/components/mains.js'
 import { nodeFiles } from '../../machine/node-files.js'
 import { flagsText, kubeletFlagsPath } from '../../service/kubelet-service.js'
+import { kubeProxyManifests } from '../../../proxy/manifests.js'
+import { scratchDirectory } from '../../../base/testdata/scratch.js'
+import { kubeletConfiguration, kubeletConfigurationText } from '../../kubelet/config.js'
+import { ensureObjects } from '../../objects/ensure.js'
 import { defaultCluster, defaultInit } from '../defaults.js'
-import { upgradeWarnings } from './stored.js'
+import { reviewUpgrade } from './stored.js'
 
 // Compiling the components must not count as the time of the test.
 for (const name of ['kube-apiserver', 'kubelet']) await componentMain(name)
 
-it("warns about a cluster's stored settings before an upgrade, and rejects none", async () => {
+it("finds the problems in a cluster's stored settings before an upgrade", async () => {
   const api = await testApiServer()
   const root = mkdtempSync(join(tmpdir(), 'quorate-stored-'))
   onTestFinished(async () => {
@@ -28,11 +32,32 @@ it("warns about a cluster's stored settings before an upgrade, and rejects none"
   files.write(kubeletFlagsPath, flagsText(['--enforce-node-allocatable=kube-reserved']))
   const extraArgs = [{ name: 'nonsense', value: '1' }]
   const init = defaultInit({}, { hostname: 'cp-1', address: '192.0.2.1' })
-  const node = { init, cluster: defaultCluster({ apiServer: { extraArgs } }), files, client: async () => api.client }
-  const ofKubelet = [/--enforce-node-allocatable is not honored/, /eventRecordQPS is not honored/]
+  const node = {
+    init,
+    cluster: defaultCluster({ apiServer: { extraArgs }, dns: { imageTag: 'v1' } }),
+    files,
+    client: async () => api.client,
+  }
+  const ofKubelet = [/eventRecordQPS is not honored/, /--enforce-node-allocatable is not honored/]
   const matching = (patterns: RegExp[]) => patterns.map((pattern) => expect.stringMatching(pattern))
-  expect(await upgradeWarnings({ ...node, isControlPlane: false })).toEqual(matching(ofKubelet))
-  expect(await upgradeWarnings({ ...node, isControlPlane: true })).toEqual(
-    matching([/unknown flag: --nonsense/, ...ofKubelet, /enableProfiling is not honored/]),
+  const found = async (isControlPlane: boolean) => (await reviewUpgrade({ ...node, isControlPlane })).acceptStored(['all']).toSorted()
+  expect(await found(false)).toEqual(matching(ofKubelet))
+  expect(await found(true)).toEqual(
+    matching([/unknown flag: --nonsense/, /dns.imageTag is not honored/, /enableProfiling is not honored/, ...ofKubelet]),
   )
+})
+
+it('finds nothing in the settings that init stores by default', async () => {
+  const api = await testApiServer()
+  onTestFinished(() => api.stop())
+  const cluster = defaultCluster({})
+  const data = { kubelet: kubeletConfigurationText(kubeletConfiguration(cluster)) }
+  await api.client.resource(resources.configMaps).create({ metadata: { name: 'kubelet-config', namespace: 'kube-system' }, data })
+  await ensureObjects(api.client, kubeProxyManifests({ image: 'example', server: 'https://192.0.2.1:6443', clusterCidr: '' }))
+  const init = defaultInit({}, { hostname: 'cp-1', address: '192.0.2.1' })
+  const files = nodeFiles(scratchDirectory())
+
+  const findings = await reviewUpgrade({ init, cluster, files, isControlPlane: true, client: async () => api.client })
+
+  expect(findings.acceptStored([])).toEqual([])
 })

@@ -1,35 +1,45 @@
-/** Warns about the stored settings that a node gets from its cluster in `join` and `upgrade`. None of them is an error there. */
+/** Checks the stored settings that a node gets from its cluster in `join` and `upgrade`. */
 import type { ConfigMap } from '../../../api/types/core-v1.js'
 import { ignoreNotFound } from '../../../api/status.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
-import type { Document } from '../../../kubelet/configuration/read.js'
 import { controlPlaneComponents } from '../../../manifests/control-plane.js'
+import type { NodeFiles } from '../../machine/node-files.js'
 import type { PatchSet } from '../../patches/patches.js'
 import { withHostSettings } from '../../phases/init/kubelet.js'
 import { kubeletSpec } from '../../service/kubelet-service.js'
 import { serviceFlags } from '../../service/machine-service.js'
-import { ignoredFieldWarnings } from '../ignored-fields.js'
+import { ignoredFieldWarnings, pinnedDns, pinnedEtcd } from '../ignored-fields.js'
 import { parseKubeletConfigMap, parseStoredConfig } from '../stored.js'
+import type { NodeRegistration } from '../types.js'
 import { type ControlPlaneSettings, reviewControlPlane } from './control-plane.js'
 import { Findings } from './findings.js'
 import { reviewKubelet, reviewKubeProxy } from './node-components.js'
 
-/** Returns the warnings about a node's KubeletConfiguration. `argv` holds the flags that an existing node has. */
-export async function kubeletWarnings(
-  configuration: Document,
-  patches: PatchSet | undefined,
-  argv: readonly string[] = [],
-): Promise<string[]> {
-  const findings = new Findings()
-  await reviewKubelet({ configuration, patches, argv, where: "this node's kubelet flags" }, findings)
-  return findings.asWarnings()
+interface ReviewedNode {
+  readonly client: Client
+  readonly files: NodeFiles
+  readonly node: NodeRegistration
+  readonly patches?: PatchSet | undefined
 }
 
-export async function controlPlaneWarnings(settings: ControlPlaneSettings): Promise<string[]> {
-  const findings = new Findings()
+/** Checks the KubeletConfiguration that a node will get. `argv` holds the flags that an existing node has. */
+export async function reviewStoredKubelet(
+  { client, files, node, patches }: ReviewedNode,
+  findings: Findings,
+  argv: readonly string[] = [],
+): Promise<void> {
+  const data = await configMapData(client, 'kubelet-config')
+  if (!data?.kubelet) return
+  const configuration = withHostSettings(parseKubeletConfigMap(data), { files, node })
+  await reviewKubelet({ configuration, patches, argv, where: "this node's kubelet flags" }, findings)
+}
+
+export async function reviewStoredControlPlane(settings: ControlPlaneSettings, findings: Findings): Promise<void> {
+  const { cluster } = settings
+  for (const line of ignoredFieldWarnings('ClusterConfiguration', cluster)) findings.warnings.add(line)
+  findings.add('ClusterConfiguration', { ignored: [...pinnedDns(cluster), ...pinnedEtcd(cluster)] })
   for (const component of controlPlaneComponents) await reviewControlPlane(component, settings, findings)
-  return [...ignoredFieldWarnings('ClusterConfiguration', settings.cluster), ...findings.asWarnings()]
 }
 
 interface UpgradedNode extends ControlPlaneSettings {
@@ -37,20 +47,19 @@ interface UpgradedNode extends ControlPlaneSettings {
   client(): Promise<Client>
 }
 
-/** Returns the warnings about all components that an upgrade of this node restarts. */
-export async function upgradeWarnings(node: UpgradedNode): Promise<string[]> {
+/** Checks all components that an upgrade of this node restarts. */
+export async function reviewUpgrade(node: UpgradedNode): Promise<Findings> {
+  const { files, patches, init, isControlPlane } = node
   const client = await node.client()
-  const kubelet = await configMapData(client, 'kubelet-config')
-  const argv = [kubeletSpec.flags, kubeletSpec.extraFlags].flatMap((flags) =>
-    flags ? serviceFlags({ ...kubeletSpec, flags }, node.files.read(flags.path)) : [],
-  )
-  const own = kubelet?.kubelet && withHostSettings(parseKubeletConfigMap(kubelet), { files: node.files, node: node.init.nodeRegistration })
-  const warnings = own ? await kubeletWarnings(own, node.patches, argv) : []
-  if (!node.isControlPlane) return warnings
   const findings = new Findings()
-  const proxy = (await configMapData(client, 'kube-proxy'))?.['config.conf']
+  if (isControlPlane) await reviewStoredControlPlane(node, findings)
+  const argv = [kubeletSpec.flags, kubeletSpec.extraFlags].flatMap((flags) =>
+    flags ? serviceFlags({ ...kubeletSpec, flags }, files.read(flags.path)) : [],
+  )
+  await reviewStoredKubelet({ client, files, patches, node: init.nodeRegistration }, findings, argv)
+  const proxy = isControlPlane ? (await configMapData(client, 'kube-proxy'))?.['config.conf'] : undefined
   if (proxy) reviewKubeProxy(parseStoredConfig(proxy, 'ConfigMap kube-system/kube-proxy', 'KubeProxyConfiguration'), findings)
-  return [...(await controlPlaneWarnings(node)), ...warnings, ...findings.asWarnings()]
+  return findings
 }
 
 async function configMapData(client: Client, name: string): Promise<ConfigMap['data']> {

@@ -7,6 +7,7 @@ import type { Clock } from '../../../base/clock.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { spawnBound } from '../../../base/node/bound-child.js'
 import { makeDirectory, remove } from '../../../base/node/files.js'
+import { type Warning, warning } from '../../../base/warning.js'
 import type { MemberClient } from '../../../storage/etcd/member-client.js'
 import { copyWithRevision } from '../../../storage/etcd/snapshot/raise-revision.js'
 import { copyMember } from './copy-member.js'
@@ -35,8 +36,7 @@ export interface BuildOptions {
 
 export interface UnpackOptions extends Omit<BuildOptions, 'signal'> {
   readonly clock: Clock
-  /** Takes a message without a "warning" prefix. */
-  warn(message: string): void
+  warn(message: Warning): void
   /** For a cluster of one: tries the member's data itself instead of a copy, and lets `run` write to it before any client can. */
   readonly firstStart?: { readonly clientUrl: string; run(client: MemberClient): Promise<void> }
 }
@@ -46,7 +46,11 @@ export async function unpackSnapshot(options: UnpackOptions): Promise<void> {
   const { programs, revision, members, clock, warn, firstStart } = options
   await buildData(options)
   if (programs.etcd === undefined)
-    return warn("the restored data could not be tried, because this host has no etcd binary of the member's version")
+    return warn(
+      warning("the restored data could not be tried, because this host has no etcd binary of the member's version", {
+        changesNoResult: 'the restore still fails if the member does not start with the data',
+      }),
+    )
   const workDir = join(options.workDir, 'trial')
   try {
     const member = firstStart && { ...(members[0] as NewMember), clientUrl: firstStart.clientUrl }

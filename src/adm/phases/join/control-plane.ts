@@ -2,16 +2,16 @@
 import type { Secret } from '../../../api/types/core-v1.js'
 import { hasReason } from '../../../api/status.js'
 import { QuorateError } from '../../../base/errors.js'
+import { warning } from '../../../base/warning.js'
 import { resources } from '../../../client/resources.js'
 import { kubeletClientBinding } from '../../../manifests/bootstrap-objects.js'
-import { controlPlaneWarnings } from '../../config/review/stored.js'
 import { etcdAccess } from '../../etcd/access.js'
 import { addMember, memberEndpoints, promoteMember } from '../../etcd/membership.js'
 import { changeMembers } from '../../etcd/operations.js'
 import { memberPod, peerUrlOf, writePod } from '../../manifests/manifests.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import { assertShared, kubeadmCertsName, writeShared } from '../../objects/kubeadm-certs.js'
-import { checksFor, runChecks } from '../../preflight/check.js'
+import { checksFor, kubeadmContinues, phaseLine, runChecks } from '../../preflight/check.js'
 import { controlPlaneChecks, evenMembersText } from '../../preflight/init-checks.js'
 import { thisMachine } from '../../preflight/machine.js'
 import { certsPhase } from '../init/certs.js'
@@ -43,7 +43,7 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
     const isApplicable = ({ id }: { id: unknown }) => id !== 'ExternalEtcdClientCertificates' || !join.controlPlane?.certificateKey
     const ignored = [...ignoredErrors, ...(join.nodeRegistration.ignorePreflightErrors ?? [])]
     const { warnings } = await runChecks(checksFor(context, controlPlaneChecks).filter(isApplicable), checked, ignored)
-    for (const warning of warnings) print(`\t${warning}`)
+    for (const line of warnings) print(`\t${line}`)
     if (!cluster.controlPlaneEndpoint)
       throw new QuorateError(
         'EndpointUnstable',
@@ -85,11 +85,7 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
     {
       name: 'control-plane',
       description: 'Generate the manifests for the new control plane components',
-      async run(context) {
-        const init = await asInit(context)
-        for (const warning of await controlPlaneWarnings(init)) context.print(`[control-plane] WARNING: ${warning}`)
-        await runPhases([controlPlanePhase, endpointPhase], init, ['endpoint/load-balancer'])
-      },
+      run: async (context) => runPhases([controlPlanePhase, endpointPhase], await asInit(context), ['endpoint/load-balancer']),
     },
   ],
 }
@@ -119,7 +115,12 @@ export const etcdJoinPhase: Phase<JoinContext> = {
       await promoteMember(members, own.id, join.timeouts.etcdAPICall, clock)
       const count = others.length + 1
       if (count % 2 === 0)
-        print(`[etcd] WARNING: ${evenMembersText(count)}\n\tJoin one more control plane node with "quorate join --control-plane".`)
+        print(
+          phaseLine(
+            'etcd',
+            warning(`${evenMembersText(count)}\n\tJoin one more control plane node with "quorate join --control-plane".`, kubeadmContinues),
+          ),
+        )
     })
   },
 }
@@ -164,7 +165,7 @@ async function sharedData({ client }: JoinContext): Promise<Readonly<Record<stri
 }
 
 /** Returns a context in which a joining control plane node can reuse the phases of `init`. */
-async function asInit(context: JoinContext): Promise<InitContext> {
+export async function asInit(context: JoinContext): Promise<InitContext> {
   const { join, files, clock, hostname, service, ignoredErrors, print, dryRun = false, patches } = context
   const endpoint = join.controlPlane?.localAPIEndpoint
   if (!endpoint) throw new QuorateError('BadUsage', 'this phase applies only to control plane nodes', { remedy: 'Pass --control-plane.' })

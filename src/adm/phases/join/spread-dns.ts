@@ -9,7 +9,9 @@ import type { Deployment } from '../../../api/types/apps-v1.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { messageOf } from '../../../base/errors.js'
 import { poll } from '../../../base/poll.js'
+import { warning } from '../../../base/warning.js'
 import { resources } from '../../../client/resources.js'
+import { kubeadmContinues, phaseLine } from '../../preflight/check.js'
 import type { Phase } from '../phase.js'
 import type { JoinContext } from './context.js'
 import { hasCompactNodes } from '../../config/feature-gates.js'
@@ -28,9 +30,7 @@ export const spreadDnsPhase: Phase<JoinContext> = {
     if (cluster.dns.disabled === true) return
     const act = hasCompactNodes(cluster) ? addSecondReplica : spread
     // The node has joined by now, so a failure here must not make the user reset it.
-    await act(context).catch((error: unknown) =>
-      context.print(`[spread-coredns] WARNING: cannot spread the CoreDNS replicas: ${messageOf(error)}\n\t${nextStep}`),
-    )
+    await act(context).catch((error: unknown) => context.print(crowdedLine(`cannot spread the CoreDNS replicas: ${messageOf(error)}`)))
   },
 }
 
@@ -71,7 +71,11 @@ async function spread({ admin, clock, join, print }: JoinContext): Promise<void>
     return crowded
   }
   const onlyNode = await poll({ clock, timeoutMs: waitMs, intervalMs: pollMs }, tryToMove, (node) => node === undefined)
-  if (onlyNode) print(`[spread-coredns] WARNING: all CoreDNS replicas are on node ${onlyNode}.\n\t${nextStep}`)
+  if (onlyNode) print(crowdedLine(`all CoreDNS replicas are on node ${onlyNode}.`))
+}
+
+function crowdedLine(problem: string): string {
+  return phaseLine('spread-coredns', warning(`${problem}\n\t${nextStep}`, kubeadmContinues))
 }
 
 /** The not-ready taint outlasts the condition for a moment, and would send the new pod back to the same node. */

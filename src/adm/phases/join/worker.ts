@@ -6,8 +6,10 @@ import { QuorateError } from '../../../base/errors.js'
 import { pollUntil } from '../../../base/poll.js'
 import { sh } from '../../../base/shell-word.js'
 import { scaledDuration, slowMachineHint } from '../../../base/timeout-scale.js'
+import { type Warning, warning } from '../../../base/warning.js'
 import { resources } from '../../../client/resources.js'
-import { kubeletWarnings } from '../../config/review/stored.js'
+import { Findings, settingsCheck } from '../../config/review/findings.js'
+import { reviewStoredControlPlane, reviewStoredKubelet } from '../../config/review/stored.js'
 import { parseKubeletConfigMap } from '../../config/stored.js'
 import { type FoundCluster, skewRemedy, skewText } from '../../discovery/discovery.js'
 import { loadBalancerUrl } from '../../endpoint/configuration.js'
@@ -16,7 +18,7 @@ import { bootstrapKubeconfigText } from '../../kubeconfigs/bootstrap-kubeconfig.
 import { kubeletConfigurationText } from '../../kubelet/config.js'
 import { writeWithBackup } from '../../machine/backup.js'
 import { hasBuiltInNetwork } from '../../objects/network-backend.js'
-import { checksFor, runChecks } from '../../preflight/check.js'
+import { type Check, checkLine, checksFor, kubeadmContinues, runChecks } from '../../preflight/check.js'
 import type { PreflightContext } from '../../preflight/context.js'
 import { familiesOf, joinChecks, networkChecks, nodeChecks, workerChecks } from '../../preflight/init-checks.js'
 import { thisMachine } from '../../preflight/machine.js'
@@ -33,6 +35,7 @@ import { kubeletFlags, withHostSettings } from '../init/kubelet.js'
 import type { Phase } from '../phase.js'
 import { startOver } from '../setup.js'
 import type { JoinContext } from './context.js'
+import { asInit } from './control-plane.js'
 import { compactFlagsText } from '../../compact/node.js'
 import { joinsCompactCluster } from './compact.js'
 
@@ -51,15 +54,25 @@ export const joinPreflightPhase: Phase<JoinContext> = {
     const checked = { machine: thisMachine(files), node: join.nodeRegistration, caCertPath: join.caCertPath, families: familiesOf([host]) }
     const checks = checksFor(context, [...nodeChecks, ...joinChecks, ...(join.controlPlane ? [] : workerChecks)])
     const { warnings } = await runChecks(checks, checked, ignored)
-    for (const warning of warnings) print(`\t${warning}`)
+    for (const line of warnings) print(`\t${line}`)
     const { server, skewMs = 0 } = await cluster()
     print(`[preflight] Discovered the cluster at ${server}`)
-    if (Math.abs(skewMs) > skewWarningMs) print(`\t[WARNING TimeSkew]: ${skewText(skewMs)}\n\t${skewRemedy}`)
+    if (Math.abs(skewMs) > skewWarningMs)
+      print(`\t${checkLine('TimeSkew', warning(`${skewText(skewMs)}\n\t${skewRemedy}`, kubeadmContinues))}`)
     // These checks must run before any file is written.
     if (context.resumes) await assertSameCluster(context)
     await assertNameFree(context)
     await checkPodNetwork(context, checked)
+    for (const line of await checkStoredSettings(context, ignored)) print(`\t${checkLine(settingsCheck, line)}`)
   },
+}
+
+async function checkStoredSettings(context: JoinContext, ignored: readonly string[]): Promise<Warning[]> {
+  const { files, patches, join } = context
+  const findings = new Findings()
+  if (join.controlPlane) await reviewStoredControlPlane(await asInit(context), findings)
+  await reviewStoredKubelet({ client: await context.client(), files, patches, node: join.nodeRegistration }, findings)
+  return findings.acceptStored(ignored)
 }
 
 /** Only warns, because the plugins can still be installed after the node has joined. */
@@ -69,8 +82,18 @@ async function checkPodNetwork(context: JoinContext, checked: PreflightContext):
   // Without that permission, the node may not be allowed to read the configuration either.
   const podSubnet = builtInNetwork === undefined ? undefined : (await context.configuration()).networking.podSubnet
   const families = new Set([...(checked.families ?? []), ...familiesOf([podSubnet])])
-  const { warnings } = await runChecks(networkChecks, { ...checked, builtInNetwork, podSubnet, families }, ['all'])
-  for (const warning of warnings) context.print(`\t${warning}`)
+  const { warnings } = await runChecks(networkChecks.map(onlyWarning), { ...checked, builtInNetwork, podSubnet, families }, [])
+  for (const line of warnings) context.print(`\t${line}`)
+}
+
+function onlyWarning<C>(check: Check<C>): Check<C> {
+  return {
+    ...check,
+    async run(context) {
+      const finding = await check.run(context)
+      return finding && { warning: kubeadmContinues, ...finding }
+    },
+  }
 }
 
 export const joinKubeletStartPhase: Phase<JoinContext> = {
@@ -91,7 +114,6 @@ export const joinKubeletStartPhase: Phase<JoinContext> = {
     const configuration = parseKubeletConfigMap(data)
     print(`[kubelet-start] Writing kubelet configuration to file "${kubeletConfigPath}"`)
     const own = withHostSettings(configuration, { files, node: join.nodeRegistration })
-    for (const warning of await kubeletWarnings(own, context.patches)) print(`[kubelet-start] WARNING: ${warning}`)
     files.write(kubeletConfigPath, kubeletConfigurationText(context.patches?.apply('kubeletconfiguration', own) ?? own))
     print(`[kubelet-start] Writing kubelet environment file with flags to file "${kubeletFlagsPath}"`)
     const flags = kubeletFlags(join.nodeRegistration, hostname)

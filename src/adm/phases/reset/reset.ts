@@ -13,6 +13,7 @@ import { socketPath } from '../../machine/cri-socket.js'
 import type { NodeFiles } from '../../machine/node-files.js'
 import { unfinishedSetupPath, unfinishedUpgradePath } from '../../machine/unfinished.js'
 import type { Clock } from '../../../base/clock.js'
+import { warning } from '../../../base/warning.js'
 import { clusterDataIn, packagedDataPath } from '../../etcd/data-directory.js'
 import { memberService } from '../../etcd/etcd-service.js'
 import { hostSurvey } from '../../etcd/host-survey.js'
@@ -26,7 +27,7 @@ import { leaveCluster } from './etcd-member.js'
 import { hasPodProcesses, removeIfEmpty, removePodCgroups } from './leftovers.js'
 import { mountsUnder } from './mounts.js'
 import { removeSandboxes } from './sandboxes.js'
-import { runChecks } from '../../preflight/check.js'
+import { kubeadmContinues, phaseLine, runChecks } from '../../preflight/check.js'
 import { privilegedCheck } from '../../preflight/init-checks.js'
 import { thisMachine } from '../../preflight/machine.js'
 import type { Phase, PhaseContext } from '../phase.js'
@@ -59,6 +60,11 @@ const cleaners = ['kube-proxy', 'network']
 
 const responseTimeoutMs = 2_000
 
+/** kubeadm also continues after a step that fails, and never removes rules, routes or slices. */
+function resetWarning(text: string): string {
+  return phaseLine('reset', warning(text, kubeadmContinues))
+}
+
 class MemberNeeded extends QuorateError {
   constructor(why: string) {
     super('MemberNeeded', `cannot reset this host: ${why}. Nothing was changed`, {
@@ -74,9 +80,9 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
     description: 'Run reset pre-flight checks',
     async run({ print, confirmed, files, ignoredErrors, dryRun }) {
       const { warnings } = await runChecks([privilegedCheck], { machine: thisMachine(files) }, ignoredErrors)
-      for (const warning of warnings) print(`\t${warning}`)
+      for (const line of warnings) print(`\t${line}`)
       if (dryRun) return
-      print('[reset] WARNING: Changes made to this host by "init" or "join" will be reverted.')
+      print(resetWarning('Changes made to this host by "init" or "join" will be reverted.'))
       if (await confirmed()) return
       throw new QuorateError('NotConfirmed', 'reset canceled: nothing was changed', {
         remedy: 'Answer "y" at the prompt, or pass --force.',
@@ -91,7 +97,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
     async run({ print, files, clock, force }) {
       print('[reset] Removing the local etcd member from the etcd cluster')
       const leftBehind = (why: string) => {
-        print(`[reset] WARNING: the etcd member was not removed: ${why}`)
+        print(resetWarning(`the etcd member was not removed: ${why}`))
         print('[reset] If the cluster has other members, run "quorate etcd member remove NAME --delete-node" on one of them')
       }
       try {
@@ -129,7 +135,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       await stopPodSlices(context)
       for (const name of cleaners) await clean(context, name)
       await removeIptablesChains().catch((error: unknown) =>
-        print(`[reset] WARNING: cannot remove the kubelet's iptables chains: ${messageOf(error).trim().replaceAll('\n', ': ')}`),
+        print(resetWarning(`cannot remove the kubelet's iptables chains: ${messageOf(error).trim().replaceAll('\n', ': ')}`)),
       )
       const mounts = mountsUnder(files.read('/proc/self/mountinfo') ?? '', '/var/lib/kubelet')
       if (mounts.length > 0) print(`[reset] Unmounting ${mounts.length} mounted directories in "/var/lib/kubelet"`)
@@ -184,7 +190,7 @@ async function removeEtcdService({ files, launcher, clock, print }: ResetContext
 async function removePods({ reset, clock, print, files }: ResetContext): Promise<boolean> {
   if (files.kind(socketPath(reset.criSocket)) !== 'socket') {
     if (!hasPodProcesses(files)) return true
-    print(`[reset] WARNING: cannot remove the pods, because no container runtime listens at ${reset.criSocket}`)
+    print(resetWarning(`cannot remove the pods, because no container runtime listens at ${reset.criSocket}`))
     return false
   }
   // A graceful stop releases the virtual IP and the Leases. If it fails, the removal kills the containers or reports the cause.
@@ -194,7 +200,7 @@ async function removePods({ reset, clock, print, files }: ResetContext): Promise
     if (count > 0) print(`[reset] Removed ${count} pods from the container runtime`)
     return true
   } catch (error) {
-    print(`[reset] WARNING: cannot remove the pods from the container runtime: ${messageOf(error)}`)
+    print(resetWarning(`cannot remove the pods from the container runtime: ${messageOf(error)}`))
     return false
   }
 }
@@ -209,7 +215,7 @@ async function stopPodSlices({ files, print }: ResetContext): Promise<void> {
     // systemd stores the limits of a slice here if the runtime started it before the kubelet did.
     for (const name of files.list(unitSettings)) if (/^kubepods(-.+)?\.slice\.d$/.test(name)) files.remove(`${unitSettings}/${name}`)
   } catch (error) {
-    print(`[reset] WARNING: cannot stop kubepods.slice: ${messageOf(error).trim().replaceAll('\n', ': ')}`)
+    print(resetWarning(`cannot stop kubepods.slice: ${messageOf(error).trim().replaceAll('\n', ': ')}`))
   }
 }
 
@@ -218,6 +224,6 @@ async function clean({ launcher, print }: ResetContext, component: string): Prom
     await runProgram(launcher.node, [launcher.entry, component, '--cleanup'])
   } catch (error) {
     // A host without nft or ip has nothing to clean up, so this is only a warning.
-    print(`[reset] WARNING: ${component} --cleanup failed: ${messageOf(error).split('\n')[0] ?? ''}`)
+    print(resetWarning(`${component} --cleanup failed: ${messageOf(error).split('\n')[0] ?? ''}`))
   }
 }

@@ -5,6 +5,7 @@ import { parseDurationMs } from '../../../base/duration.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { retry } from '../../../base/poll.js'
 import { scaled, scaledDuration, slowMachineHint } from '../../../base/timeout-scale.js'
+import { phaseLine } from '../../preflight/check.js'
 import { networkProbe } from '../../../kubelet/runtimes/native/network-probe.js'
 import { kubeletClientBinding } from '../../../manifests/bootstrap-objects.js'
 import type { StaticPod } from '../../../manifests/static-pod.js'
@@ -95,7 +96,7 @@ async function transferLeadership(context: UpgradeContext, changes: readonly Man
   const { problem, warning } = restartImpactOf(state)
   if (problem)
     throw new QuorateError('NoQuorum', problem, { remedy: 'Recover the other members first. Run "quorate etcd status" to check them.' })
-  if (warning) print(`[upgrade/etcd] WARNING: ${warning}`)
+  if (warning) print(phaseLine('upgrade/etcd', warning))
   if (changes.some(({ path, before, after }) => path.endsWith('/etcd.yaml') && before !== after)) {
     const file = files.locate(join(directory, 'etcd.db'))
     await saveSnapshot(file, options)

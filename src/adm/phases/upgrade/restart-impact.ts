@@ -1,9 +1,10 @@
+import { type Warning, warning } from '../../../base/warning.js'
 import type { EtcdClusterState } from '../../etcd/cluster-state.js'
 
 export interface RestartImpact {
   /** The reason why the member must not restart. */
   readonly problem?: string
-  readonly warning?: string
+  readonly warning?: Warning
 }
 
 /**
@@ -17,5 +18,7 @@ export function restartImpactOf({ members, quorum }: Pick<EtcdClusterState, 'mem
     return {
       problem: `restarting the local etcd member would leave etcd without quorum because these members are unhealthy: ${down.join(', ')}`,
     }
-  return quorum.voters > 1 ? { warning: 'etcd has only two members, so it cannot accept writes while the local member restarts' } : {}
+  return quorum.voters > 1
+    ? { warning: warning('etcd has only two members, so it cannot accept writes while the local member restarts', { sameAs: 'kubeadm' }) }
+    : {}
 }

@@ -1,11 +1,13 @@
 /** The phases of `upgrade apply` (first control plane node) and `upgrade node` (all other nodes), in kubeadm's order. */
 import type { ConfigMap } from '../../../api/types/core-v1.js'
 import { QuorateError } from '../../../base/errors.js'
+import { warning } from '../../../base/warning.js'
 import { resources } from '../../../client/resources.js'
 import { adminBinding, bootstrapTokenObjects } from '../../../manifests/bootstrap-objects.js'
 import { parseKubeletConfigMap } from '../../config/stored.js'
 import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { ensureObjects } from '../../objects/ensure.js'
+import { checkLine, ignoredByUser, isIgnored } from '../../preflight/check.js'
 import { certificatesOf } from '../init/context.js'
 import { uploadConfigPhase } from '../init/upload.js'
 import type { Phase } from '../phase.js'
@@ -26,9 +28,10 @@ const preflightPhase: Phase<UpgradeContext> = {
         ? [{ id: 'ControlPlaneNodesReady', problem: `these control plane nodes are not Ready: ${down.join(', ')}` }]
         : []),
     ]
-    const isIgnored = (id: string) => force || ignoredErrors.some((each) => ['all', id.toLowerCase()].includes(each.toLowerCase()))
-    for (const { id, problem } of findings) print(`\t[${isIgnored(id) ? 'WARNING' : 'ERROR'} ${id}]: ${problem}`)
-    if (findings.some(({ id }) => !isIgnored(id)))
+    const ignored = force ? ['all'] : ignoredErrors
+    for (const { id, problem } of findings)
+      print(`\t${isIgnored(id, ignored) ? checkLine(id, warning(problem, ignoredByUser)) : `[ERROR ${id}]: ${problem}`}`)
+    if (findings.some(({ id }) => !isIgnored(id, ignored)))
       throw new QuorateError('PreflightFailed', 'the upgrade pre-flight checks failed: nothing was changed', {
         remedy: 'Fix the errors above, or ignore a check with --ignore-preflight-errors=ID.',
       })
