@@ -1,5 +1,6 @@
 /** The distribution of Quorate's own components. Every host already has them, and `quorate init` sets up the virtual IP and most add-ons. */
 import { compactNodesGate } from '../../../adm/config/feature-gates.js'
+import { settingsCheck } from '../../../adm/config/review/findings.js'
 import { kubeletSpec } from '../../../adm/service/kubelet-service.js'
 import { unitText } from '../../../adm/service/systemd.js'
 import { defaultStorageClass } from '../../../controllers/host-path-provisioner/manifests.js'
@@ -36,7 +37,8 @@ function packagedKubeletUnit(): ImageFile {
 export function quorateDistribution(lab: DistributionLab): Distribution {
   return {
     installer: 'quorate',
-    ignoredChecks: [],
+    // `up` has reviewed a new lab's settings, and those of an existing lab must not keep a node from joining.
+    ignoredChecks: [settingsCheck],
     software: quorateSoftware,
     tools: ({ role }) => [
       componentCommand('kubelet'),
