@@ -43,3 +43,24 @@ it.skipIf(why !== undefined)(`asks etcd before it removes a host (skipped: ${why
   await vi.waitFor(() => kubectl('label namespace default checked=yes --overwrite'), soon)
   expect(await kubectl('get node cp-2 --ignore-not-found')).toBe('')
 })
+
+it.skipIf(why !== undefined)(`revokes the tokens of a removed compact node (skipped: ${why ?? 'no'})`, { timeout: 600_000 }, async () => {
+  const lab = clusterForTest('tokens')
+  const on = (node: string, script: string) => lab.quorate('ssh', node, '--', script)
+  const tokensOf = (node: string) =>
+    Promise.all(['kube-proxy', 'quorate-network'].map(async (addon) => (await on(node, `cat /var/lib/quorate/${addon}/token`)).trim()))
+  const statusWith = async (token: string) =>
+    (
+      await on('cp-1', `curl -sk -o /dev/null -w '%{http_code}' -H 'Authorization: Bearer ${token}' https://localhost:6443/api/v1/nodes`)
+    ).trim()
+  const statusesWith = (tokens: readonly string[]) => Promise.all(tokens.map(statusWith))
+  const flags = ['--driver=namespaces', '--offline', '--api-port=0', '--control-plane=compact', '--control-planes=1', '--workers=1']
+  await lab.quorate('up', lab.name, ...flags)
+  const tokens = await tokensOf('worker-1')
+  expect(await statusesWith(tokens)).toEqual(['200', '200'])
+
+  await lab.quorate('node', 'remove', 'worker-1')
+
+  await vi.waitFor(async () => expect(await statusesWith(tokens)).toEqual(['401', '401']), soon)
+  expect(await statusesWith(await tokensOf('cp-1'))).toEqual(['200', '200'])
+})
