@@ -68,7 +68,7 @@ export async function checkFlagFile(
   const ignored: IgnoredSetting[] = []
   const errors = rejections(() => {
     const file = { text: readFlagPath(flag, resolvePath(path)), source: `--${flag} ${path}`, flags, resolvePath }
-    check(file, (fields) => ignored.push(...fields.map(({ setting, reason }) => ({ setting: `${setting} in ${path}`, reason }))))
+    check(file, (fields) => ignored.push(...fields.map((field) => ({ ...field, setting: `${field.setting} in ${path}` }))))
   })
   return { errors, ignored }
 }

@@ -9,7 +9,7 @@ import type { Metrics } from '../../base/metrics.js'
 import { isRecord } from '../../base/record.js'
 import { useUpstream } from '../../base/use-upstream.js'
 import { FlagError, type Flags } from '../flags/flags.js'
-import type { IgnoredSetting } from '../ignored/ignored-settings.js'
+import { changesResult, type IgnoredSetting, tuning } from '../ignored/ignored-settings.js'
 import earlierGroups from './earlier-gates.json' with { type: 'json' }
 import groups from './gates.json' with { type: 'json' }
 
@@ -116,7 +116,7 @@ export function ignoredGates(flags: Flags, options: GateOptions): IgnoredSetting
 /** Returns the entries of a file's `featureGates` field that have no effect, including those that the flag would reject. */
 export function ignoredConfiguredGates(configured: unknown, options: GateOptions): IgnoredSetting[] {
   if (configured !== undefined && configured !== null && !isRecord(configured))
-    return [{ setting: 'featureGates', reason: 'it must map the names of gates to true or false' }]
+    return [{ setting: 'featureGates', reason: 'it must map the names of gates to true or false', impact: changesResult }]
   return configuredGates(configured).flatMap((gate) => ignoredGate(gate, options))
 }
 
@@ -145,13 +145,22 @@ function accepts({ name, enabled, locked }: FeatureGate, value: boolean, { switc
 
 function ignoredGate({ setting, name, value }: GateSetting, { component, switched = [] }: GateOptions): IgnoredSetting | [] {
   const gate = featureGates.get(name)
-  if (!gate) return { setting, reason: `Kubernetes ${kubernetesVersion} has no such feature gate. ${useOtherVersion(component)}` }
-  if (typeof value !== 'boolean') return { setting, reason: 'the value must be true or false' }
+  if (!gate)
+    return {
+      setting,
+      reason: `Kubernetes ${kubernetesVersion} has no such feature gate. ${useOtherVersion(component)}`,
+      impact: changesResult,
+    }
+  if (typeof value !== 'boolean') return { setting, reason: 'the value must be true or false', impact: changesResult }
   if (value === gate.enabled) return []
-  if (gate.locked) return { setting, reason: `the feature gate is locked to ${gate.enabled}. ${useOtherVersion(component)}` }
-  return switched.includes(name)
-    ? []
-    : { setting, reason: `changing this gate is not implemented in Quorate's ${component}. ${useUpstream(component)}` }
+  if (gate.locked)
+    return { setting, reason: `the feature gate is locked to ${gate.enabled}. ${useOtherVersion(component)}`, impact: changesResult }
+  if (switched.includes(name)) return []
+  return {
+    setting,
+    reason: `changing this gate is not implemented in Quorate's ${component}. ${useUpstream(component)}`,
+    impact: gatesWithoutEffect.has(name) ? tuning : changesResult,
+  }
 }
 
 const invalidArgument = (why: string, remedy?: string) => new FlagError(`invalid argument for "--feature-gates" flag: ${why}`, remedy)

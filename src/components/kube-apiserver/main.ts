@@ -86,12 +86,18 @@ export const kubeApiserver: ComponentMain = {
   },
 }
 
+const otherReconciler: IgnoredSetting = {
+  setting: '--endpoint-reconciler-type',
+  reason: 'the types are lease and none, so lease is used',
+  impact: { changesNoResult: 'the kubernetes Service lists the running API servers with either type' },
+}
+
 function ignoredOf(flags: Flags): IgnoredSetting[] {
   const hasOtherReconciler = !['lease', 'none'].includes(flags.string('endpoint-reconciler-type'))
   return [
     ...ignoredFlags(flags, { component: 'kube-apiserver', switched: switchedGates }),
     ...unservedApis(flags.list('runtime-config')),
-    ...(hasOtherReconciler ? [{ setting: '--endpoint-reconciler-type', reason: 'the types are lease and none, so lease is used' }] : []),
+    ...(hasOtherReconciler ? [otherReconciler] : []),
   ]
 }
 

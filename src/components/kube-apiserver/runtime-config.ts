@@ -29,7 +29,7 @@ const versionsOffByDefault: readonly string[] = [
   'storagemigration.k8s.io/v1beta1',
 ]
 
-/** Reports api/all=true with the versions that it fails to enable. It is not an error, because earlier releases started with it. */
+/** Reports api/all=true with the versions that it fails to enable. */
 export function unservedApis(entries: readonly string[]): IgnoredSetting[] {
   const settings = new Map(entries.map(settingOf))
   const entry = entries.findLast((each) => settingOf(each)[0] === 'api/all')
@@ -37,7 +37,13 @@ export function unservedApis(entries: readonly string[]): IgnoredSetting[] {
     (version) => settings.get(version) ?? settings.get(version.includes('alpha') ? 'api/alpha' : 'api/beta') ?? settings.get('api/all'),
   )
   if (entry === undefined || missing.length === 0) return []
-  return [{ setting: `--runtime-config=${entry}`, reason: `Quorate does not serve ${missing.join(', ')}. ${useUpstream()}` }]
+  return [
+    {
+      setting: `--runtime-config=${entry}`,
+      reason: `Quorate does not serve ${missing.join(', ')}. ${useUpstream()}`,
+      impact: { changesNoResult: 'the entry names no version, and a request for a missing one fails with an error of its own' },
+    },
+  ]
 }
 
 /** Returns a predicate for the served resources, or undefined if all are served. Throws FlagError for an unknown or unsupported entry. */

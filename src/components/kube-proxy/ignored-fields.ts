@@ -1,35 +1,38 @@
 /** Finds the fields of a KubeProxyConfiguration that have no effect. */
 import { ignoredConfiguredGates } from '../../component-base/features/feature-gates.js'
 import {
+  changesResult,
   type FieldRule,
   type IgnoredSetting,
   ignoredFields,
   loggingRules,
+  noHiddenMetrics,
   noProfiler,
   noRateLimit,
+  noResync,
+  tuning,
+  unusedInKubernetes,
 } from '../../component-base/ignored/ignored-settings.js'
 import type { Document } from '../../proxy/config.js'
 
 const otherMode = (...accepted: unknown[]): FieldRule => ({
   reason: 'kube-proxy reads only the section of its proxy mode',
+  impact: unusedInKubernetes,
   accepted,
 })
 
 /** kubeadm writes a zero value for every field that it leaves to kube-proxy, so zero values are accepted like the defaults. */
 const rules: Readonly<Record<string, FieldRule>> = {
   ...loggingRules,
-  'clientConnection.qps': { reason: noRateLimit, accepted: [0, 5] },
-  'clientConnection.burst': { reason: noRateLimit, accepted: [0, 10] },
-  configSyncPeriod: {
-    reason: 'kube-proxy follows its watches, and does not process unchanged objects again',
-    accepted: ['0s', '15m', '15m0s'],
-  },
-  enableProfiling: { reason: noProfiler, accepted: [false] },
-  oomScoreAdj: { reason: 'kube-proxy keeps the OOM score of its container', accepted: [-999] },
-  portRange: { reason: 'no proxy mode uses it' },
-  showHiddenMetricsForVersion: { reason: 'Quorate has no hidden metrics' },
-  windowsRunAsService: { reason: 'kube-proxy runs only on Linux', accepted: [false] },
-  'iptables.localhostNodePorts': { reason: 'kube-proxy does not serve NodePorts on localhost', accepted: [false] },
+  'clientConnection.qps': { ...noRateLimit, accepted: [0, 5] },
+  'clientConnection.burst': { ...noRateLimit, accepted: [0, 10] },
+  configSyncPeriod: { ...noResync, accepted: ['0s', '15m', '15m0s'] },
+  enableProfiling: { ...noProfiler, accepted: [false] },
+  oomScoreAdj: { reason: 'kube-proxy keeps the OOM score of its container', impact: tuning, accepted: [-999] },
+  portRange: { reason: 'no proxy mode uses it', impact: unusedInKubernetes },
+  showHiddenMetricsForVersion: noHiddenMetrics,
+  windowsRunAsService: { reason: 'kube-proxy runs only on Linux', impact: unusedInKubernetes, accepted: [false] },
+  'iptables.localhostNodePorts': { reason: 'kube-proxy does not serve NodePorts on localhost', impact: changesResult, accepted: [false] },
   'ipvs.excludeCIDRs': otherMode(),
   'ipvs.minSyncPeriod': otherMode('0s'),
   'ipvs.scheduler': otherMode(),
@@ -58,6 +61,7 @@ function unusedSection(name: 'iptables' | 'nftables'): Record<string, FieldRule>
 const iptablesMode: FieldRule = {
   reason:
     'kube-proxy routes Services with nftables instead of iptables, and serves no NodePorts on localhost. List its rules with `nft list table ip kube-proxy`',
+  impact: { changesNoResult: 'Services get the same routes, except on localhost, where a connection fails visibly' },
 }
 
 export function ignoredProxyFields(document: Document): IgnoredSetting[] {

@@ -2,11 +2,14 @@
 import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
 import { silentLogger } from '../../base/logger.js'
 import {
+  changesResult,
   type FieldRule,
   type IgnoredSetting,
   ignoredFields,
   noProfiler,
   noRateLimit,
+  tuning,
+  unusedInKubernetes,
 } from '../../component-base/ignored/ignored-settings.js'
 import { type ProfileConfig, type SchedulerConfig, schedulerConfigOf } from '../../scheduler/config/config.js'
 import { checkPluginNames } from '../../scheduler/config/profiles.js'
@@ -19,12 +22,12 @@ export interface SchedulerFile {
 }
 
 const rules: Readonly<Record<string, FieldRule>> = {
-  parallelism: { reason: 'the scheduler evaluates nodes on one thread', accepted: [16, 1] },
-  'leaderElection.resourceLock': { reason: 'the scheduler always uses a Lease', accepted: ['leases'] },
-  'clientConnection.qps': { reason: noRateLimit, accepted: [0, 50] },
-  'clientConnection.burst': { reason: noRateLimit, accepted: [0, 100] },
-  enableProfiling: { reason: noProfiler, accepted: [false] },
-  enableContentionProfiling: { reason: noProfiler, accepted: [false] },
+  parallelism: { reason: 'the scheduler evaluates nodes on one thread', impact: tuning, accepted: [16, 1] },
+  'leaderElection.resourceLock': { reason: 'the scheduler always uses a Lease', impact: changesResult, accepted: ['leases'] },
+  'clientConnection.qps': { ...noRateLimit, accepted: [0, 50] },
+  'clientConnection.burst': { ...noRateLimit, accepted: [0, 100] },
+  enableProfiling: { ...noProfiler, accepted: [false] },
+  enableContentionProfiling: { ...noProfiler, accepted: [false] },
 }
 
 /** The extension points at which plugins cannot be switched, and the built-in steps that stand in for plugins there. */
@@ -46,7 +49,8 @@ const pluginArgs: Readonly<Record<string, readonly string[]>> = {
 /** Returns the configuration and every field without effect, including unknown ones. Throws as the scheduler would when it starts. */
 export function checkSchedulerFile(text: string, source: string): SchedulerFile {
   const unknown: IgnoredSetting[] = []
-  const onUnknown = (paths: string[]) => unknown.push(...paths.map((setting) => ({ setting, reason: 'the scheduler has no such field' })))
+  const onUnknown = (paths: string[]) =>
+    unknown.push(...paths.map((setting): IgnoredSetting => ({ setting, reason: 'the scheduler has no such field', impact: changesResult })))
   const { config, ignored } = schedulerFileOf(
     parseShapedFile(text, source, { shape: schedulerConfigShape, logger: silentLogger, onUnknown }),
   )
@@ -66,19 +70,29 @@ export function schedulerFileOf(document: unknown): SchedulerFile {
 }
 
 function ignoredInProfile({ plugins, pluginConfig }: ProfileConfig, path: string): IgnoredSetting[] {
-  const points = Object.entries(plugins ?? {}).flatMap(([point, set]) => {
+  const points = Object.entries(plugins ?? {}).flatMap(([point, set]): IgnoredSetting | [] => {
     const { enabled, disabled } = set ?? {}
     const isChanged =
       disabled?.some(({ name }) => fixedPlugins.has(name)) ||
       (fixedPoints.has(point) && enabled?.some(({ name }) => !fixedPlugins.has(name)))
     return isChanged
-      ? { setting: `${path}.plugins.${point}`, reason: 'the scheduler always sorts pods by priority and binds them itself' }
+      ? {
+          setting: `${path}.plugins.${point}`,
+          reason: 'the scheduler always sorts pods by priority and binds them itself',
+          impact: changesResult,
+        }
       : []
   })
   const args = (pluginConfig ?? []).flatMap(({ name, args: given }, index) =>
     Object.keys(given ?? {})
       .filter((key) => !['apiVersion', 'kind', ...(pluginArgs[name] ?? [])].includes(key))
-      .map((key) => ({ setting: `${path}.pluginConfig[${index}].args.${key}`, reason: `Quorate's ${name} plugin does not read it` })),
+      .map(
+        (key): IgnoredSetting => ({
+          setting: `${path}.pluginConfig[${index}].args.${key}`,
+          reason: `Quorate's ${name} plugin does not read it`,
+          impact: name === 'DynamicResources' && key === 'filterTimeout' ? tuning : changesResult,
+        }),
+      ),
   )
   return [...points, ...args]
 }
@@ -87,14 +101,18 @@ function ignoredByExtenders({ extenders, profiles }: SchedulerConfig): IgnoredSe
   const tls = extenders.flatMap((extender, index) =>
     (['enableHTTPS', 'tlsConfig'] as const)
       .filter((field) => extender[field] && !usesTls(extender))
-      .map((field) => ({ setting: `extenders[${index}].${field}`, reason: 'urlPrefix does not start with https://' })),
+      .map((field) => ({
+        setting: `extenders[${index}].${field}`,
+        reason: 'urlPrefix does not start with https://',
+        impact: unusedInKubernetes,
+      })),
   )
   if (ignoredByScheduler(extenders).length === 0) return tls
   const reason = 'the resources with ignoredByScheduler in extenders replace it'
   const replaced = profiles.flatMap(({ pluginConfig }, index) =>
     (pluginConfig ?? []).flatMap(({ name, args }, at) =>
       name === 'NodeResourcesFit' && args?.['ignoredResources']
-        ? { setting: `profiles[${index}].pluginConfig[${at}].args.ignoredResources`, reason }
+        ? { setting: `profiles[${index}].pluginConfig[${at}].args.ignoredResources`, reason, impact: unusedInKubernetes }
         : [],
     ),
   )

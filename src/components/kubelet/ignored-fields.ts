@@ -9,35 +9,52 @@ import { ignoredConfiguredGates } from '../../component-base/features/feature-ga
 import type { Flags } from '../../component-base/flags/flags.js'
 import { flagsWithoutEffect, ignoredFlags } from '../../component-base/ignored/ignored-flags.js'
 import {
+  changesResult,
+  debugging,
+  type Explanation,
   type FieldRule,
   type IgnoredSetting,
   ignoredFields,
   loggingRules,
   noProfiler,
+  tuning,
 } from '../../component-base/ignored/ignored-settings.js'
 import { isCipherSuite, isTlsVersion } from '../tls-limits.js'
 import { flagDocuments } from './config-sources.js'
 import { table } from './flags.js'
+import { harmlessFields } from './harmless-fields.js'
 import { missingKernelSettings, type ReadSysctl } from './kernel-defaults.js'
 import { supportedFields } from './supported-fields.js'
 
 const component = 'kubelet'
-const notImplemented = "Quorate's kubelet does not implement this field"
+const notImplemented: Explanation = { reason: "Quorate's kubelet does not implement this field", impact: changesResult }
 const defaults = readFields(kubeletFields, {}).values
 
 /** The fields whose accepted values are not just their default. */
 const rules: Readonly<Record<string, FieldRule>> = {
   ...loggingRules,
-  contentType: { reason: notImplemented, accepted: ['application/json', kubeletFields.contentType.default] },
-  enableDebugFlagsHandler: { reason: 'the kubelet does not serve /debug/flags', accepted: [false] },
-  enableProfilingHandler: { reason: noProfiler, accepted: [false] },
-  failCgroupV1: { reason: 'the kubelet also starts on a host with cgroup v1', accepted: [false] },
-  memoryReservationPolicy: { reason: notImplemented, accepted: ['None'] },
+  contentType: { ...notImplemented, impact: tuning, accepted: ['application/json', kubeletFields.contentType.default] },
+  enableDebugFlagsHandler: { reason: 'the kubelet does not serve /debug/flags', impact: debugging, accepted: [false] },
+  enableProfilingHandler: { ...noProfiler, accepted: [false] },
+  failCgroupV1: {
+    reason: 'the kubelet also starts on a host with cgroup v1',
+    impact: { changesNoResult: 'the kubelet works with both cgroup versions' },
+    accepted: [false],
+  },
+  memoryReservationPolicy: { ...notImplemented, accepted: ['None'] },
   // Kubernetes throttles memory only if this field is set, even to the former default of 0.9.
-  memoryThrottlingFactor: { reason: notImplemented, accepted: [] },
-  'memorySwap.swapBehavior': { reason: 'the kubelet treats an unknown behavior as NoSwap', accepted: ['NoSwap', 'LimitedSwap'] },
-  readOnlyPort: { reason: 'the kubelet has no port without authentication', accepted: [0] },
-  registryPullQPS: { reason: 'the kubelet does not limit the rate of image pulls', accepted: [0, kubeletFields.registryPullQPS.default] },
+  memoryThrottlingFactor: { ...notImplemented, accepted: [] },
+  'memorySwap.swapBehavior': {
+    reason: 'the behaviors are NoSwap and LimitedSwap',
+    impact: changesResult,
+    accepted: ['NoSwap', 'LimitedSwap'],
+  },
+  readOnlyPort: { reason: 'the kubelet has no port without authentication', impact: changesResult, accepted: [0] },
+  registryPullQPS: {
+    reason: 'the kubelet does not limit the rate of image pulls',
+    impact: tuning,
+    accepted: [0, kubeletFields.registryPullQPS.default],
+  },
 }
 
 /** `document` holds the fields that the user set. */
@@ -47,11 +64,13 @@ export function ignoredKubeletFields(document: Document, readSysctl?: ReadSysctl
     (field) => !supportedFields.has(field) && !Object.hasOwn(rules, field) && !isDeepStrictEqual(values[field], defaults[field]),
   )
   return [
-    ...unsupported.map((setting) => ({ setting, reason: notImplemented })),
+    ...unsupported.map((setting) => ({ setting, ...(harmlessFields[setting] ?? notImplemented) })),
     ...ignoredFields(document, rules),
     ...unsupportedValues(values as KubeletConfiguration, readSysctl),
     // Kubernetes distinguishes an empty path from the default, and then gives pods no name servers of the host.
-    ...(document.resolvConf === '' ? [{ setting: 'resolvConf', reason: 'an empty path means /etc/resolv.conf' }] : []),
+    ...(document.resolvConf === ''
+      ? [{ setting: 'resolvConf', reason: 'an empty path means /etc/resolv.conf', impact: changesResult } as const]
+      : []),
     ...ignoredConfiguredGates(document.featureGates, { component }),
   ]
 }
@@ -60,24 +79,24 @@ export function ignoredKubeletFields(document: Document, readSysctl?: ReadSysctl
 export function ignoredKubeletFlags(flags: Flags): IgnoredSetting[] {
   const ofFields = flagDocuments(flags, table.definitions)
     .filter(({ flag }) => table.implemented.has(flag) && flag !== 'feature-gates' && !Object.hasOwn(flagsWithoutEffect, flag))
-    .flatMap(({ flag, document }) => ignoredKubeletFields(document).map(({ reason }) => ({ setting: `--${flag}`, reason })))
+    .flatMap(({ flag, document }) => ignoredKubeletFields(document).map((field) => ({ ...field, setting: `--${flag}` })))
   return [...ignoredFlags(flags, { component }), ...ofFields]
 }
 
 function unsupportedValues(configuration: KubeletConfiguration, readSysctl: ReadSysctl | undefined): IgnoredSetting[] {
   const { tlsMinVersion, tlsCipherSuites, enforceNodeAllocatable, protectKernelDefaults } = configuration
   const report = (setting: string, items: readonly string[], reason: (list: string) => string): IgnoredSetting[] =>
-    items.length > 0 ? [{ setting, reason: reason(items.join(', ')) }] : []
+    items.length > 0 ? [{ setting, reason: reason(items.join(', ')), impact: changesResult }] : []
   return [
     ...report(
       'tlsMinVersion',
       tlsMinVersion === '' || isTlsVersion(tlsMinVersion) ? [] : [tlsMinVersion],
-      (version) => `${version} is not supported, so the minimum is TLS 1.2`,
+      (version) => `${version} is not supported. The versions are VersionTLS12 and VersionTLS13`,
     ),
     ...report(
       'tlsCipherSuites',
       tlsCipherSuites.filter((name) => !isCipherSuite(name)),
-      (suites) => `the kubelet offers the listed suites except ${suites}`,
+      (suites) => `the kubelet cannot offer ${suites}`,
     ),
     ...report(
       'enforceNodeAllocatable',
@@ -87,7 +106,7 @@ function unsupportedValues(configuration: KubeletConfiguration, readSysctl: Read
     ...report(
       'protectKernelDefaults',
       protectKernelDefaults ? missingKernelSettings(readSysctl) : [],
-      (settings) => `the kubelet changes no kernel settings, but it starts although this host does not have ${settings}`,
+      (settings) => `this host does not have ${settings}`,
     ),
   ]
 }

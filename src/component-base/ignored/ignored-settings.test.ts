@@ -1,0 +1,18 @@
+import { expect, it } from 'vitest'
+import { changesResult, ignoredFields, noProfiler, warningsAndErrors } from './ignored-settings.js'
+
+it('warns about a harmless setting, and rejects one that changes a result', () => {
+  const ignored = ignoredFields(
+    { profiling: true, port: 1, mode: 'known' },
+    {
+      profiling: noProfiler,
+      port: { reason: 'there is no port', impact: changesResult },
+      mode: { reason: 'there is one mode', impact: changesResult, accepted: ['known'] },
+      unset: { reason: 'it is not implemented', impact: changesResult },
+    },
+  )
+  expect(warningsAndErrors(ignored, 'File: ')).toEqual({
+    warnings: ['File: profiling is not honored: Quorate serves no profiling endpoints.'],
+    errors: ['File: port is not honored: there is no port.'],
+  })
+})
