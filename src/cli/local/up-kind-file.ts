@@ -42,19 +42,10 @@ export async function planFile(
     planKindCluster(config, runtime, source, upstreamVersion, { ...options, kubeadmVersion: kubeadmVersionOfImage(image), ...changes })
   if (!existing) return planBy({ isNew: true })
   const [controlPlanes, workers] = [new Set(existing.controlPlanes), new Set(existing.workers)]
-  const plan = await replanKindCluster(planBy, {
+  return replanKindCluster(planBy, {
     settings: existing.state.settings,
     controlPlanes: existing.nodes.filter(({ name }) => controlPlanes.has(name)),
     workers: existing.nodes.filter(({ name }) => workers.has(name)),
     realNode: existing.nodes.find(({ name }) => !controlPlanes.has(name) && !workers.has(name)),
   })
-  return existing.capabilities.kubeadm && !existing.state.settings?.noPodNetwork ? withPodNetwork(plan) : plan
-}
-
-/** Earlier releases ignored disableDefaultCNI, and their labs must still start with the same file. */
-function withPodNetwork(plan: KindPlan): KindPlan {
-  const { noPodNetwork, ...settings } = plan.layout.settings ?? {}
-  if (!noPodNetwork) return plan
-  const kept = { field: 'networking.disableDefaultCNI', reason: 'the cluster already has the built-in pod network' }
-  return { ...plan, layout: { ...plan.layout, settings }, ignored: [...plan.ignored, kept] }
 }

@@ -1,4 +1,3 @@
-/** A kind file that started a cluster with an earlier release still does. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -34,43 +33,11 @@ async function repeat(patches, settings, nodeSettings = {}) {
 
 const kubelet = (fields) => ({ kind: 'KubeletConfiguration', ...fields })
 const apiServer = (fields) => ({ kind: 'ClusterConfiguration', apiServer: fields })
-const kubeletFlags = (kubeletExtraArgs) => ({ kind: 'InitConfiguration', nodeRegistration: { kubeletExtraArgs } })
 const reserved = [kubelet({ kubeReserved: { cpu: '100m' } }), kubelet({ kubeReserved: { memory: '1Mi' } })]
-const maxPods = (value) => ({ name: 'max-pods', value })
-const warning = 'a part of kubeadmConfigPatches'
 
-it.each([
-  ['two patches of a map', reserved, { kubelet: { kubeReserved: { memory: '1Mi' } } }, {}],
-  [
-    'a removed field',
-    [kubelet({ maxPods: 9, podsPerCore: 5 }), kubelet({ maxPods: null })],
-    { kubelet: { maxPods: 9, podsPerCore: 5 } },
-    {},
-  ],
-  ['a repeated SAN', [apiServer({ certSANs: ['a'] }), apiServer({ certSANs: ['a'] })], { certSans: ['a', 'a'] }, {}],
-  ['a repeated flag', [kubeletFlags({ 'max-pods': '8' }), kubeletFlags({ 'max-pods': '9' })], {}, { kubeletArgs: ['8', '9'].map(maxPods) }],
-  [
-    'two lists of labels',
-    [kubeletFlags({ 'node-labels': 'a=1' }), kubeletFlags({ 'node-labels': 'b=2' })],
-    {},
-    { labels: { a: '1', b: '2' } },
-  ],
-  ['flags that it lacked', [kubeletFlags({ 'tls-min-version': 'VersionTLS13', 'enable-server': 'false' })], {}, {}],
-  ['a field that it lacked', [kubelet({ defaultPodSysctls: {} })], {}, {}],
-])('accepts the file of a cluster that release 0.1.0 created with %s', async (_, patches, settings, nodeSettings) => {
-  expect(await repeat(patches, settings, nodeSettings)).toEqual({ differences: [], ignored: expect.arrayContaining([warning]) })
-})
-
-it('accepts the file of a cluster that release 0.3.0 created without its flag for sysctls', async () => {
-  const patches = [...reserved, kubeletFlags({ 'allowed-unsafe-sysctls': 'net.*' })]
+it('accepts the file that created the cluster', async () => {
   const merged = { kubelet: { kubeReserved: { cpu: '100m', memory: '1Mi' } } }
-
-  expect(await repeat(patches, merged)).toEqual({ differences: [], ignored: expect.arrayContaining([warning]) })
-})
-
-it('does not warn if the cluster has the merged settings', async () => {
-  const merged = { kubelet: { kubeReserved: { cpu: '100m', memory: '1Mi' } } }
-  expect(await repeat(reserved, merged)).toEqual({ differences: [], ignored: expect.not.arrayContaining([warning]) })
+  expect(await repeat(reserved, merged)).toEqual(expect.objectContaining({ differences: [] }))
 })
 
 it('still reports a changed or invalid file', async () => {
@@ -103,15 +70,4 @@ it.each([
   [{ driver: 'namespaces', hostRoot: '/root', registry: 'localhost:5001' }, '--registry has no effect on hosts that you prepare'],
 ])('checks the needs of %j against the runtime and the other flags', async (flags, message) => {
   await expect(request({}, flags)).rejects.toThrow(message)
-})
-
-it('keeps the pod network of a lab that an earlier release created from a file with disableDefaultCNI', async () => {
-  const lab = JSON.parse(readFileSync(new URL('../../local/providers/hosts/testdata/cluster-format-2.json', import.meta.url), 'utf8'))
-  const outcome = async (settings) => {
-    const { options, ignored } = await request({ networking: { disableDefaultCNI: true } }, {}, { ...lab, settings })
-    return [options.layout.settings.noPodNetwork, ignored.some(({ field }) => field === 'networking.disableDefaultCNI')]
-  }
-
-  expect(await outcome({})).toEqual([undefined, true])
-  expect(await outcome({ noPodNetwork: true })).toEqual([true, false])
 })

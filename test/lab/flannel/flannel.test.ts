@@ -136,8 +136,7 @@ describe('a lab with the built-in pod network', () => {
     expect((await lab.tryQuorate('up', lab.name, '--no-pod-network')).stderr).toContain('--no-pod-network does not match the cluster')
     writeFileSync(file, kindConfig(true))
     expect(await lab.tryQuorate('up', lab.name, `--config=${file}`)).toMatchObject({
-      code: 0,
-      stderr: expect.stringContaining('disableDefaultCNI is not honored'),
+      stderr: expect.stringContaining('--no-pod-network does not match the cluster'),
     })
   })
 

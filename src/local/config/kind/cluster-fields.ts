@@ -12,7 +12,6 @@ import type { ComponentExtras, ExtraVolume } from '../../../manifests/static-pod
 import { type ClusterSettings, dnsDomainOf } from '../layout/settings.js'
 import type { KindConfig } from './config-file.js'
 import { acceptedArgs, needsContainers, noRuntime } from './flags.js'
-import { createdWithout, laterKubeletFields } from './legacy-rules.js'
 import { argsOf, type PatchedArg, type PatchField } from './patches.js'
 import type { Review } from './review.js'
 
@@ -41,7 +40,7 @@ export async function controlPlaneSettings(
     if (args.length + volumes.length > 0) components[component] = { args, volumes }
   }
   const sans = at('apiServer.certSANs').flatMap((each) => sansOf(each, review))
-  const certSans = review.rules === 'legacy' ? sans : [...new Set(sans)]
+  const certSans = [...new Set(sans)]
   return {
     ...(Object.keys(components).length > 0 ? { components } : {}),
     ...(certSans.length > 0 ? { certSans } : {}),
@@ -52,9 +51,8 @@ export async function controlPlaneSettings(
 function domainOf(patch: PatchField | undefined, review: Review): Pick<ClusterSettings, 'dnsDomain'> {
   if (!patch || patch.value === '' || patch.value === dnsDomainOf()) return {}
   const { value, field } = patch
-  if (review.rules !== 'current') review.ignore(field, createdWithout)
-  else if (typeof value === 'string' && isSubdomain(value)) return { dnsDomain: value }
-  else review.reject(field, 'must be a domain name in lowercase, such as cluster.local')
+  if (typeof value === 'string' && isSubdomain(value)) return { dnsDomain: value }
+  review.reject(field, 'must be a domain name in lowercase, such as cluster.local')
   return {}
 }
 
@@ -119,7 +117,6 @@ export async function kubeletSettings(
   })
   if (review.isUpstream('kubelet')) return upstreamKubeletSettings(config, fields, review)
   const entries = fields.flatMap(({ path, value, field }) => {
-    if (review.rules === 'legacy' && laterKubeletFields.has(path)) return review.ignore(field, createdWithout)
     const [error] = readFields(kubeletFields, { [path]: value }).errors
     if (error !== undefined) return review.ignore(field, error)
     reviewKubeletField({ path, value, field }, review)

@@ -8,7 +8,6 @@ import { checkPortMappings } from '../layout/port-mappings.js'
 import { hostsFiles } from '../layout/registries.js'
 import type { KindConfig, KindMount, KindPortMapping } from './config-file.js'
 import { planKindCluster } from './plan.js'
-import { replanKindCluster } from './replan.js'
 
 const plan = (config: KindConfig) => planKindCluster(config, 'hosts', 'f.yaml', undefined, { hasEngine: true })
 
@@ -162,14 +161,7 @@ it('does not reserve the subnet of the namespace driver', async () => {
   expect((await plan({ networking: { podSubnet: '10.89.0.0/16' } })).layout.settings?.podSubnet).toBe('10.89.0.0/16')
 })
 
-it('honors apiServerAddress and kubeProxyMode, except in a lab that was created without them', async () => {
-  const config = { networking: { apiServerAddress: '0.0.0.0', kubeProxyMode: 'none' }, containerdConfigPatches: ['debug.level = "debug"'] }
-  const created = await plan(config)
+it('honors apiServerAddress and kubeProxyMode', async () => {
+  const created = await plan({ networking: { apiServerAddress: '0.0.0.0', kubeProxyMode: 'none' } })
   expect(created).toMatchObject({ ignored: [], layout: { settings: { apiAddress: '0.0.0.0', noKubeProxy: true } } })
-  const nodes = { controlPlanes: [], workers: [] }
-  expect(await replanKindCluster(() => plan(config), { ...nodes, settings: created.layout.settings })).toEqual(created)
-  const { settings } = (await plan({})).layout
-  const earlier = await replanKindCluster(() => plan(config), { ...nodes, settings })
-  expect(earlier.layout.settings).toEqual(settings)
-  expect(earlier.ignored).toHaveLength(3)
 })

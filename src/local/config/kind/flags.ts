@@ -4,7 +4,6 @@ import { privilegedAddOns } from '../../../component-base/ignored/ignored-flags.
 import { flagDocuments } from '../../../components/kubelet/config-sources.js'
 import { runtimeFields } from '../../../components/kubelet/supported-fields.js'
 import type { Arg } from '../layout/settings.js'
-import { createdWithout, isLaterFlag } from './legacy-rules.js'
 import type { PatchedArg } from './patches.js'
 import type { Review } from './review.js'
 
@@ -75,7 +74,6 @@ async function reasonToIgnore(component: string, arg: Arg, review: Review): Prom
   if (reserved.has(arg.name) || (component === 'kubelet' && arg.name === 'config')) return 'Quorate sets this flag itself'
   if (arg.name === 'bind-address' && !review.capabilities.hosts) return "it would open the component to this machine's network"
   if (review.isUpstream(component)) return undefined
-  if (isLaterFlag(component, arg, review.rules)) return createdWithout
   const { errors, flags } = await checkArgs(component, [arg])
   // Other flags may be valid only together, such as those of OIDC, so only their syntax is checked alone.
   return lists.has(arg.name) || !flags.has(arg.name) ? errors[0] : undefined

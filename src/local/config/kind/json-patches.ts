@@ -10,7 +10,6 @@ import { InputTooLargeError } from '../../../base/input-budget.js'
 import { isRecord } from '../../../base/record.js'
 import type { KindConfig, Patched } from './config-file.js'
 import { generatedDocument, versionMismatch } from './kubeadm-documents.js'
-import { createdWithout } from './legacy-rules.js'
 import { entriesOf, isFlagsPath, pairsOf, type PatchField } from './patches.js'
 import type { Review } from './review.js'
 
@@ -25,8 +24,7 @@ export function jsonPatchFields(
   const fields: PatchField[] = []
   for (const [index, patch] of patches.entries()) {
     const place = `${prefix}kubeadmConfigPatchesJSON6902[${index}]`
-    if (review.rules === 'current') fields.push(...changedFields(patch, place, [...earlier, ...fields], config, review))
-    else review.ignore(place, createdWithout)
+    fields.push(...changedFields(patch, place, [...earlier, ...fields], config, review))
   }
   return fields
 }

@@ -4,7 +4,6 @@ import { isIp, isPort, mustBeSearchDomain } from '../../../api/validation/names.
 import type { ClusterSettings } from '../layout/settings.js'
 import type { Subnets } from '../layout/subnets.js'
 import type { KindNetworking } from './config-file.js'
-import { createdWithout } from './legacy-rules.js'
 import type { Review } from './review.js'
 import { kindSubnets } from './subnets.js'
 
@@ -61,8 +60,7 @@ function reviewUnsupported({ disableDefaultCNI }: KindNetworking, review: Review
 function dnsSearchOf({ dnsSearch }: KindNetworking, review: Review): Pick<Networking, 'dnsSearch'> {
   const field = 'networking.dnsSearch'
   if (!dnsSearch) return {}
-  if (review.rules !== 'current') review.ignore(field, createdWithout)
-  else if (review.hasEngine) {
+  if (review.hasEngine) {
     for (const [index, domain] of dnsSearch.entries())
       if (FieldErrors.collect((errors) => mustBeSearchDomain(errors, field, domain.toLowerCase())).length > 0)
         review.reject(`${field}[${index}]`, `${JSON.stringify(domain)} is not a domain name`)

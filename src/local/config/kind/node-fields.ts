@@ -7,7 +7,6 @@ import type { NodeSettings, PortMapping } from '../layout/settings.js'
 import { sysctlsFlag } from '../layout/simulated-kubelet.js'
 import type { KindNode, KindPortMapping } from './config-file.js'
 import { acceptedArgs } from './flags.js'
-import { createdWithout, hasSysctlsFlag } from './legacy-rules.js'
 import { mountOf } from './mounts.js'
 import { imageWarning } from './node-image.js'
 import { argsOf, mergedFields, type PatchedArg, type PatchField } from './patches.js'
@@ -92,7 +91,7 @@ const isMaxPods = ({ name, value }: PatchedArg): boolean => name === 'max-pods' 
 /** Returns the flags that a simulated worker stores. It stores max-pods as its capacity instead. */
 function simulatedArgs(args: readonly PatchedArg[], review: Review): PatchedArg[] {
   return args.flatMap((arg) => {
-    if (arg.name === sysctlsFlag) return hasSysctlsFlag(review.rules) ? arg : review.ignore(arg.field, createdWithout)
+    if (arg.name === sysctlsFlag) return arg
     return isMaxPods(arg) ? [] : review.ignore(arg.field, noKubelet)
   })
 }

@@ -156,22 +156,6 @@ describe('an existing cluster', () => {
     expect(ignoredIn(result)).toEqual(['kubeadmConfigPatches[0]', 'kubeadmConfigPatches[2]'])
   })
 
-  it('keeps the patches of all versions that release 0.4.0 applied, and lacks the JSON patches', async () => {
-    const config = {
-      kubeadmConfigPatches: texts(ttlPatch('v1beta4', '4h'), { ...ttlPatch('v1beta2', ''), apiServer: { extraArgs: { v: '2' } } }),
-      kubeadmConfigPatchesJSON6902: [json('KubeletConfiguration', { op: 'add', path: '/maxPods', value: 7 })],
-    }
-    const result = await restart(config, withFlags({ 'event-ttl': '4h', v: '2' }))
-    expect(ignoredIn(result)).toEqual(['kubeadmConfigPatchesJSON6902[0]', 'a part of kubeadmConfigPatches'])
-  })
-
-  it.each(['a.test', 'not valid'])('starts without the domain and the search domain %j that release 0.4.0 ignored', async (domain) => {
-    const result = await restart({ ...withDomain(domain), networking: { dnsSearch: [domain] } }, {})
-    expect(ignoredIn(result).join()).toMatch(/dnsDomain.*dnsSearch|dnsSearch.*dnsDomain/)
-    // Only an invalid value needs the earlier rules as a whole.
-    expect(ignoredIn(result).includes('a part of kubeadmConfigPatches')).toBe(domain === 'not valid')
-  })
-
   it('does not report a patch as skipped that it has', async () => {
     const result = await restart({ kubeadmConfigPatches: texts(ttlPatch('v1beta2', '2h')) }, withFlags({ 'event-ttl': '2h' }))
     expect(result.ignored).toEqual([])

@@ -19,7 +19,7 @@ export interface PatchField {
   readonly value: unknown
   /** The place in the file, for messages. */
   readonly field: string
-  /** The API version of a merge patch, by the current rules. */
+  /** The API version of a merge patch. */
   readonly apiVersion?: unknown
 }
 
@@ -67,7 +67,6 @@ function fieldsOf(document: Readonly<Record<string, unknown>>, place: string, re
   if (typeof kind !== 'string') return review.ignore(place, 'it matches no document. Add a kind, such as ClusterConfiguration')
   const all = entriesOf(fields).map(([path, value]) => ({ kind, path, value, field: `${place}.${path}` }))
   if (!generatedDocument(kind, {})) return all.flatMap(({ field }) => review.ignore(field, `a ${kind} cannot be patched`))
-  if (review.rules !== 'current') return all
   const isUnpinnedOlder = apiVersion === olderVersion && review.kubeadmVersion === 'v1beta4' && !review.isPinned
   const version = isUnpinnedOlder ? 'v1beta3' : review.kubeadmVersion
   const mismatch = versionMismatch(kind, apiVersion, version)
@@ -94,12 +93,11 @@ export function isFlagsPath(path: string): boolean {
  * Applies the fields of one kind of document in order, as JSON merge patches: maps are merged, null removes a value, and a list replaces
  * the earlier one. kind has other rules for flags and certSANs, so every patch of those stays in the result.
  */
-export function mergedFields(fields: readonly PatchField[], { rules, kubeadmVersion }: Review): PatchField[] {
-  if (rules === 'legacy') return fields.filter(({ value }) => value !== null)
+export function mergedFields(fields: readonly PatchField[], { kubeadmVersion }: Review): PatchField[] {
   return fields.reduce<PatchField[]>((earlier, next) => {
     const { path, value } = next
     // Before v1beta4, flags are an ordinary map, which null removes.
-    const removesFlags = value === null && isFlagsPath(path) && kubeadmVersion !== 'v1beta4' && rules === 'current'
+    const removesFlags = value === null && isFlagsPath(path) && kubeadmVersion !== 'v1beta4'
     if ((isFlagsPath(path) || path.endsWith('.certSANs')) && !removesFlags) return value === null ? earlier : [...earlier, next]
     const others = earlier.filter((each) => each.path !== path && !each.path.startsWith(`${path}.`))
     if (value === null) return others
@@ -113,8 +111,6 @@ export function argsOf(fields: readonly PatchField[], review: Review): PatchedAr
   return fields.reduce<PatchedArg[]>((earlier, { value, field }) => {
     const pairs = pairsOf(value)
     if (!pairs) return [...earlier, ...review.reject(field, 'must map flag names to strings, or list objects with a name and a value')]
-    if (review.rules === 'legacy')
-      return [...earlier, ...pairs.map(([name, text]) => ({ name, value: String(text ?? ''), field: `${field}.${name}` }))]
     return [
       ...earlier.filter((arg) => !pairs.some(([name]) => name === arg.name)),
       ...pairs.flatMap(([name, text]) => (typeof text === 'string' ? { name, value: text, field: `${field}.${name}` } : [])),

@@ -2,7 +2,6 @@ import type { InputBudget } from '../../../base/input-budget.js'
 import { inputBudget } from '../../../base/node/heap.js'
 import { type Capabilities, type Runtime, capabilitiesOf } from '../../capabilities.js'
 import type { KubeadmVersion } from './kubeadm-documents.js'
-import type { PatchRules } from './legacy-rules.js'
 
 /** A field of a kind configuration that has no effect on the cluster. */
 export interface IgnoredField {
@@ -12,7 +11,6 @@ export interface IgnoredField {
 }
 
 export interface ReviewOptions {
-  readonly rules?: PatchRules
   /** Defaults to the version for the file's node image, or else for the Kubernetes version that the cluster runs. */
   readonly kubeadmVersion?: KubeadmVersion | undefined
   /** Whether a node image has decided that version. */
@@ -30,7 +28,6 @@ export class Review {
   readonly capabilities: Capabilities
   /** The version of the upstream release, if the cluster runs one. */
   readonly upstreamVersion: string | undefined
-  readonly rules: PatchRules
   /** The version of kubeadm's API that patches must have, if they name one. */
   readonly kubeadmVersion: KubeadmVersion
   /** Whether a node image has decided that version. Otherwise, the file may be written for a kind that still uses v1beta3. */
@@ -49,12 +46,11 @@ export class Review {
   constructor(
     runtime: Runtime,
     upstreamVersion?: string,
-    { rules = 'current', kubeadmVersion = 'v1beta4', isPinned = false, hasEngine = false }: ReviewOptions = {},
+    { kubeadmVersion = 'v1beta4', isPinned = false, hasEngine = false }: ReviewOptions = {},
   ) {
     this.runtime = runtime
     this.capabilities = capabilitiesOf[runtime]
     this.upstreamVersion = upstreamVersion
-    this.rules = rules
     this.kubeadmVersion = kubeadmVersion
     this.isPinned = isPinned
     this.hasEngine = hasEngine

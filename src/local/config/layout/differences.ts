@@ -66,7 +66,7 @@ export function flagDifferences(values: Readonly<Partial<Record<OptionName, read
 
 /** Works as `flagDifferences` does, for the options that read their value from the stored settings. */
 export function storedValueDifferences(given: OptionValues, stored: ClusterSettings): string[] {
-  return optionsInOrder(['controlPlane']).flatMap(([name, { storedValue }]) =>
+  return optionsInOrder().flatMap(([name, { storedValue }]) =>
     storedValue ? flagDifferences({ [name]: [given[name], storedValue(stored)] }) : [],
   )
 }

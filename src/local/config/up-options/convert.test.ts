@@ -15,11 +15,6 @@ it.each([
   expect([settingsFrom(values), fieldsFrom(values)]).toStrictEqual([settings, fields])
 })
 
-it('keeps the order of the settings in cluster.json', () => {
-  const values = { podNetwork: false, registry: 'a:1', faults: true, zones: ['a'], allowKernelModules: true, controlPlane: 'compact' }
-  expect(Object.keys(settingsFrom(values))).toEqual(['compact', 'kernelModules', 'zones', 'faults', 'registry', 'noPodNetwork'])
-})
-
 it.each([
   ['mirrors', '--registry-mirror'],
   ['compact', '--control-plane'],
@@ -36,7 +31,7 @@ it.each([
   [
     { ipFamily: 'dual', controlPlane: 'pods' },
     { compact: true },
-    ['--control-plane is compact, not pods', '--ip-family is ipv4, not dual'],
+    ['--ip-family is ipv4, not dual', '--control-plane is compact, not pods'],
   ],
 ])('compares %j with the stored settings %j', (values, stored, differences) => {
   expect(storedValueDifferences(values, stored)).toEqual(differences)

@@ -4,9 +4,9 @@ import type { ProviderOptions } from '../options.js'
 import { isGiven } from './option.js'
 import { type OptionValues, optionsInOrder } from './table.js'
 
-/** Returns the settings of the given options, in their order in cluster.json and in the error about an existing cluster. */
+/** Returns the settings of the given options. */
 export function settingsFrom(values: OptionValues): ClusterSettings {
-  const entries = optionsInOrder(['controlPlane', 'allowKernelModules', 'zones', 'permissive', 'faults']).flatMap(([name, option]) => {
+  const entries = optionsInOrder().flatMap(([name, option]) => {
     const value = values[name]
     const setting = option.setting ?? option.settingByValue?.[String(value)]
     return setting && isGiven(option, value) ? [[setting, option.setting && value !== false ? value : true]] : []

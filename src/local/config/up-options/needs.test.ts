@@ -38,13 +38,6 @@ it.each([
   expect(() => checkNeeds(values, { [need]: false })).not.toThrow()
 })
 
-it.each([
-  [{ lab: false }, { controlPlane: 'pods', podNetwork: false }, /^--no-pod-network/],
-  [{ lab: false }, { init: false, offline: true }, /^--offline/],
-  [{ init: false }, { zones: ['a'], config: 'kind.yaml' }, /^--config/],
-  [{ ownApiServer: false }, { etcd: 'embedded', permissive: true, faults: true }, /^--faults/],
-  [{ ownWorkloads: false }, { driver: 'docker', runtime: 'hosts' }, /^--runtime hosts/],
-  [{ faultRules: false, simulatedPods: false }, { permissive: true, faults: true }, /^--faults/],
-])('with %j, the conflict that wins among %j is %s', (isMet, values, message) => {
-  expect(() => checkNeeds(values, isMet)).toThrow(message)
+it('checks the needs in the order of the given object', () => {
+  expect(() => checkNeeds({ permissive: true, faults: true }, { faultRules: false, simulatedPods: false })).toThrow(/^--faults/)
 })

@@ -240,10 +240,9 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
   kubernetesDir: { flag: '--kubernetes-dir', needs: ['anyControlPlane'] },
 }
 
-/** Returns the entries of the table. Those in `first` precede the others, which keeps the messages and files of earlier releases. */
-export function optionsInOrder(first: readonly OptionName[] = []): (readonly [OptionName, UpOption<unknown>])[] {
-  const names = new Set([...first, ...(Object.keys(upOptions) as OptionName[])])
-  return [...names].map((name) => [name, upOptions[name] as UpOption<unknown>])
+/** Returns the entries of the table. */
+export function optionsInOrder(): (readonly [OptionName, UpOption<unknown>])[] {
+  return Object.entries(upOptions) as [OptionName, UpOption<unknown>][]
 }
 
 /** Other tools use the word runtime for a container engine or a container runtime. */
