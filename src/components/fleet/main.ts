@@ -20,6 +20,7 @@ import { type ComponentMain, running } from '../../component-base/components/com
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { permissivePodsFlag } from '../../component-base/flags/own-flags.js'
 import { serveKubelet } from '../kubelet/serving.js'
+import { tlsLimits } from '../tls-limits.js'
 import type { Serving } from '../../apiserver/component-server/serve.js'
 import { componentMetrics } from '../../component-base/process-metrics.js'
 import { type NodesFile, parseFleetNodes } from '../../kubelet/fleet/nodes-file.js'
@@ -39,6 +40,9 @@ const definitions: readonly FlagDefinition[] = [
   { name: 'tls-cert-file', type: 'string', help: 'Path to the PEM serving certificate. If not set, one is generated at startup.' },
   { name: 'tls-private-key-file', type: 'string', help: 'Path to the private key for --tls-cert-file.' },
   { name: 'client-ca-file', type: 'string', help: 'Path to the CA certificate that verifies clients of the kubelet API.' },
+  { name: 'tls-min-version', type: 'string', help: 'Minimum TLS version of the kubelet API: VersionTLS12 or VersionTLS13.' },
+  { name: 'tls-cipher-suites', type: 'strings', help: "Comma-separated TLS 1.2 cipher suites of the kubelet API, by Go's names." },
+  { name: 'enable-debugging-handlers', type: 'bool', default: 'true', help: 'Serve logs, exec, attach and port forwarding.' },
   { name: 'start-delay', type: 'duration', default: '100ms', help: 'Time that a simulated container takes to start.' },
   {
     name: 'pod-cidr-wait',
@@ -182,6 +186,8 @@ function serveApi(flags: Flags, { runtime, workers, keeper }: Fleet, client: Cli
     port: flags.int('port'),
     ipAddresses: [],
     access,
+    tls: tlsLimits(flags),
+    withoutDebugging: !flags.bool('enable-debugging-handlers'),
     ...(cert && key ? { cert, key } : {}),
     ...(clientCa ? { clientCa } : {}),
     client,
