@@ -71,8 +71,11 @@ export interface LocalCluster extends ClusterFiles, PowerControls {
   files(): Promise<ClusterFiles>
   /** Connects as an administrator. The caller closes the client. */
   connect(): AdminConnection
-  /** Returns a function that loads an archive and returns the names of its images. It needs the `containers` capability. */
-  imageLoader(): (archive: string) => Promise<string[]>
+  /**
+   * Returns a function that loads an archive and returns the names of its images. It needs the `containers` capability.
+   * `nodes` limits the nodes of a lab. Any other cluster has only one node with containers.
+   */
+  imageLoader(nodes?: readonly string[]): (archive: string) => Promise<string[]>
   /** Puts the binaries and images of an upstream release on the nodes. Only a lab of the upstream distribution has it. */
   loadRelease?(request: ReleaseRequest, options: ObtainOptions): Promise<LoadedRelease>
   /** Returns the names of the new nodes. */

@@ -84,8 +84,13 @@ function kubeadmInstallation({ version, directory, packageVersion }: LoadedRelea
 }
 
 /** Returns the names of the loaded images. */
-export function loadWithProgress(cluster: string, sources: readonly string[], isFile: LoadOptions['isArchive']): Promise<string[]> {
+export function loadWithProgress(
+  cluster: string,
+  sources: readonly string[],
+  isFile: LoadOptions['isArchive'],
+  nodes?: readonly string[],
+): Promise<string[]> {
   const context = localContext()
   const progress = terminalProgress(context.clock, process.stderr)
-  return loadSources(context, cluster, sources, { isArchive: isFile, working: progress.working }).finally(progress.end)
+  return loadSources(context, cluster, sources, { isArchive: isFile, nodes, working: progress.working }).finally(progress.end)
 }

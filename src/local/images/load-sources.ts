@@ -14,6 +14,8 @@ export function isArchive(source: string): boolean {
 
 export interface LoadOptions {
   readonly isArchive: (source: string) => boolean
+  /** The nodes of a lab that get the images. Defaults to all. */
+  readonly nodes?: readonly string[] | undefined
   /** Receives each step, because an export can take minutes. */
   working(text: string): void
 }
@@ -28,7 +30,7 @@ export async function loadSources(
   const cluster = openCluster(context, name)
   const engine = isEngine(cluster.driver) ? cluster.driver : undefined
   // A cluster that cannot take images must fail before the export.
-  const load = cluster.imageLoader()
+  const load = cluster.imageLoader(options.nodes)
   const images: string[] = []
   for (const source of sources) {
     options.working(`Loading ${source}`)

@@ -9,9 +9,10 @@ import { hostArchitecture } from './software/architecture.js'
 import { importImages } from './software/images.js'
 
 /** Fails before it loads anything if a node is off, because a pod could later be scheduled there. */
-export async function loadLabImages(context: LocalContext, name: string, archive: string): Promise<string[]> {
+export async function loadLabImages(context: LocalContext, name: string, archive: string, nodes?: readonly string[]): Promise<string[]> {
   const lab = openLab(context, name)
-  const hosts = await Promise.all(lab.hosts('control-plane', 'worker').map((host) => lab.activeHost(host.name)))
+  const targets = nodes ?? lab.hosts('control-plane', 'worker').map((host) => host.name)
+  const hosts = await Promise.all(targets.map((node) => lab.activeHost(node)))
   return checkedImport(archive, lab.paths.run, async (copy) => {
     const architecture = await admitOtherArchitectures(copy, hostArchitecture(lab.state))
     let names: string[] = []

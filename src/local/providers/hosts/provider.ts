@@ -97,7 +97,7 @@ function open(context: LocalContext, name: string): LocalCluster {
     logs: (options) => showLabLogs(context, name, options),
     files: () => requireKubeconfig(lab).then(() => lab),
     connect: () => labConnection(lab),
-    imageLoader: () => (archive) => loadLabImages(context, name, archive),
+    imageLoader: (nodes) => (archive) => loadLabImages(context, name, archive, nodes),
     ...(lab.state.settings?.upstream ? { loadRelease: (request, options) => loadRelease(context, name, request, options) } : {}),
     kill: (target) => killTarget(context, name, target),
     stop: (target) => stopTarget(context, name, target),
