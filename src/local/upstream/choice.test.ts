@@ -8,7 +8,9 @@ const image = `localhost:5001/kindest/node:v1.33.1@sha256:${'0'.repeat(64)}`
 
 describe('a new cluster', () => {
   it("runs Quorate's components unless something asks for upstream's", () => {
-    expect(requestedRelease({}, { QUORATE_DISTRIBUTION: '', QUORATE_KUBERNETES_VERSION: '' }, 'kindest/node:v1.20.0')).toBeUndefined()
+    expect(requestedRelease({}, { QUORATE_DISTRIBUTION: '', QUORATE_KUBERNETES_VERSION: '' }, 'kindest/node:latest')).toBeUndefined()
+    expect(requestedRelease({}, { QUORATE_DISTRIBUTION: 'quorate' }, image)).toBeUndefined()
+    expect(requestedRelease({}, {}, image)).toEqual({ version: 'v1.33.1' })
     expect(requestedRelease({ distribution: 'quorate', kubernetesVersion }, upstream)).toBeUndefined()
     expect(requestedRelease({}, { QUORATE_DISTRIBUTION: 'quorate', QUORATE_KUBERNETES_DIR: '/k' })).toBeUndefined()
     expect(requestedRelease({}, upstream)).toEqual({})
@@ -16,10 +18,11 @@ describe('a new cluster', () => {
     expect(requestedRelease({}, { QUORATE_KUBERNETES_DIR: '/k' })).toEqual({ directory: '/k' })
   })
 
-  it('takes its version from the flag, then the image, then the variable', () => {
+  it('takes its version from the flag, or else from the image and the variable, which must agree', () => {
     const env = { QUORATE_KUBERNETES_VERSION: '1.32' }
     expect(requestedRelease({ kubernetesVersion: '1.34.3' }, env, image)).toEqual({ version: 'v1.34.3' })
-    expect(requestedRelease({}, env, image)).toEqual({ version: 'v1.33.1' })
+    expect(() => requestedRelease({}, env, image)).toThrow('QUORATE_KUBERNETES_VERSION is v1.32, but the node image has')
+    expect(requestedRelease({}, { QUORATE_KUBERNETES_VERSION: '1.33' }, image)).toEqual({ version: 'v1.33.1' })
     expect(requestedRelease({}, env, 'kindest/node:latest')).toEqual({ version: 'v1.32' })
     expect(requestedRelease({ kubernetesDir: '/k' }, env)).toEqual({ directory: '/k' })
     expect(requestedRelease({ kubernetesDir: '/k' }, env, image)).toEqual({ version: 'v1.33', directory: '/k' })
@@ -43,26 +46,21 @@ describe('a new cluster', () => {
 })
 
 describe('an existing cluster', () => {
-  it('starts with a tag that its release did not read as a version', () => {
-    for (const tag of ['1.33.1', '1.28.0']) expect(releaseDifferences({}, { version: 'v1.34.3' }, `kindest/node:${tag}`)).toEqual([])
-  })
-
   const stored = { version: 'v1.34.30' }
 
   it('matches its minor version, but no other flags', () => {
     expect(releaseDifferences({ distribution: 'upstream', kubernetesVersion: '1.34' }, stored)).toEqual([])
     expect(releaseDifferences({ kubernetesVersion: '1.34.3' }, stored)).toEqual(['the Kubernetes version is v1.34.30, not v1.34.3'])
-    expect(releaseDifferences({}, stored, image)).toEqual(['the Kubernetes version is v1.34.30, not v1.33.1'])
     expect(releaseDifferences({ kubernetesDir: 'k' }, stored)).toEqual([`--kubernetes-dir is not set, not ${resolve('k')}`])
     expect(releaseDifferences({ distribution: 'quorate' }, stored)).toEqual(['--distribution is upstream, not quorate'])
     expect(releaseDifferences({ kubernetesVersion: '1.34' }, undefined)).toEqual(['--distribution is quorate, not upstream'])
-    expect(releaseDifferences({}, stored, 'kindest/node:v1.34.0')).toEqual([])
-    expect(releaseDifferences({}, undefined, image)).toEqual([])
   })
 
   it('only reports the variables that ask for something else, even invalid ones', () => {
     expect(unusedVariables({}, { ...upstream, QUORATE_KUBERNETES_VERSION: '1.34' }, stored)).toEqual([])
     expect(unusedVariables({}, { QUORATE_KUBERNETES_VERSION: 'latest' }, stored)).toEqual(['QUORATE_KUBERNETES_VERSION'])
+    expect(unusedVariables({ distribution: 'upstream' }, { QUORATE_KUBERNETES_VERSION: '1.33' }, stored)).toHaveLength(1)
+    expect(unusedVariables({ kubernetesVersion: '1.34' }, { QUORATE_KUBERNETES_VERSION: '1.33' }, stored)).toEqual([])
     expect(unusedVariables({}, upstream, undefined)).toEqual(['QUORATE_DISTRIBUTION'])
   })
 })

@@ -4,7 +4,7 @@ import { kubernetesVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 import type { ReleaseRequest } from './obtain.js'
 import { type Distribution, distributions, type UpstreamRelease } from './release.js'
-import { checkSupported, imageTag, imageVersion, minorOf, parseVersion, satisfies } from './version.js'
+import { checkSupported, imageVersion, minorOf, parseVersion, satisfies } from './version.js'
 
 export interface DistributionFlags {
   readonly distribution?: Distribution
@@ -12,33 +12,35 @@ export interface DistributionFlags {
   readonly kubernetesDir?: string
 }
 
-/** Returns undefined for Quorate's own components. A version or a directory implies upstream's, but a node image alone does not. */
+/** Returns undefined for Quorate's own components. A version, a directory or a node image with a version implies upstream's. */
 export function requestedRelease(flags: DistributionFlags, env: NodeJS.ProcessEnv, image?: string): ReleaseRequest | undefined {
-  if ((distributionOfFlags(flags) ?? distributionOfEnvironment(env)) !== 'upstream') return undefined
+  const isPinned = image !== undefined && imageVersion(image) !== undefined
+  if ((distributionOfFlags(flags) ?? distributionOfEnvironment(env) ?? (isPinned ? 'upstream' : 'quorate')) !== 'upstream') return undefined
   const directory = flags.kubernetesDir ?? (env.QUORATE_KUBERNETES_DIR || undefined)
   const variable = flags.kubernetesDir === undefined ? env.QUORATE_KUBERNETES_VERSION : undefined
-  const version =
-    versionOfFlags(flags) ??
-    versionOfImage(image, directory) ??
-    (variable ? parseVersion(variable, 'QUORATE_KUBERNETES_VERSION') : undefined)
-  return { version, directory }
+  return { version: versionOfFlags(flags) ?? agreedVersion(versionOfImage(image, directory), variable), directory }
 }
 
 /** Returns whether a flag or a variable selects either distribution. */
 export function isDistributionChosen(flags: DistributionFlags, env: NodeJS.ProcessEnv): boolean {
-  return distributionOfFlags(flags) !== undefined || Boolean(env.QUORATE_DISTRIBUTION) || distributionOfEnvironment(env) === 'upstream'
+  return (distributionOfFlags(flags) ?? distributionOfEnvironment(env)) !== undefined
 }
 
-/** Returns a phrase for each flag that contradicts an existing cluster. The environment chooses only for new clusters. */
-export function releaseDifferences(flags: DistributionFlags, stored: UpstreamRelease | undefined, image?: string): string[] {
+/** Returns the flag or variable with which the user has chosen the components in place of those that a node image names. */
+export function overrulingChoice(flags: DistributionFlags, env: NodeJS.ProcessEnv): string | undefined {
+  if (flags.distribution === 'quorate') return '--distribution quorate'
+  if (flags.kubernetesVersion !== undefined) return '--kubernetes-version'
+  if (flags.kubernetesDir !== undefined) return '--kubernetes-dir'
+  if (flags.distribution === undefined && env.QUORATE_DISTRIBUTION === 'quorate') return 'QUORATE_DISTRIBUTION=quorate'
+  return env.QUORATE_KUBERNETES_DIR ? 'QUORATE_KUBERNETES_DIR' : undefined
+}
+
+/** Returns a phrase for each flag that contradicts an existing cluster. */
+export function releaseDifferences(flags: DistributionFlags, stored: UpstreamRelease | undefined): string[] {
   const [given, actual] = [distributionOfFlags(flags), stored ? 'upstream' : 'quorate']
   if (given !== undefined && given !== actual) return [`--distribution is ${actual}, not ${given}`]
   if (!stored) return []
-  // Releases up to 0.4.0 read only tags with a "v", so their clusters can have any version. Another tag's mismatch gets a warning.
-  const isBinding = flags.kubernetesVersion === undefined && imageTag(image ?? '').startsWith('v')
-  const ofImage = isBinding ? versionOfImage(image, stored.directory) : undefined
-  // The image's own patch release may have been unavailable when the cluster was created.
-  const version = ofImage && minorOf(ofImage) !== minorOf(stored.version) ? ofImage : versionOfFlags(flags)
+  const version = versionOfFlags(flags)
   const directory = flags.kubernetesDir && resolve(flags.kubernetesDir)
   return [
     ...(version && !satisfies(stored.version, version) ? [`the Kubernetes version is ${stored.version}, not ${version}`] : []),
@@ -48,11 +50,13 @@ export function releaseDifferences(flags: DistributionFlags, stored: UpstreamRel
 
 /** Returns the variables that ask for something else than an existing cluster runs, and that no flag overrides. */
 export function unusedVariables(flags: DistributionFlags, env: NodeJS.ProcessEnv, stored: UpstreamRelease | undefined): string[] {
-  if (distributionOfFlags(flags) !== undefined) return []
-  const { QUORATE_DISTRIBUTION: distribution, QUORATE_KUBERNETES_VERSION: version, QUORATE_KUBERNETES_DIR: directory } = env
-  if (distribution && distribution !== (stored ? 'upstream' : 'quorate')) return ['QUORATE_DISTRIBUTION']
-  if (distribution === 'quorate') return []
+  if (flags.distribution === 'quorate' || flags.kubernetesVersion !== undefined || flags.kubernetesDir !== undefined) return []
+  const { QUORATE_KUBERNETES_VERSION: version, QUORATE_KUBERNETES_DIR: directory } = env
+  const distribution = flags.distribution ?? env.QUORATE_DISTRIBUTION
+  const ofDistribution = distribution && distribution !== (stored ? 'upstream' : 'quorate') ? ['QUORATE_DISTRIBUTION'] : []
+  if (distribution === 'quorate') return ofDistribution
   return [
+    ...ofDistribution,
     ...(version && !(stored && satisfies(stored.version, version.replace(/^v?/, 'v'))) ? ['QUORATE_KUBERNETES_VERSION'] : []),
     ...(directory && resolve(directory) !== stored?.directory ? ['QUORATE_KUBERNETES_DIR'] : []),
   ]
@@ -76,8 +80,9 @@ function distributionOfFlags(flags: DistributionFlags): Distribution | undefined
   })
 }
 
-function distributionOfEnvironment(env: NodeJS.ProcessEnv): Distribution {
-  const name = env.QUORATE_DISTRIBUTION || (env.QUORATE_KUBERNETES_VERSION || env.QUORATE_KUBERNETES_DIR ? 'upstream' : 'quorate')
+function distributionOfEnvironment(env: NodeJS.ProcessEnv): Distribution | undefined {
+  const name = env.QUORATE_DISTRIBUTION
+  if (!name) return env.QUORATE_KUBERNETES_VERSION || env.QUORATE_KUBERNETES_DIR ? 'upstream' : undefined
   const distribution = distributions.find((each) => each === name)
   if (distribution) return distribution
   throw new QuorateError('BadUsage', `QUORATE_DISTRIBUTION: ${JSON.stringify(name)} is not a distribution`, {
@@ -87,6 +92,17 @@ function distributionOfEnvironment(env: NodeJS.ProcessEnv): Distribution {
 
 function versionOfFlags({ kubernetesVersion: text }: DistributionFlags): string | undefined {
   return text === undefined ? undefined : parseVersion(text, '--kubernetes-version')
+}
+
+/** Neither pin overrides the other, because a test matrix that varies one of them would then test only one version. */
+function agreedVersion(ofImage: string | undefined, variable: string | undefined): string | undefined {
+  if (!variable) return ofImage
+  const ofVariable = parseVersion(variable, 'QUORATE_KUBERNETES_VERSION')
+  if (ofImage === undefined || satisfies(ofVariable, ofImage)) return ofVariable
+  if (satisfies(ofImage, ofVariable)) return ofImage
+  throw new QuorateError('BadUsage', `QUORATE_KUBERNETES_VERSION is ${ofVariable}, but the node image has Kubernetes ${ofImage}`, {
+    remedy: 'Unset the variable, or choose the version with --kubernetes-version.',
+  })
 }
 
 /** Projects pin the patch release for which kind has an image, so a directory needs to match only its minor version. */

@@ -54,6 +54,6 @@ export function imageVersion(image: string): string | undefined {
 }
 
 /** Returns an empty string if the image has no tag. */
-export function imageTag(image: string): string {
+function imageTag(image: string): string {
   return /:([^:/]+)$/.exec(image.replace(/@.*/s, ''))?.[1] ?? ''
 }

@@ -1,22 +1,21 @@
-/** Converts the parts of a kind configuration that apply to the control plane components and to all kubelets. */
+/** Converts the parts of a kind configuration that apply to the control plane components. */
 import { type Shape, validateShape } from '../../../api/codec/config-shape.js'
 import { isIp, isSubdomain, isWildcardSubdomain } from '../../../api/validation/names.js'
-import { isRecord } from '../../../base/record.js'
-import { checkArgs } from '../../../component-base/components/check-args.js'
-import { withFlagValues } from '../../../components/kubelet/config-sources.js'
-import { ignoredKubeletFields } from '../../../components/kubelet/ignored-fields.js'
-import { kubeletFields } from '../../../kubelet/configuration/kubelet-fields.js'
-import { readFields } from '../../../kubelet/configuration/read.js'
+import { isWithin } from '../../../base/is-within.js'
+import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
 import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
 import type { ComponentExtras, ExtraVolume } from '../../../manifests/static-pod.js'
-import { type ClusterSettings, dnsDomainOf } from '../layout/settings.js'
+import { type Arg, type ClusterSettings, dnsDomainOf } from '../layout/settings.js'
 import type { KindConfig } from './config-file.js'
-import { acceptedArgs, needsContainers, noRuntime } from './flags.js'
-import { argsOf, type PatchedArg, type PatchField } from './patches.js'
+import { acceptedArgs } from './flags.js'
+import { asInKind } from './impacts.js'
+import { reviewUnsupportedField } from './kubeadm-fields.js'
+import { argsOf, type PatchedArg, type PatchField, replacingArg } from './patches.js'
 import type { Review } from './review.js'
 
 const sections = { apiServer: 'kube-apiserver', controllerManager: 'kube-controller-manager', scheduler: 'kube-scheduler' } as const
-const supported = /^(?:(?:apiServer|controllerManager|scheduler)\.extra(?:Args|Volumes)|apiServer\.certSANs|networking\.dnsDomain)$/
+const supported =
+  /^(?:(?:apiServer|controllerManager|scheduler)\.extra(?:Args|Volumes)|apiServer\.certSANs|networking\.(?:dnsDomain|podSubnet|serviceSubnet)|kubernetesVersion)$/
 
 const volumesShape: Shape = {
   list: { fields: { name: 'string', hostPath: 'string', mountPath: 'string', readOnly: 'boolean', pathType: 'string' } },
@@ -28,15 +27,13 @@ export async function controlPlaneSettings(
   fields: readonly PatchField[],
   review: Review,
 ): Promise<Pick<ClusterSettings, 'components' | 'certSans' | 'dnsDomain'>> {
-  for (const { path, field } of fields)
-    if (!supported.test(path))
-      review.ignore(field, 'only extraArgs, extraVolumes, certSANs and dnsDomain of a ClusterConfiguration are supported')
+  for (const each of fields) if (!supported.test(each.path)) reviewUnsupportedField(each, review)
   const at = (path: string): PatchField[] => fields.filter((each) => each.path === path)
   const components: Partial<Record<ControlPlaneComponentName, ComponentExtras>> = {}
   for (const [section, component] of Object.entries(sections)) {
-    const given = [...switches(config, component, review), ...argsOf(at(`${section}.extraArgs`), review)]
-    const args = await acceptedArgs(component, given, review)
-    const volumes = at(`${section}.extraVolumes`).flatMap((each) => volumesOf(each, review))
+    const patched = argsOf(at(`${section}.extraArgs`), review)
+    const args = await acceptedArgs(component, withPatchedArgs(switches(config, component, review), patched, review), review)
+    const volumes = at(`${section}.extraVolumes`).flatMap((each) => volumesOf(each, args, review))
     if (args.length + volumes.length > 0) components[component] = { args, volumes }
   }
   const sans = at('apiServer.certSANs').flatMap((each) => sansOf(each, review))
@@ -46,6 +43,18 @@ export async function controlPlaneSettings(
     ...(certSans.length > 0 ? { certSans } : {}),
     ...domainOf(at('networking.dnsDomain').at(-1), review),
   }
+}
+
+/** Combines the flags for `featureGates` and `runtimeConfig` with those of the patches. */
+function withPatchedArgs(generated: readonly PatchedArg[], patched: readonly PatchedArg[], review: Review): PatchedArg[] {
+  const kept = generated.flatMap((arg) => {
+    const replacing = replacingArg(patched, arg.name)
+    if (!replacing) return arg
+    return replacing.value.split(',').includes(arg.value)
+      ? []
+      : review.ignore(arg.field, `as in kind, ${replacing.field} replaces it`, asInKind)
+  })
+  return [...kept, ...patched.filter(({ name, value }) => value !== '' || (name !== 'feature-gates' && name !== 'runtime-config'))]
 }
 
 function domainOf(patch: PatchField | undefined, review: Review): Pick<ClusterSettings, 'dnsDomain'> {
@@ -73,14 +82,19 @@ function switches({ featureGates = {}, runtimeConfig = {} }: KindConfig, compone
   ]
 }
 
-function volumesOf({ value, field }: PatchField, review: Review): ExtraVolume[] {
+function volumesOf({ value, field }: PatchField, args: readonly Arg[], review: Review): ExtraVolume[] {
   const [error] = validateShape(volumesShape, value)
   if (error) return review.reject(`${field}${error.path}`, error.detail ?? 'is not valid')
   return (value as (ExtraVolume | null)[]).flatMap((volume, index) => {
     if (!volume?.name || !volume.hostPath || !volume.mountPath)
       return review.reject(`${field}[${index}]`, 'must have a name, a hostPath and a mountPath')
-    if (!review.capabilities.hosts && volume.hostPath !== volume.mountPath)
-      review.ignore(`${field}[${index}].mountPath`, "the component reads the node's files directly, so its flags must use the hostPath")
+    const { hostPath, mountPath } = volume
+    if (!review.capabilities.hosts && hostPath !== mountPath)
+      review.ignore(
+        `${field}[${index}].mountPath`,
+        "the component reads the node's files directly, so its flags must use the hostPath",
+        args.some((arg) => isWithin(arg.value, mountPath)) ? changesResult : { changesNoResult: 'no flag uses the path' },
+      )
     return volume
   })
 }
@@ -88,64 +102,4 @@ function volumesOf({ value, field }: PatchField, review: Review): ExtraVolume[] 
 function sansOf({ value, field }: PatchField, review: Review): string[] {
   const isSan = (san: unknown): boolean => typeof san === 'string' && (isIp(san) || isSubdomain(san) || isWildcardSubdomain(san))
   return Array.isArray(value) && value.every(isSan) ? (value as string[]) : review.reject(field, 'must list DNS names and IP addresses')
-}
-
-/** Quorate's other files depend on these fields. */
-const reservedKubeletFields = new Set([
-  'address',
-  'port',
-  'healthzBindAddress',
-  'healthzPort',
-  'staticPodPath',
-  'containerRuntimeEndpoint',
-  'cgroupRoot',
-  'cgroupDriver',
-  'cgroupsPerQOS',
-])
-
-/** `given` has the fields of the KubeletConfiguration patches. */
-export async function kubeletSettings(
-  config: KindConfig,
-  given: readonly PatchField[],
-  dnsDomain: string,
-  review: Review,
-): Promise<Pick<ClusterSettings, 'kubelet'>> {
-  const fields = given.flatMap((each) => {
-    if (each.path !== 'clusterDomain')
-      return reservedKubeletFields.has(each.path) ? review.ignore(each.field, 'Quorate sets this field itself') : each
-    return each.value === dnsDomain ? [] : review.ignore(each.field, 'set networking.dnsDomain in a patch of the ClusterConfiguration')
-  })
-  if (review.isUpstream('kubelet')) return upstreamKubeletSettings(config, fields, review)
-  const entries = fields.flatMap(({ path, value, field }) => {
-    const [error] = readFields(kubeletFields, { [path]: value }).errors
-    if (error !== undefined) return review.ignore(field, error)
-    reviewKubeletField({ path, value, field }, review)
-    return [[path, value] as const]
-  })
-  if (entries.length === 0) return {}
-  const kubelet = Object.fromEntries(entries)
-  const { flags, definitions } = await checkArgs('kubelet', [])
-  for (const error of withFlagValues(kubelet, flags, definitions).errors) review.reject('the KubeletConfiguration patches', error)
-  return { kubelet }
-}
-
-function upstreamKubeletSettings(
-  { featureGates = {} }: KindConfig,
-  fields: readonly PatchField[],
-  review: Review,
-): Pick<ClusterSettings, 'kubelet'> {
-  for (const { field } of fields) review.applied.add(field)
-  const kubelet = Object.fromEntries(fields.map(({ path, value }) => [path, value]))
-  if (Object.keys(featureGates).length > 0)
-    kubelet.featureGates = { ...featureGates, ...(isRecord(kubelet.featureGates) ? kubelet.featureGates : {}) }
-  return Object.keys(kubelet).length > 0 ? { kubelet } : {}
-}
-
-/** A field without effect still goes into the kubelet's file, so that /configz shows it. */
-function reviewKubeletField({ path, value, field }: Omit<PatchField, 'kind'>, review: Review): void {
-  const ignored = ignoredKubeletFields({ [path]: value })
-  for (const { setting, reason } of ignored) review.ignore(`${field}${setting.slice(path.length)}`, reason)
-  if (ignored.length > 0) return
-  if (needsContainers(path, review)) review.ignore(field, noRuntime)
-  else review.applied.add(field)
 }

@@ -27,7 +27,7 @@ export async function reviewComponentFiles(
       if (file === undefined || !existsSync(file)) continue
       const checked = await checkFlagFile(component, name, { flags, resolvePath: (path) => onMachine(path) ?? path })
       for (const error of checked?.errors ?? []) review.reject(`the files of ${component}`, error)
-      for (const { setting, reason } of checked?.ignored ?? []) review.ignore(setting, reason)
+      for (const { setting, reason, impact } of checked?.ignored ?? []) review.ignore(setting, reason, impact)
     }
   }
 }

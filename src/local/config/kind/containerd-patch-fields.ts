@@ -3,6 +3,7 @@ import { TomlError } from 'smol-toml'
 import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../../base/errors.js'
 import { isRecord } from '../../../base/record.js'
+import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
 import { criPlugin, parseToml } from '../layout/containerd-config.js'
 import type { KindConfig } from './config-file.js'
 import type { Review } from './review.js'
@@ -39,12 +40,12 @@ function readToml(patch: string, place: string, review: Review): ContainerdField
 /** The other operations depend on the contents of kind's own config.toml. */
 function readOperations(patch: string, place: string, review: Review): ContainerdField[] {
   const operations = parseList(patch, place, review)
-  if (!operations) return review.ignore(place, 'it is not a list of JSON Patch operations')
+  if (!operations) return review.ignore(place, 'it is not a list of JSON Patch operations', changesResult)
   return operations.flatMap((operation, index) => {
     const { op, path, value } = isRecord(operation) ? operation : {}
     const isKey = typeof path === 'string' && path.startsWith('/') && !/\/(-|\d+)(\/|$)/.test(path)
     if ((op !== 'add' && op !== 'replace') || !isKey)
-      return review.ignore(`${place}[${index}]`, 'only add and replace are supported, and not within a list')
+      return review.ignore(`${place}[${index}]`, 'only add and replace are supported, and not within a list', changesResult)
     const keys = path.split('/').map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'))
     return fieldsIn(value, keys.slice(1), place).flatMap((each) => withTomlValue(each, review))
   })
@@ -64,7 +65,7 @@ function withTomlValue(setting: ContainerdField, review: Review): ContainerdFiel
   const { field, value } = setting
   if (typeof value === 'number') return Number.isSafeInteger(value) ? { ...setting, value: BigInt(value) } : setting
   if (typeof value === 'boolean' || [value].flat().every((item) => typeof item === 'string')) return setting
-  return review.ignore(field, 'its value must be a string, a number, a boolean or a list of strings')
+  return review.ignore(field, 'its value must be a string, a number, a boolean or a list of strings', changesResult)
 }
 
 function fieldsIn(value: unknown, path: readonly string[], place: string): ContainerdField[] {
@@ -80,6 +81,10 @@ function inVersion2(setting: ContainerdField, review: Review): ContainerdField |
   if (plugin === 'io.containerd.cri.v1.runtime' || (isImages && rest[0] === 'registry'))
     return { ...setting, path: [top, criPlugin, ...rest] }
   if (isImages || plugin.split('.').length < 4)
-    return review.ignore(setting.field, `the nodes use version 2 of containerd's format, with plugin names such as "${criPlugin}"`)
+    return review.ignore(
+      setting.field,
+      `the nodes use version 2 of containerd's format, with plugin names such as "${criPlugin}"`,
+      changesResult,
+    )
   return setting
 }

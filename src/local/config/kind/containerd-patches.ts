@@ -2,11 +2,13 @@
  * Converts the containerd patches of a kind configuration. The mirrors and TLS settings of registries become hosts.toml files, because
  * containerd rejects them together with `config_path`. The other settings go into config.toml.
  */
+import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
 import { criPlugin, mergeTables, type TomlTable, tomlText } from '../layout/containerd-config.js'
 import { hostsDirectory } from '../layout/registries.js'
 import type { ClusterSettings, RegistryMirror } from '../layout/settings.js'
 import type { KindConfig } from './config-file.js'
 import { type ContainerdField, containerdFields } from './containerd-patch-fields.js'
+import { onlySetup } from './impacts.js'
 import type { Review } from './review.js'
 
 type ContainerdSettings = Pick<ClusterSettings, 'directMirrors' | 'registryTls' | 'containerdPatch'>
@@ -26,8 +28,7 @@ const registryName = /^[\w[][\w.:\]-]*$/
 
 export function containerdSettings(config: KindConfig, review: Review): ContainerdSettings {
   if (!review.hasEngine) {
-    if (config.containerdConfigPatches?.length) review.ignore('containerdConfigPatches', unpatchable)
-    if (config.containerdConfigPatchesJSON6902?.length) review.ignore('containerdConfigPatchesJSON6902', unpatchable)
+    reviewWithoutEngine(config, review)
     return {}
   }
   const mirrors = new Map<string, RegistryMirror[]>()
@@ -36,7 +37,7 @@ export function containerdSettings(config: KindConfig, review: Review): Containe
   for (const setting of containerdFields(config, review)) {
     const [key, registry = '', option] = withinRegistry(setting.path)
     if (key === 'mirrors' && option === 'endpoint') mirrors.set(registry, mirrorsOf(registry, setting.value, setting.field, review))
-    else if (key === 'mirrors') review.ignore(setting.field, 'a mirror has only the setting endpoint')
+    else if (key === 'mirrors') review.ignore(setting.field, 'a mirror has only the setting endpoint', changesResult)
     else if (key === 'configs' && option === 'tls') tls.push(setting)
     else others.push(setting)
   }
@@ -49,6 +50,16 @@ export function containerdSettings(config: KindConfig, review: Review): Containe
   }
 }
 
+function reviewWithoutEngine(config: KindConfig, review: Review): void {
+  if (review.capabilities.containers)
+    for (const { field } of containerdFields(config, review).flatMap((each) => forConfigFile(each, review)))
+      review.ignore(field, unpatchable, changesResult)
+  else
+    for (const field of ['containerdConfigPatches', 'containerdConfigPatchesJSON6902'] as const)
+      if (config[field]?.length)
+        review.ignore(field, unpatchable, { changesNoResult: 'this runtime pulls no images and has no containerd' })
+}
+
 /** Returns the rest of a path in the registry table, or an empty list for any other path. */
 function withinRegistry([top, plugin, table, ...rest]: readonly string[]): string[] {
   return top === 'plugins' && plugin === criPlugin && table === 'registry' ? rest : []
@@ -57,10 +68,10 @@ function withinRegistry([top, plugin, table, ...rest]: readonly string[]): strin
 function forConfigFile(setting: ContainerdField, review: Review): ContainerdField | [] {
   const { field, path, value } = setting
   if (path[0] === 'version') return []
-  if (reserved.includes(path.join('.'))) return review.ignore(field, 'Quorate sets this field itself')
+  if (reserved.includes(path.join('.'))) return review.ignore(field, 'Quorate sets this field itself', onlySetup)
   const usesSystemd = review.isUpstream('kubelet')
   if (/^systemd_?cgroup$/i.test(path.at(-1) ?? '') && value !== usesSystemd)
-    return review.ignore(field, `the kubelet and all runtimes use the ${usesSystemd ? 'systemd' : 'cgroupfs'} cgroup driver`)
+    return review.ignore(field, `the kubelet and all runtimes use the ${usesSystemd ? 'systemd' : 'cgroupfs'} cgroup driver`, onlySetup)
   if (withinRegistry(path)[0] !== 'config_path') return setting
   // containerd searches a list of directories, and Quorate's has the mirrors.
   return value === '' || value === hostsDirectory ? [] : { ...setting, value: `${String(value)}:${hostsDirectory}` }
@@ -73,15 +84,16 @@ function tableWith([key = '', ...rest]: readonly string[], value: unknown): Toml
 function reviewMountedFiles({ nodes = [] }: KindConfig, review: Review): void {
   for (const [index, { extraMounts = [] }] of nodes.entries())
     if (extraMounts.some(({ containerPath }) => containerPath === configFile))
-      review.ignore(`containerdConfigPatches (on nodes[${index}])`, `Quorate never changes a mounted ${configFile}`)
+      review.ignore(`containerdConfigPatches (on nodes[${index}])`, `Quorate never changes a mounted ${configFile}`, changesResult)
 }
 
 function tlsOf(settings: readonly ContainerdField[], review: Review): Record<string, string> {
   const byHost = new Map<string, TomlTable>()
   for (const { field, path, value } of settings) {
     const [, host = '', , option = ''] = withinRegistry(path)
-    if (!registryName.test(host)) review.ignore(field, 'a registry must be named HOST or HOST:PORT')
-    else if (tlsTypes.get(option) !== typeof value) review.ignore(field, 'containerd has no TLS setting of this name and type')
+    if (!registryName.test(host)) review.ignore(field, 'a registry must be named HOST or HOST:PORT', changesResult)
+    else if (tlsTypes.get(option) !== typeof value)
+      review.ignore(field, 'containerd has no TLS setting of this name and type', changesResult)
     else byHost.set(host, { ...byHost.get(host), [option]: value })
   }
   return Object.fromEntries([...byHost].map(([host, options]) => [host, hostsFileOptions(options)]))
@@ -94,7 +106,7 @@ function hostsFileOptions(tls: TomlTable): string {
 
 function mirrorsOf(name: string, endpoints: unknown, field: string, review: Review): RegistryMirror[] {
   const registry = name === '*' ? '_default' : name
-  if (!registryName.test(registry)) return review.ignore(field, 'a registry must be named HOST, HOST:PORT or *')
+  if (!registryName.test(registry)) return review.ignore(field, 'a registry must be named HOST, HOST:PORT or *', changesResult)
   if (!Array.isArray(endpoints)) return review.reject(field, 'must be a list of URLs')
   return endpoints.flatMap((endpoint: unknown) => {
     const url = String(endpoint).replace(/^(?!\w+:\/\/)/, 'https://')

@@ -1,4 +1,4 @@
-/** Every field of kind v0.32.0's v1alpha4 types changes the planned cluster, or gets a warning that names it. */
+/** Every field of kind v0.32.0's v1alpha4 types changes the planned cluster, or is reported by name. */
 import { tmpdir } from 'node:os'
 import { isDeepStrictEqual } from 'node:util'
 import { describe, expect, it } from 'vitest'

@@ -1,9 +1,12 @@
 /** Decides which additional flags of a kind configuration a component gets. */
 import { checkArgs } from '../../../component-base/components/check-args.js'
 import { privilegedAddOns } from '../../../component-base/ignored/ignored-flags.js'
+import { changesResult, debugging, type Explanation, type Impact, tuning } from '../../../component-base/ignored/ignored-settings.js'
 import { flagDocuments } from '../../../components/kubelet/config-sources.js'
-import { runtimeFields } from '../../../components/kubelet/supported-fields.js'
 import type { Arg } from '../layout/settings.js'
+import { withoutContainers } from './container-fields.js'
+import { gateImpact } from './gate-impact.js'
+import { onlyMetrics, onlySetup } from './impacts.js'
 import type { PatchedArg } from './patches.js'
 import type { Review } from './review.js'
 
@@ -21,33 +24,31 @@ const reserved = new Set([
   'node-ip',
   'address',
   'port',
-  'healthz-port',
   'root-dir',
-  'container-runtime-endpoint',
-  'cgroup-driver',
-  'cgroup-root',
   'pod-manifest-path',
 ])
+
+/** They also depend on these flags, which only connect the kubelet to its node. */
+const plumbing = new Set(['healthz-port', 'container-runtime-endpoint', 'cgroup-driver', 'cgroup-root'])
+
+/** The flags that change no result if a component lacks them. */
+const harmless: readonly (readonly [RegExp, Impact])[] = [
+  [/^concurrent[-_].*syncs$|-(qps|burst|workers|cache-sizes?|resync-period)$|^(watch-cache|goaway-chance)$/, tuning],
+  [/^(namespace|deployment-controller|resource-quota|pvclaimbinder|attach-detach-reconcile)-sync-period$/, tuning],
+  [/^(vmodule|contention-profiling|log-flush-frequency|show-hidden-metrics-for-version)$/, debugging],
+]
 
 /** Each item of these flags stands alone, and the flags can be repeated. */
 const lists = new Set(['feature-gates', 'runtime-config'])
 
-export const noRuntime = 'it has an effect only on pods that run in containers. Use a lab (--driver docker) or --runtime cri'
-
-/** Returns whether a supported field of the KubeletConfiguration has no effect on the nodes of this runtime. */
-export function needsContainers(field: string, { runtime }: Review): boolean {
-  if (field === 'allowedUnsafeSysctls') return runtime === 'process'
-  return runtimeFields.has(field) && (runtime === 'sim' || (runtime === 'process' && field !== 'podLogsDir'))
-}
-
-/** Returns the flags that the component accepts. A flag that Quorate lacks is ignored, and an invalid combination is an error. */
+/** Returns the flags that the component accepts. A flag that Quorate lacks is reported, and an invalid combination is an error. */
 export async function acceptedArgs(component: string, given: readonly PatchedArg[], review: Review): Promise<Arg[]> {
   const items = given.flatMap((arg) => (lists.has(arg.name) ? arg.value.split(',').map((value) => ({ ...arg, value })) : arg))
   const accepted: PatchedArg[] = []
   for (const arg of items) {
-    const reason = await reasonToIgnore(component, arg, review)
-    if (reason === undefined) accepted.push(arg)
-    else review.ignore(arg.field, reason)
+    const obstacle = await obstacleOf(component, arg, review)
+    if (obstacle) review.ignore(arg.field, obstacle.reason, obstacle.impact)
+    else accepted.push(arg)
   }
   if (review.isUpstream(component)) for (const { field } of accepted) review.applied.add(field)
   else if (accepted.length > 0) await reviewTogether(component, accepted, review)
@@ -59,22 +60,32 @@ async function reviewTogether(component: string, args: readonly PatchedArg[], re
   for (const error of errors) review.reject(`the flags of ${component}`, error)
   if (errors.length > 0) return
   const needRuntime = (component === 'kubelet' ? flagDocuments(flags, definitions) : []).flatMap(({ flag, document }) =>
-    Object.keys(document).some((field) => needsContainers(field, review)) ? { setting: `--${flag}`, reason: noRuntime } : [],
+    Object.keys(document)
+      .flatMap((field) => withoutContainers(field, review) ?? [])
+      .map((explanation) => ({ setting: `--${flag}`, ...explanation })),
   )
   const [exception] = review.capabilities.containers ? privilegedAddOns(flags) : []
   for (const { name, value, field } of args) {
-    const found = [...ignored, ...needRuntime].find(({ setting }) => setting === `--${name}` || setting === `--${name}=${value}`)
-    if (found) review.ignore(field, found.reason)
+    const found = [...needRuntime, ...ignored].find(({ setting }) => setting === `--${name}` || setting === `--${name}=${value}`)
+    if (found) review.ignore(field, found.reason, (name === 'feature-gates' && gateImpact(value)) || found.impact)
     else review.applied.add(field)
-    if (exception && name === 'allow-privileged') review.ignore(`${field} (for the add-ons)`, exception.reason)
+    if (exception && name === 'allow-privileged') review.ignore(`${field} (for the add-ons)`, exception.reason, exception.impact)
   }
 }
 
-async function reasonToIgnore(component: string, arg: Arg, review: Review): Promise<string | undefined> {
-  if (reserved.has(arg.name) || (component === 'kubelet' && arg.name === 'config')) return 'Quorate sets this flag itself'
-  if (arg.name === 'bind-address' && !review.capabilities.hosts) return "it would open the component to this machine's network"
+/** Returns why the component cannot get a flag, or undefined if it can. */
+export async function obstacleOf(component: string, arg: Arg, review: Review): Promise<Explanation | undefined> {
+  const { name, value } = arg
+  if (plumbing.has(name)) return { reason: 'Quorate sets this flag itself', impact: onlySetup }
+  if (reserved.has(name) || (component === 'kubelet' && name === 'config'))
+    return { reason: 'Quorate sets this flag itself', impact: changesResult }
+  if (name === 'bind-address' && !review.capabilities.hosts)
+    return { reason: "it would open the component to this machine's network", impact: onlyMetrics }
   if (review.isUpstream(component)) return undefined
   const { errors, flags } = await checkArgs(component, [arg])
   // Other flags may be valid only together, such as those of OIDC, so only their syntax is checked alone.
-  return lists.has(arg.name) || !flags.has(arg.name) ? errors[0] : undefined
+  const reason = lists.has(name) || !flags.has(name) ? errors[0] : undefined
+  if (reason === undefined) return undefined
+  const impact = name === 'feature-gates' ? gateImpact(value) : harmless.find(([pattern]) => pattern.test(name))?.[1]
+  return impact ? { reason: `the ${component} works without it`, impact } : { reason, impact: changesResult }
 }

@@ -8,7 +8,9 @@ import { mergePatch } from '../../../api/patch/merge-patch.js'
 import { messageOf } from '../../../base/errors.js'
 import { InputTooLargeError } from '../../../base/input-budget.js'
 import { isRecord } from '../../../base/record.js'
+import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
 import type { KindConfig, Patched } from './config-file.js'
+import { asInKind } from './impacts.js'
 import { generatedDocument, versionMismatch } from './kubeadm-documents.js'
 import { entriesOf, isFlagsPath, pairsOf, type PatchField } from './patches.js'
 import type { Review } from './review.js'
@@ -31,11 +33,12 @@ export function jsonPatchFields(
 
 function changedFields(entry: unknown, place: string, earlier: readonly PatchField[], config: KindConfig, review: Review): PatchField[] {
   const { group, version, kind, patch } = isRecord(entry) ? entry : {}
-  if (typeof kind !== 'string' || typeof patch !== 'string') return review.ignore(place, 'it must have a kind and a patch')
+  if (typeof patch !== 'string') return review.reject(place, 'must have a patch')
+  if (typeof kind !== 'string') return review.ignore(place, 'it matches no document. Add a kind, such as ClusterConfiguration', asInKind)
   const generated = generatedDocument(kind, config)
-  if (!generated) return review.ignore(place, `a ${kind} cannot be patched`)
+  if (!generated) return review.ignore(place, `kind writes no ${kind}`, asInKind)
   const mismatch = versionMismatch(kind, group ? `${group}/${version ?? ''}` : version, review.kubeadmVersion)
-  if (mismatch) return review.ignore(place, mismatch)
+  if (mismatch) return review.ignore(place, mismatch, asInKind)
   const merged = earlier.filter((each) => each.kind === kind).reduce(withField, generated)
   const before = review.kubeadmVersion === 'v1beta4' ? withFlagLists(merged) : merged
   let after: JsonValue
@@ -43,9 +46,9 @@ function changedFields(entry: unknown, place: string, earlier: readonly PatchFie
     after = jsonPatch(before, parseYamlFile(patch, place, review.patchBudget))
   } catch (error) {
     if (error instanceof InputTooLargeError) throw error
-    return review.ignore(place, `it does not apply to the ${kind}: ${messageOf(error)}`)
+    return review.ignore(place, `it does not apply to the ${kind}: ${messageOf(error)}`, changesResult)
   }
-  if (!isObject(after)) return review.ignore(place, `it does not leave a ${kind}`)
+  if (!isObject(after)) return review.ignore(place, `it does not leave a ${kind}`, changesResult)
   const [oldValues, newValues] = [new Map(entriesOf(before)), new Map(entriesOf(after))]
   return [...new Set([...oldValues.keys(), ...newValues.keys()])].flatMap((path) => {
     const [old, value] = [oldValues.get(path), newValues.get(path)]
@@ -82,9 +85,7 @@ function changedFlags(old: unknown, value: unknown): unknown {
   return [...new Set([...before, ...after].map(([name]) => name))].flatMap((name) => {
     const values = valuesOf(after, name)
     if (isDeepStrictEqual(values, valuesOf(before, name))) return []
-    // A patch can repeat a flag that is empty in the generated document.
-    const given = values.length > 1 ? values.filter((text) => text !== '') : values
-    return given.length > 0 ? given.map((text) => ({ name, value: text })) : [{ name, value: null }]
+    return values.length > 0 ? values.map((text) => ({ name, value: text })) : [{ name, value: null }]
   })
 }
 
@@ -97,7 +98,8 @@ function difference(old: unknown, value: unknown): unknown {
 
 function reviewRemovedSans(old: unknown, value: unknown, field: string, review: Review): void {
   const removed = listOf(old).filter((san) => !listOf(value).includes(san))
-  if (removed.length > 0) review.ignore(`${field} (removing ${removed.join(', ')})`, 'a patch can only add names to the certificate')
+  if (removed.length > 0)
+    review.ignore(`${field} (removing ${removed.join(', ')})`, 'a patch can only add names to the certificate', changesResult)
 }
 
 function listOf(value: unknown): unknown[] {

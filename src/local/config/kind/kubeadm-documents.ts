@@ -14,7 +14,7 @@ export function kubeadmVersionFor(kubernetesVersion: string): KubeadmVersion {
 }
 
 /**
- * Returns the document of a kind before any patch, or undefined if Quorate reads no patches of that kind. Flags are maps, in the order of
+ * Returns the document of a kind before any patch, or undefined if kind writes none. Flags are maps, in the order of
  * kind's lists. A value that depends on the cluster is empty, because only the changes to the document have an effect.
  */
 export function generatedDocument(kind: string, { featureGates = {} }: KindConfig): JsonObject | undefined {
@@ -47,14 +47,21 @@ export function generatedDocument(kind: string, { featureGates = {} }: KindConfi
         evictionHard: { 'nodefs.available': '0%', 'nodefs.inodesFree': '0%', 'imagefs.available': '0%' },
         ...(hasGates ? { featureGates } : {}),
       }
+    case 'KubeProxyConfiguration':
+      return { mode: '', iptables: { minSyncPeriod: '1s' }, conntrack: { maxPerCore: 0 }, ...(hasGates ? { featureGates } : {}) }
     default:
       return undefined
   }
 }
 
-/** Returns why kind skips a patch of this kind and API version, or undefined if they match. An empty version matches every document. */
+const componentVersions = new Map([
+  ['KubeletConfiguration', 'kubelet.config.k8s.io/v1beta1'],
+  ['KubeProxyConfiguration', 'kubeproxy.config.k8s.io/v1alpha1'],
+])
+
+/** Returns why kind skips a patch of this kind and API version, or undefined if they match. A patch can omit the version, or the group too. */
 export function versionMismatch(kind: string, apiVersion: unknown, kubeadmVersion: KubeadmVersion): string | undefined {
-  const used = kind === 'KubeletConfiguration' ? 'kubelet.config.k8s.io/v1beta1' : `kubeadm.k8s.io/${kubeadmVersion}`
-  if (!apiVersion || apiVersion === used) return undefined
+  const used = componentVersions.get(kind) ?? `kubeadm.k8s.io/${kubeadmVersion}`
+  if (!apiVersion || apiVersion === used || used.startsWith(`${String(apiVersion).replace(/\/$/, '')}/`)) return undefined
   return `it is for ${String(apiVersion)}, and kind skips it because it writes ${used} for this Kubernetes version. To apply the patch, remove its API version`
 }

@@ -76,5 +76,7 @@ it('accepts the files that an existing cluster has written', async () => {
 it("warns that upstream's kubelet does not enforce readOnly", async () => {
   const { ignored } = await plan([nodeWith('/data', [], true)], { upstream: 'v1.34.0' })
 
-  expect(ignored).toEqual([{ field: 'readOnly of /data in nodes[0].extraMounts', reason: expect.stringContaining('a pod can write') }])
+  expect(ignored).toMatchObject([
+    { field: 'readOnly of /data in nodes[0].extraMounts', reason: expect.stringContaining('a pod can write') },
+  ])
 })

@@ -49,6 +49,7 @@ export function reviewLabMounts(controlPlanes: readonly PlacedNode[], workers: r
         review.ignore(
           `readOnly of ${mount.target} in ${field}`,
           "with upstream's kubelet and runc 1.2 or later, a pod can write to it unless the pod's volume mount also sets readOnly",
+          { sameAs: 'Kubernetes' },
         )
     }
   }

@@ -3,9 +3,11 @@ import { existsSync, mkdirSync, realpathSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { basename, dirname, join, posix, resolve, sep } from 'node:path'
 import { messageOf, QuorateError } from '../../../base/errors.js'
+import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
 import { ownDirectories } from '../../linux/container-host/boot-script.js'
 import type { Mount } from '../layout/settings.js'
 import type { KindMount } from './config-file.js'
+import { noPrograms } from './impacts.js'
 import type { Review } from './review.js'
 
 const driveLetter = /^[a-z]:[/\\]/i
@@ -27,16 +29,26 @@ export function mountOf(
     if (`${source.replace(driveLetter, '')}${target}`.includes(':')) return review.reject(field, 'a path must not contain a colon')
     return { source, target, readOnly, ...volumeOptions(options, field, review) }
   }
-  if (options.selinuxRelabel) review.ignore(`${field}.selinuxRelabel`, 'Quorate does not relabel files')
-  if (options.propagation && options.propagation !== 'None') review.ignore(`${field}.propagation`, 'mounts are always private')
-  if (review.runtime === 'process') review.ignore(field, 'pods of --runtime process see the files of this machine at their own paths')
+  if (options.selinuxRelabel)
+    review.ignore(`${field}.selinuxRelabel`, 'Quorate does not relabel files', { changesNoResult: 'SELinux does not confine these nodes' })
+  if (options.propagation && options.propagation !== 'None')
+    review.ignore(`${field}.propagation`, 'mounts are always private', review.capabilities.containers ? changesResult : noPrograms)
+  if (review.runtime === 'process')
+    review.ignore(field, 'pods of --runtime process see the files of this machine at their own paths', { chosenWith: '--runtime process' })
   const top = `/${target.split('/')[1]}`
   if (review.runtime === 'cri' && existsSync(top) && !ownDirectories.includes(top) && !existsSync(target))
-    return review.ignore(field, `the node shares ${top} with this machine, so it cannot create ${target}. Use a path under /mnt`)
+    return review.ignore(
+      field,
+      `the node shares ${top} with this machine, so it cannot create ${target}. Use a path under /mnt`,
+      changesResult,
+    )
   const source = realPathOf(resolve(hostPath))
   if (!existsSync(source)) {
     if (review.capabilities.containers) review.missingDirectories.add(source)
-    else review.ignore(`${field}.hostPath`, `${hostPath} does not exist, and is created only for nodes that run containers`)
+    else
+      review.ignore(`${field}.hostPath`, `${hostPath} does not exist, and is created only for nodes that run containers`, {
+        changesNoResult: 'an empty directory would have no file for a component either',
+      })
   }
   return { source, target, readOnly }
 }

@@ -1,15 +1,26 @@
 /** Converts the `networking` section of a kind configuration. */
 import { FieldErrors } from '../../../api/validation/field-errors.js'
 import { isIp, isPort, mustBeSearchDomain } from '../../../api/validation/names.js'
+import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
 import type { ClusterSettings } from '../layout/settings.js'
 import type { Subnets } from '../layout/subnets.js'
 import type { KindNetworking } from './config-file.js'
+import { noPrograms } from './impacts.js'
+import type { PatchField } from './patches.js'
+import { reviewProxyMode } from './proxy-fields.js'
 import type { Review } from './review.js'
 import { kindSubnets } from './subnets.js'
 
 export interface Networking extends Subnets, Pick<ClusterSettings, 'noPodNetwork' | 'noKubeProxy' | 'apiAddress' | 'dnsSearch'> {
   /** Undefined for any free port. */
   readonly apiPort: number | undefined
+}
+
+/** Returns the section with the subnets that patches of the ClusterConfiguration set, which replace the section's own. */
+export function withPatchedSubnets(networking: KindNetworking, clusterFields: readonly PatchField[]): KindNetworking {
+  const subnet = (name: 'podSubnet' | 'serviceSubnet'): string =>
+    String(clusterFields.find(({ path }) => path === `networking.${name}`)?.value ?? networking[name] ?? '')
+  return { ...networking, podSubnet: subnet('podSubnet'), serviceSubnet: subnet('serviceSubnet') }
 }
 
 export function networkingOf(networking: KindNetworking, nodeCount: number, review: Review): Networking {
@@ -32,19 +43,19 @@ export function networkingOf(networking: KindNetworking, nodeCount: number, revi
 function apiAddressOf({ apiServerAddress: address }: KindNetworking, review: Review): Pick<Networking, 'apiAddress'> {
   const field = 'networking.apiServerAddress'
   if (!address || address === '127.0.0.1') return {}
-  if (!review.hasEngine) review.ignore(field, 'the API listens only on 127.0.0.1. For another address, use --driver docker')
-  else if (!isIp(address)) review.ignore(field, 'it is not an IP address, so the API listens only on 127.0.0.1')
+  if (!review.hasEngine) review.ignore(field, 'the API listens only on 127.0.0.1. For another address, use --driver docker', changesResult)
+  else if (!isIp(address)) review.reject(field, 'must be an IP address')
   else return { apiAddress: address }
   return {}
 }
 
 function kubeProxyOf({ kubeProxyMode: mode }: KindNetworking, review: Review): Pick<Networking, 'noKubeProxy'> {
   const field = 'networking.kubeProxyMode'
-  const { kubeadm } = review.capabilities
+  const { kubeadm, realPods } = review.capabilities
   if (mode === 'none' && kubeadm) return { noKubeProxy: true }
-  const actual = kubeadm && review.isUpstream('kube-proxy') ? 'iptables' : 'nftables'
-  if (mode === 'none') review.ignore(field, 'this runtime always provides Services. To replace kube-proxy, use a lab (--driver docker)')
-  else if (mode && mode !== actual) review.ignore(field, `kube-proxy always uses ${actual}`)
+  const reason = 'this runtime always provides Services. To replace kube-proxy, use a lab (--driver docker)'
+  if (mode === 'none') review.ignore(field, reason, realPods ? changesResult : noPrograms)
+  else reviewProxyMode(field, mode, review)
   return {}
 }
 
@@ -53,6 +64,7 @@ function reviewUnsupported({ disableDefaultCNI }: KindNetworking, review: Review
     review.ignore(
       'networking.disableDefaultCNI',
       'this runtime always provides the pod network. To install your own, use a lab (--driver docker)',
+      changesResult,
     )
 }
 
@@ -65,6 +77,11 @@ function dnsSearchOf({ dnsSearch }: KindNetworking, review: Review): Pick<Networ
       if (FieldErrors.collect((errors) => mustBeSearchDomain(errors, field, domain.toLowerCase())).length > 0)
         review.reject(`${field}[${index}]`, `${JSON.stringify(domain)} is not a domain name`)
     return { dnsSearch }
-  } else review.ignore(field, "only nodes in Docker or Podman take search domains. Use --driver docker, or set them in a pod's dnsConfig")
+  } else
+    review.ignore(
+      field,
+      "only nodes in Docker or Podman take search domains. Use --driver docker, or set them in a pod's dnsConfig",
+      review.capabilities.realPods ? changesResult : noPrograms,
+    )
   return {}
 }

@@ -2,15 +2,18 @@
 import { isIp, isPort } from '../../../api/validation/names.js'
 import type { Taint } from '../../../api/types/core-v1.js'
 import { isRecord } from '../../../base/record.js'
+import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
 import { labelError, parseTaint } from '../layout/node-values.js'
 import type { NodeSettings, PortMapping } from '../layout/settings.js'
 import { sysctlsFlag } from '../layout/simulated-kubelet.js'
 import type { KindNode, KindPortMapping } from './config-file.js'
 import { acceptedArgs } from './flags.js'
+import { asInKind, noPrograms } from './impacts.js'
+import { reviewUnsupportedField } from './kubeadm-fields.js'
 import { mountOf } from './mounts.js'
-import { imageWarning } from './node-image.js'
-import { argsOf, mergedFields, type PatchedArg, type PatchField } from './patches.js'
+import { argsOf, mergedFields, type PatchedArg, type PatchField, replacingArg } from './patches.js'
 import type { Review } from './review.js'
+import { reviewWorkerFlag } from './simulated-workers.js'
 
 export interface NodeEntry {
   readonly node: KindNode
@@ -22,17 +25,13 @@ export interface NodeEntry {
   readonly isSimulated: boolean
 }
 
-const noKubelet = 'a simulated worker has no kubelet of its own. Use a lab (--driver docker) or --runtime cri'
-
 export async function nodeSettings({ node, field, patches, isSimulated }: NodeEntry, review: Review): Promise<NodeSettings> {
-  const imageReason = node.image && imageWarning(node.image, review.upstreamVersion)
-  if (imageReason) review.ignore(`${field}.image`, imageReason)
   const argPatches: PatchField[] = []
   let taints: Taint[] | undefined
   for (const patch of mergedFields(patches, review)) {
     if (patch.path === 'nodeRegistration.kubeletExtraArgs') argPatches.push(patch)
     else if (patch.path === 'nodeRegistration.taints') taints = taintsOf(patch, review)
-    else review.ignore(patch.field, `only nodeRegistration.kubeletExtraArgs and nodeRegistration.taints of ${patch.kind} are supported`)
+    else reviewUnsupportedField(patch, review)
   }
   const args = argsOf(argPatches, review)
   const named = (name: string): PatchedArg[] => args.filter((arg) => arg.name === name)
@@ -43,11 +42,11 @@ export async function nodeSettings({ node, field, patches, isSimulated }: NodeEn
   const mounts = (node.extraMounts ?? []).flatMap((mount, index) => {
     const place = `${field}.extraMounts[${index}]`
     return isSimulated
-      ? review.ignore(place, 'a simulated worker has no files. Use a lab (--driver docker) or --runtime cri')
+      ? review.ignore(place, 'a simulated worker has no files. Use a lab (--driver docker) or --runtime cri', noPrograms)
       : mountOf(mount, place, review)
   })
   const ports = (node.extraPortMappings ?? []).flatMap((mapping, index) => portOf(mapping, `${field}.extraPortMappings[${index}]`, review))
-  const kubeletArgs = await acceptedArgs('kubelet', isSimulated ? simulatedArgs(others, review) : others, review)
+  const kubeletArgs = await acceptedArgs('kubelet', isSimulated ? await simulatedArgs(others, review) : others, review)
   return {
     ...(Object.keys(labels).length > 0 ? { labels } : {}),
     ...(taints ? { taints } : {}),
@@ -63,8 +62,11 @@ function itemsOf({ value }: PatchedArg): string[] {
 }
 
 function labelsOf({ labels = {} }: KindNode, field: string, args: readonly PatchedArg[], review: Review): Record<string, string> {
+  const replacing = replacingArg(args, 'node-labels')
+  if (replacing && Object.keys(labels).length > 0)
+    review.ignore(`${field}.labels`, `as in kind, ${replacing.field} replaces them`, asInKind)
   const given = [
-    ...Object.entries(labels).map(([key, value]) => ({ key, value, field: `${field}.labels` })),
+    ...Object.entries(replacing ? {} : labels).map(([key, value]) => ({ key, value, field: `${field}.labels` })),
     ...args.flatMap((arg) =>
       itemsOf(arg).map((item) => ({ key: item.replace(/=.*/s, ''), value: item.replace(/^[^=]*=?/, ''), field: arg.field })),
     ),
@@ -89,11 +91,9 @@ function taintOf(text: string, field: string, review: Review): Taint | [] {
 const isMaxPods = ({ name, value }: PatchedArg): boolean => name === 'max-pods' && /^\d+$/.test(value)
 
 /** Returns the flags that a simulated worker stores. It stores max-pods as its capacity instead. */
-function simulatedArgs(args: readonly PatchedArg[], review: Review): PatchedArg[] {
-  return args.flatMap((arg) => {
-    if (arg.name === sysctlsFlag) return arg
-    return isMaxPods(arg) ? [] : review.ignore(arg.field, noKubelet)
-  })
+async function simulatedArgs(args: readonly PatchedArg[], review: Review): Promise<PatchedArg[]> {
+  for (const arg of args) if (arg.name !== sysctlsFlag && !isMaxPods(arg)) await reviewWorkerFlag(arg, review)
+  return args.filter(({ name }) => name === sysctlsFlag)
 }
 
 function capacityOf(args: readonly PatchedArg[]): Pick<NodeSettings, 'capacity'> {
@@ -109,14 +109,14 @@ function portOf(mapping: KindPortMapping, field: string, review: Review): PortMa
   if (!isPort(containerPort) || hostPort < -1 || hostPort > 65_535) return review.reject(field, 'ports must be between 1 and 65535')
   if (!isIp(address)) return review.reject(`${field}.listenAddress`, 'must be an IP address')
   if (review.runtime === 'sim')
-    return review.ignore(field, 'simulated pods do not listen on ports. Use a lab (--driver docker) or --runtime cri')
+    return review.ignore(field, 'simulated pods do not listen on ports. Use a lab (--driver docker) or --runtime cri', noPrograms)
   if (review.hasEngine) {
     const published = { address, hostPort: Math.max(hostPort, 0), nodePort: containerPort }
     if (protocol === 'udp' || protocol === 'sctp') return { ...published, protocol }
     return protocol === 'tcp' ? published : review.reject(`${field}.protocol`, 'must be TCP, UDP or SCTP')
   }
-  if (protocol !== 'tcp') return review.ignore(field, 'only TCP ports are forwarded')
+  if (protocol !== 'tcp') return review.ignore(field, 'only TCP ports are forwarded. Use --driver docker', changesResult)
   return hostPort > 0
     ? { address, hostPort, nodePort: containerPort }
-    : review.ignore(field, 'a random port is not supported. Specify a hostPort')
+    : review.ignore(field, 'a random port is not supported. Specify a hostPort, or use --driver docker', changesResult)
 }

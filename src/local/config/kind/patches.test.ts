@@ -106,17 +106,43 @@ describe('JSON patches', () => {
 
   it.each([
     [{ group: 'kubeadm.k8s.io', version: 'v1beta2', ...json('ClusterConfiguration') }, 'kind skips it'],
-    [json('KubeProxyConfiguration'), 'cannot be patched'],
+    [json('Unknown'), 'kind writes no'],
     [json('ClusterConfiguration', { op: 'add', path: '/etcd/local/dataDir', value: '/x' }), 'missing path'],
     [json('ClusterConfiguration', { op: 'replace', path: '', value: [] }), 'does not leave'],
-    [json('ClusterConfiguration', { op: 'replace', path: '/clusterName', value: 'x' }), 'are supported'],
+    [json('ClusterConfiguration', { op: 'replace', path: '/clusterName', value: 'x' }), 'does not implement'],
     [json('ClusterConfiguration', { op: 'remove', path: '/apiServer/certSANs/0' }), 'can only add names'],
     [{ kind: 'ClusterConfiguration', patch: '[' }, 'does not apply'],
-    ['text', 'must have a kind'],
-  ])('get a warning for %j', async (patch, reason) => {
-    expect((await plan({ kubeadmConfigPatchesJSON6902: [patch] })).ignored).toEqual([
+    [{ patch: '[]' }, 'Add a kind'],
+  ])('are reported for %j', async (patch, reason) => {
+    expect((await plan({ kubeadmConfigPatchesJSON6902: [patch] })).ignored).toMatchObject([
       { field: expect.stringContaining('kubeadmConfigPatchesJSON6902[0]'), reason: expect.stringContaining(reason) },
     ])
+  })
+})
+
+describe("a patched flag for one of the file's own fields", () => {
+  const own = { featureGates: { WatchList: false }, nodes: [{ labels: { a: '1' } }] }
+  const gates = { name: 'feature-gates', value: 'PodLevelResources=true' }
+  const labels = { name: 'node-labels', value: 'b=2' }
+
+  it('replaces the field', async () => {
+    const kubeadmConfigPatches = texts(
+      { kind: 'ClusterConfiguration', apiServer: { extraArgs: [gates] } },
+      { kind: 'InitConfiguration', nodeRegistration: { kubeletExtraArgs: [labels] } },
+    )
+    const result = await plan({ ...own, kubeadmConfigPatches })
+    expect([flagsIn(result), result.layout.controlPlanes?.[0]?.labels]).toEqual([['feature-gates=PodLevelResources=true'], { b: '2' }])
+    expect(ignoredIn(result)).toEqual(['nodes[0].labels', 'featureGates.WatchList'])
+  })
+
+  it('adds to the field if a JSON patch repeats the flag', async () => {
+    const kubeadmConfigPatchesJSON6902 = [
+      json('ClusterConfiguration', { op: 'add', path: '/apiServer/extraArgs/-', value: gates }),
+      json('InitConfiguration', { op: 'add', path: '/nodeRegistration/kubeletExtraArgs/-', value: labels }),
+    ]
+    const result = await plan({ ...own, kubeadmConfigPatchesJSON6902 })
+    expect(flagsIn(result)).toEqual(['feature-gates=WatchList=false', 'feature-gates=PodLevelResources=true'])
+    expect([result.layout.controlPlanes?.[0]?.labels, result.ignored]).toEqual([{ a: '1', b: '2' }, []])
   })
 })
 

@@ -7,6 +7,7 @@ import { isRecord } from '../../../base/record.js'
 import { InputTooLargeError } from '../../../base/input-budget.js'
 import type { Arg } from '../layout/settings.js'
 import type { Patched } from './config-file.js'
+import { asInKind } from './impacts.js'
 import { generatedDocument, versionMismatch } from './kubeadm-documents.js'
 import type { Review } from './review.js'
 
@@ -41,7 +42,7 @@ export function patchFields({ kubeadmConfigPatches = [] }: Patched, prefix: stri
   const newer = new Set(fields.flatMap(({ kind, path, apiVersion }) => (apiVersion === 'kubeadm.k8s.io/v1beta4' ? `${kind} ${path}` : [])))
   return fields.flatMap((each) =>
     each.apiVersion === olderVersion && newer.has(`${each.kind} ${each.path}`)
-      ? review.ignore(each.field, 'a patch for v1beta4 sets the same field')
+      ? review.ignore(each.field, 'a patch for v1beta4 sets the same field', asInKind)
       : each,
   )
 }
@@ -64,16 +65,16 @@ function parsePatch(text: string, place: string, review: Review): Readonly<Recor
 function fieldsOf(document: Readonly<Record<string, unknown>>, place: string, review: Review): PatchField[] {
   // Older files name the patched document in `metadata`.
   const { kind, apiVersion, metadata: _, ...fields } = document
-  if (typeof kind !== 'string') return review.ignore(place, 'it matches no document. Add a kind, such as ClusterConfiguration')
+  if (typeof kind !== 'string') return review.ignore(place, 'it matches no document. Add a kind, such as ClusterConfiguration', asInKind)
   const all = entriesOf(fields).map(([path, value]) => ({ kind, path, value, field: `${place}.${path}` }))
-  if (!generatedDocument(kind, {})) return all.flatMap(({ field }) => review.ignore(field, `a ${kind} cannot be patched`))
+  if (!generatedDocument(kind, {})) return review.ignore(place, `kind writes no ${kind}`, asInKind)
   const isUnpinnedOlder = apiVersion === olderVersion && review.kubeadmVersion === 'v1beta4' && !review.isPinned
   const version = isUnpinnedOlder ? 'v1beta3' : review.kubeadmVersion
   const mismatch = versionMismatch(kind, apiVersion, version)
-  if (mismatch) return review.ignore(place, mismatch)
+  if (mismatch) return review.ignore(place, mismatch, asInKind)
   return all.flatMap((each) =>
     apiVersion && version === 'v1beta4' && isFlagsPath(each.path) && isRecord(each.value)
-      ? review.ignore(each.field, 'kind skips a map of flags in a patch for v1beta4. List objects with a name and a value')
+      ? review.ignore(each.field, 'kind skips a map of flags in a patch for v1beta4. List objects with a name and a value', asInKind)
       : { ...each, apiVersion },
   )
 }
@@ -116,6 +117,15 @@ export function argsOf(fields: readonly PatchField[], review: Review): PatchedAr
       ...pairs.flatMap(([name, text]) => (typeof text === 'string' ? { name, value: text, field: `${field}.${name}` } : [])),
     ]
   }, [])
+}
+
+/**
+ * kind turns some fields of the file into a flag. Returns the flag of a patch that replaces it. A JSON patch can repeat the flag instead,
+ * and the generated one is then still in the list, with an empty value.
+ */
+export function replacingArg(args: readonly PatchedArg[], name: string): PatchedArg | undefined {
+  const named = args.filter((arg) => arg.name === name)
+  return named.some(({ value }) => value === '') ? undefined : named[0]
 }
 
 /** Flags are a map in kubeadm's v1beta3 and a list in v1beta4. Returns undefined for anything else. */

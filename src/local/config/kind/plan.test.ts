@@ -200,7 +200,7 @@ it.each([
     patches({ kind: 'ClusterConfiguration', scheduler: { extraArgs: { profiling: 'true', v: '2' } } }),
     'kubeadmConfigPatches[0].scheduler.extraArgs.profiling',
   ],
-  ['nodes: [{kubeadmConfigPatchesJSON6902: [{kind: X}]}]', 'nodes[0].kubeadmConfigPatchesJSON6902[0]'],
+  ['nodes: [{kubeadmConfigPatchesJSON6902: [{kind: X, patch: "[]"}]}]', 'nodes[0].kubeadmConfigPatchesJSON6902[0]'],
   [patches({ apiServer: {} }), 'kubeadmConfigPatches[0]'],
   [`nodes: [{${patches({ kind: 'JoinConfiguration', skipPhases: [] })}}]`, 'nodes[0].kubeadmConfigPatches[0].skipPhases'],
   ['networking: {ipFamily: ipv6, serviceSubnet: 10.96.0.0/16}', 'networking.serviceSubnet (10.96.0.0/16)'],
@@ -211,7 +211,7 @@ it.each([
   ['networking: {dnsSearch: [example.com]}', 'networking.dnsSearch'],
   ['containerdConfigPatches: [x]', 'containerdConfigPatches'],
   [patches({ kind: 'KubeProxyConfiguration', mode: 'ipvs' }), 'kubeadmConfigPatches[0].mode'],
-  [patches({ kind: 'ClusterConfiguration', etcd: { local: {} } }), 'kubeadmConfigPatches[0].etcd'],
+  [patches({ kind: 'ClusterConfiguration', etcd: { local: { dataDir: '/x' } } }), 'kubeadmConfigPatches[0].etcd.local.dataDir'],
   [patches({ kind: 'InitConfiguration', nodeRegistration: { name: 'x' } }), 'kubeadmConfigPatches[0].nodeRegistration.name'],
   [
     patches({ kind: 'ClusterConfiguration', scheduler: { extraArgs: { 'bind-address': '0.0.0.0' } } }),
@@ -281,15 +281,15 @@ ${patches(
       'kube-scheduler': { args: [gate, { name: 'new-flag', value: 'x' }] },
     })
     expect(ignored.map(({ field }) => field.split('.').at(-1))).toEqual(['image', 'kubeconfig', 'newField'])
-    expect(ignored[0]).toEqual({ field: 'nodes[1].image', reason: 'the cluster runs Kubernetes v1.34.3, not v1.33.1' })
+    expect(ignored[0]).toMatchObject({ field: 'nodes[1].image', reason: expect.stringContaining('runs Kubernetes v1.34.3, not v1.33.1') })
   })
 
   it("passes gates and fields to a lab's kubelets", async () => {
     expect((await planUpstream('hosts')).layout.settings?.kubelet).toEqual({ newField: 1, featureGates: { FromTheFuture: true } })
   })
 
-  it('is what the warnings about versions, gates and APIs suggest otherwise', async () => {
-    const reasons = (await plan(file)).ignored.filter(({ field }) => /image|^featureGates|^runtimeConfig/.test(field))
-    expect(reasons.map(({ reason }) => reason)).toEqual(Array(4).fill(expect.stringContaining('--distribution upstream')))
+  it('is what the reasons for gates and APIs suggest otherwise', async () => {
+    const reasons = (await plan(file)).ignored.filter(({ field }) => /^featureGates|^runtimeConfig/.test(field))
+    expect(reasons.map(({ reason }) => reason)).toEqual(Array(2).fill(expect.stringContaining('--distribution upstream')))
   })
 })

@@ -2,22 +2,25 @@
 import { kubernetesVersion } from '../../../api/version.js'
 import { checkArgs } from '../../../component-base/components/check-args.js'
 import { dnsDomainOf, kubeletArgsOf, type Layout } from '../layout/settings.js'
-import { simulatedKubeletFields } from '../layout/simulated-kubelet.js'
 import { controlPlanesMax } from '../quorum.js'
-import { controlPlaneSettings, kubeletSettings } from './cluster-fields.js'
+import { controlPlaneSettings } from './cluster-fields.js'
 import { reviewComponentFiles } from './component-files.js'
 import { invalidConfig, type KindConfig, type Patched } from './config-file.js'
 import { containerdSettings } from './containerd-patches.js'
+import { asInKind } from './impacts.js'
 import { jsonPatchFields } from './json-patches.js'
 import { kubeadmVersionFor } from './kubeadm-documents.js'
+import { kubeletSettings } from './kubelet-fields.js'
 import { reviewLabMounts } from './lab-mounts.js'
-import { networkingOf } from './networking.js'
+import { networkingOf, withPatchedSubnets } from './networking.js'
 import { nodeSettings } from './node-fields.js'
-import { firstImage, kubeadmVersionOfImage } from './node-image.js'
+import { firstImage, kubeadmVersionOfImage, unmetPins } from './node-image.js'
 import { mergedFields, type PatchField, patchFields } from './patches.js'
-import { reviewProcessMounts } from './process-mounts.js'
+import { reviewAuditLog, reviewProcessMounts } from './process-mounts.js'
+import { reviewProxyFields } from './proxy-fields.js'
 import { type PlacedNode, withRealNode } from './real-node.js'
 import { type IgnoredField, Review, type ReviewOptions } from './review.js'
+import { reviewWorkerFields } from './simulated-workers.js'
 
 export interface KindPlan {
   readonly controlPlanes: number
@@ -38,7 +41,7 @@ interface Nodes {
   readonly clusterPatches: PatchField[]
 }
 
-const clusterKinds = ['ClusterConfiguration', 'KubeletConfiguration']
+const clusterKinds = ['ClusterConfiguration', 'KubeletConfiguration', 'KubeProxyConfiguration']
 
 /** Throws QuorateError BadConfig with all errors of the file. */
 export async function planKindCluster(
@@ -60,7 +63,9 @@ export async function planKindCluster(
     )
   const hasRealNode = runtime === 'cri' || runtime === 'process'
   const nodeCount = controlPlanes.length + (hasRealNode ? 1 : workers.length)
-  const { apiPort, ...subnets } = networkingOf(config.networking ?? {}, nodeCount, review)
+  const networking = withPatchedSubnets(config.networking ?? {}, ofKind('ClusterConfiguration'))
+  const { apiPort, ...subnets } = networkingOf(networking, nodeCount, review)
+  reviewProxyFields(ofKind('KubeProxyConfiguration'), networking, review)
   const controlPlane = await controlPlaneSettings(config, ofKind('ClusterConfiguration'), review)
   const settings = {
     ...subnets,
@@ -68,13 +73,11 @@ export async function planKindCluster(
     ...controlPlane,
     ...(await kubeletSettings(config, ofKind('KubeletConfiguration'), dnsDomainOf(controlPlane), review)),
   }
-  if (runtime === 'sim' && workers.length > 0)
-    for (const { field, path } of ofKind('KubeletConfiguration'))
-      if (review.applied.has(field) && !simulatedKubeletFields.has(path))
-        review.ignore(`${field} (on the workers)`, 'simulated workers have no kubelet of their own')
+  if (runtime === 'sim' && workers.length > 0) reviewWorkerFields(ofKind('KubeletConfiguration'), review)
   if (!review.isUpstream('kube-apiserver')) await reviewComponentFiles(settings, controlPlanes[0]?.settings ?? {}, review)
   if (options?.isNew && review.capabilities.hosts) reviewLabMounts(controlPlanes, workers, review)
   else if (options?.isNew) reviewProcessMounts(controlPlanes, workers, options.hasStackedEtcd === true, review)
+  if (options?.isNew && !review.capabilities.hosts) reviewAuditLog(settings, controlPlanes[0]?.settings ?? {}, review)
   const nodes = hasRealNode ? withRealNode(controlPlanes, workers, review) : asListed(controlPlanes, workers)
   if (review.errors.length > 0) throw invalidConfig(source, [...new Set(review.errors)])
   return {
@@ -82,7 +85,7 @@ export async function planKindCluster(
     workers: hasRealNode ? 0 : workers.length,
     apiPort,
     layout: { settings, ...nodes },
-    ignored: review.ignored,
+    ignored: [...unmetPins(config, ofKind('ClusterConfiguration'), upstreamVersion, options?.versionChosenWith), ...review.ignored],
     applied: [...review.applied],
     missingDirectories: [...review.missingDirectories],
   }
@@ -114,7 +117,8 @@ async function readNodes(config: KindConfig, review: Review): Promise<Nodes> {
     const own = fieldsOf(node, `${field}.`, shared)
     for (const patch of own.filter(({ kind }) => kind !== ownKind)) {
       if (isFirst && clusterKinds.includes(patch.kind)) nodes.clusterPatches.push(patch)
-      else review.ignore(patch.field, `kubeadm does not read a ${patch.kind} on this node, which runs ${isFirst ? 'init' : 'join'}`)
+      else
+        review.ignore(patch.field, `kubeadm does not read a ${patch.kind} on this node, which runs ${isFirst ? 'init' : 'join'}`, asInKind)
     }
     const patches = [...shared, ...own].filter(({ kind }) => kind === ownKind)
     const isSimulated = role === 'worker' && review.runtime === 'sim'

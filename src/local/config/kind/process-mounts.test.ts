@@ -28,3 +28,19 @@ it.each(['/var/lib/etcd', '/etc/kubernetes/audit', '/etc/containerd/certs.d', '/
 it('reports that simulated volumes are not stored in a mount', async () => {
   expect((await plan('/var/local-path-provisioner', 'sim')).ignored).toMatchObject([{ reason: expect.stringContaining('have no files') }])
 })
+
+it.each([
+  [true, false],
+  [false, true],
+])('rejects an audit log in a read-only mount (%s) or volume (%s)', async (isMountReadOnly, isVolumeReadOnly) => {
+  const withLog = (path: string) => {
+    const extraVolumes = [{ name: 'a', hostPath: '/a', mountPath: '/a', readOnly: isVolumeReadOnly }]
+    const patch = { kind: 'ClusterConfiguration', apiServer: { extraArgs: { 'audit-log-path': path }, extraVolumes } }
+    const extraMounts = [{ hostPath: import.meta.dirname, containerPath: '/a', readOnly: isMountReadOnly }]
+    return planKindCluster({ kubeadmConfigPatches: [JSON.stringify(patch)], nodes: [{ extraMounts }] }, 'sim', 'f', undefined, {
+      isNew: true,
+    })
+  }
+  await expect(withLog('/a/audit.log')).rejects.toThrow('is in a read-only mount')
+  await expect(withLog('/b/audit.log')).resolves.toMatchObject({ ignored: [] })
+})

@@ -2,7 +2,8 @@
 import { isWithin } from '../../../base/is-within.js'
 import { localPathDirectories } from '../../../api/provisioned-volumes.js'
 import { hostTarget, mountProviding } from '../layout/mount-paths.js'
-import type { Mount } from '../layout/settings.js'
+import type { ClusterSettings, Mount, NodeSettings } from '../layout/settings.js'
+import { noPrograms } from './impacts.js'
 import { isKindOnly, isOccupied, kindOnlyReason, sourceOf } from './mounted-files.js'
 import type { PlacedNode } from './real-node.js'
 import type { Review } from './review.js'
@@ -29,9 +30,22 @@ export function reviewProcessMounts(
         (review.runtime === 'cri' ? runtimeError(mount) : undefined)
       if (reason) review.reject(field, `cannot mount ${mount.target}: ${reason}`)
       if (review.runtime === 'sim' && localPathDirectories.includes(mount.target))
-        review.ignore(`${mount.target} in ${field}`, 'simulated volumes have no files. Use a lab (--driver docker) or --runtime cri')
+        review.ignore(
+          `${mount.target} in ${field}`,
+          'simulated volumes have no files. Use a lab (--driver docker) or --runtime cri',
+          noPrograms,
+        )
     }
   }
+}
+
+/** The API server is a local process, which could write to a mount that is read-only in kind. */
+export function reviewAuditLog({ components }: ClusterSettings, { mounts = [] }: NodeSettings, review: Review): void {
+  const { args = [], volumes = [] } = components?.['kube-apiserver'] ?? {}
+  const path = args.findLast(({ name }) => name === 'audit-log-path')?.value ?? ''
+  const volume = volumes.filter(({ mountPath }) => isWithin(path, mountPath)).toSorted((a, b) => b.mountPath.length - a.mountPath.length)[0]
+  if (volume?.readOnly || mountProviding(path, mounts)?.readOnly)
+    review.reject('the flags of kube-apiserver', `--audit-log-path ${path} is in a read-only mount. Remove readOnly`)
 }
 
 const provides = (mount: Mount, path: string): boolean => mountProviding(path, [mount]) !== undefined

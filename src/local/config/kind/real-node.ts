@@ -1,4 +1,6 @@
 /** `--runtime cri` and `--runtime process` have one node that runs pods. It stands in for all the nodes of a kind configuration. */
+import { isDeepStrictEqual } from 'node:util'
+import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
 import type { NodeSettings } from '../layout/settings.js'
 import type { Review } from './review.js'
 
@@ -23,18 +25,23 @@ export function withRealNode(
     review.ignore(
       'the number of workers in nodes',
       `${oneNode}, which stands in for the ${workers.length} workers. Use a lab (--driver docker) to get all of them`,
+      changesResult,
     )
   const labels: Record<string, string> = {}
   for (const { field, settings } of all)
     for (const [key, value] of Object.entries(settings.labels ?? {})) {
       if (!Object.hasOwn(labels, key)) labels[key] = value
-      else if (labels[key] !== value) review.ignore(`${field}.labels.${key}`, `${oneNode}, which has the value ${labels[key]}`)
+      else if (labels[key] !== value)
+        review.ignore(`${field}.labels.${key}`, `${oneNode}, which has the value ${labels[key]}`, changesResult)
     }
   // Without workers, the file's first node is the one that runs pods.
   const [model, ...otherWorkers] = workers.length > 0 ? workers : controlPlanes.slice(0, 1)
   const ownsTaints = (node: PlacedNode): boolean => node === model && otherWorkers.length === 0
-  for (const node of all) if (node.settings.taints?.length && !ownsTaints(node)) review.ignore(`the taints of ${node.field}`, oneNode)
-  for (const { field, settings } of otherWorkers) if (settings.kubeletArgs) review.ignore(`the kubeletExtraArgs of ${field}`, oneNode)
+  for (const node of all)
+    if (node.settings.taints?.length && !ownsTaints(node)) review.ignore(`the taints of ${node.field}`, oneNode, changesResult)
+  for (const { field, settings } of otherWorkers)
+    if (!isDeepStrictEqual(settings.kubeletArgs, model?.settings.kubeletArgs))
+      review.ignore(`the kubeletExtraArgs of ${field}`, oneNode, changesResult)
   const mounts = new Map(
     all
       .toReversed()
@@ -43,7 +50,7 @@ export function withRealNode(
   )
   for (const { field, settings } of all)
     if (settings.mounts?.some(({ source, target }) => mounts.get(target)?.source !== source))
-      review.ignore(`${field}.extraMounts`, `${oneNode}, which has another hostPath at the same containerPath`)
+      review.ignore(`${field}.extraMounts`, `${oneNode}, which has another hostPath at the same containerPath`, changesResult)
   return {
     controlPlanes: controlPlanes.map(({ settings: { kubeletArgs, mounts: own } }) => ({ kubeletArgs, mounts: own })),
     realNode: {

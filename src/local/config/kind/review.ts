@@ -1,13 +1,13 @@
 import type { InputBudget } from '../../../base/input-budget.js'
 import { inputBudget } from '../../../base/node/heap.js'
+import type { Explanation, Impact } from '../../../component-base/ignored/ignored-settings.js'
 import { type Capabilities, type Runtime, capabilitiesOf } from '../../capabilities.js'
 import type { KubeadmVersion } from './kubeadm-documents.js'
 
-/** A field of a kind configuration that has no effect on the cluster. */
-export interface IgnoredField {
+/** A field of a kind configuration, a flag or a variable that has no effect on the cluster. */
+export interface IgnoredField extends Explanation {
   /** The path in the file, such as nodes[0].image. */
   readonly field: string
-  readonly reason: string
 }
 
 export interface ReviewOptions {
@@ -16,6 +16,8 @@ export interface ReviewOptions {
   /** Whether a node image has decided that version. */
   readonly isPinned?: boolean
   readonly hasEngine?: boolean
+  /** The flag or variable that has overruled the versions in the file. */
+  readonly versionChosenWith?: string | undefined
   /** Whether the cluster has yet to be created. The mounts of an existing cluster contain its own files. */
   readonly isNew?: boolean
   /** Whether a cluster of local processes runs etcd on its control plane nodes. */
@@ -67,9 +69,9 @@ export class Review {
     return []
   }
 
-  /** Returns an empty list, so that a `flatMap` can drop the field. */
-  ignore(field: string, reason: string): [] {
-    if (!this.ignored.some((each) => each.field === field && each.reason === reason)) this.ignored.push({ field, reason })
+  /** The command fails for a field whose absence changes a result, unless the user allows it. Returns an empty list, as `reject` does. */
+  ignore(field: string, reason: string, impact: Impact): [] {
+    if (!this.ignored.some((each) => each.field === field && each.reason === reason)) this.ignored.push({ field, reason, impact })
     return []
   }
 }

@@ -1,9 +1,12 @@
 /** Finds the settings without effect that an existing cluster got from its kind configuration, for an `up` without the file. */
 import { ignoredKubeletFields } from '../../../components/kubelet/ignored-fields.js'
 import { checkArgs } from '../../../component-base/components/check-args.js'
-import type { IgnoredSetting } from '../../../component-base/ignored/ignored-settings.js'
+import { changesResult, type IgnoredSetting } from '../../../component-base/ignored/ignored-settings.js'
 import type { ClusterSettings, NodeSettings } from '../layout/settings.js'
 import { type IgnoredField, Review } from './review.js'
+
+/** An error would leave the user no way to start the cluster, because its settings cannot be changed. */
+const asCreated = { chosenWith: '`up` without --config, which starts the cluster as it was created' }
 
 export async function ignoredStoredSettings(
   { components = {}, kubelet = {}, upstream }: ClusterSettings,
@@ -13,7 +16,11 @@ export async function ignoredStoredSettings(
   const review = new Review(runtime, upstream?.version)
   if (review.isUpstream('kubelet')) return []
   const of = (owner: string, ignored: readonly IgnoredSetting[]): IgnoredField[] =>
-    ignored.map(({ setting, reason }) => ({ field: `${setting} of ${owner}`, reason }))
+    ignored.map(({ setting, reason, impact }) => ({
+      field: `${setting} of ${owner}`,
+      reason,
+      impact: impact === changesResult ? asCreated : impact,
+    }))
   const fields = of('the KubeletConfiguration', ignoredKubeletFields(kubelet))
   for (const [component, { args = [] }] of Object.entries(components))
     if (!review.isUpstream(component)) fields.push(...of(component, (await checkArgs(component, args)).ignored))

@@ -1,6 +1,7 @@
 /** Converts the IP family and the pod and Service subnets of a kind configuration. */
 import { type Cidr, type IpFamily, overlap, parseCidr } from '../../../api/ip.js'
 import { clusterIpFamilies, ipFamiliesOf, ipFamilyOf, kindPodCidrs, kindServiceCidrs, type PerFamily } from '../../../api/ip-families.js'
+import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
 import { fabricNetworks } from '../../linux/namespaces/fabric.js'
 import type { Subnets } from '../layout/subnets.js'
 import { nodeNetworks } from '../node-addresses.js'
@@ -52,7 +53,7 @@ function givenSubnets(field: string, text: string | undefined, allowed: readonly
     const subnet = part.trim()
     const family = parseCidr(subnet)?.family
     if (!family) review.reject(field, `${JSON.stringify(part)} is not a CIDR such as 10.244.0.0/16`)
-    else if (!allowed.includes(family)) review.ignore(`${field} (${subnet})`, `the cluster uses only ${allowed[0]}`)
+    else if (!allowed.includes(family)) review.ignore(`${field} (${subnet})`, `the cluster uses only ${allowed[0]}`, changesResult)
     else if (subnets.has(family)) review.reject(field, `must have only one ${family} subnet`)
     else subnets.set(family, subnet)
   }

@@ -47,3 +47,13 @@ it('gives an added worker the sysctls of all other workers', async () => {
 
   expect(sharedKubeletArgs(cluster)).toEqual([{ name: 'allowed-unsafe-sysctls', value: 'net.*,user.*' }])
 })
+
+it('restricts the API of simulated workers as it does that of a kubelet', () => {
+  const kubelet = { enableDebuggingHandlers: false, tlsMinVersion: 'VersionTLS13', tlsCipherSuites: ['TLS_AES_128_GCM_SHA256', 'x'] }
+  expect(fleetKubeletFlags({ kubelet })).toEqual([
+    '--enable-debugging-handlers=false',
+    '--tls-min-version=VersionTLS13',
+    '--tls-cipher-suites=TLS_AES_128_GCM_SHA256',
+  ])
+  expect(fleetKubeletFlags({ kubelet: { enableDebuggingHandlers: true, tlsMinVersion: 'VersionTLS10' } })).toEqual([])
+})

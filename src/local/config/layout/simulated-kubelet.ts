@@ -1,5 +1,6 @@
 /** The kubelet settings that simulated workers take. They derive from the stored settings, so they also reach existing clusters. */
 import { isDeepStrictEqual } from 'node:util'
+import { isCipherSuite, isTlsVersion } from '../../../components/tls-limits.js'
 import type { FleetNode } from '../../../kubelet/fleet/fleet-node.js'
 import type { StoredLayout } from './differences.js'
 import type { ClusterSettings, NodeSettings } from './settings.js'
@@ -9,12 +10,18 @@ interface SimulatedFields {
   readonly allowedUnsafeSysctls?: readonly string[]
   readonly maxPods?: number
   readonly crashLoopBackOff?: { readonly maxContainerRestartPeriod?: string }
+  readonly enableDebuggingHandlers?: boolean
+  readonly tlsMinVersion?: string
+  readonly tlsCipherSuites?: readonly string[]
 }
 
 export const simulatedKubeletFields: ReadonlySet<string> = new Set<keyof SimulatedFields>([
   'allowedUnsafeSysctls',
   'maxPods',
   'crashLoopBackOff',
+  'enableDebuggingHandlers',
+  'tlsMinVersion',
+  'tlsCipherSuites',
 ])
 
 export const sysctlsFlag = 'allowed-unsafe-sysctls'
@@ -23,11 +30,14 @@ const fieldsOf = (settings: ClusterSettings | undefined): SimulatedFields => set
 
 /** Returns the flags of `quorate fleet` for the cluster's KubeletConfiguration. They also apply to Nodes with kwok's annotation. */
 export function fleetKubeletFlags(settings: ClusterSettings | undefined): string[] {
-  const { allowedUnsafeSysctls = [], crashLoopBackOff } = fieldsOf(settings)
+  const { allowedUnsafeSysctls = [], crashLoopBackOff, enableDebuggingHandlers, tlsMinVersion, tlsCipherSuites = [] } = fieldsOf(settings)
   const restartPeriod = crashLoopBackOff?.maxContainerRestartPeriod
   return [
     ...allowedUnsafeSysctls.map((pattern) => `--${sysctlsFlag}=${pattern}`),
     ...(restartPeriod ? [`--max-container-restart-period=${restartPeriod}`] : []),
+    ...(enableDebuggingHandlers === false ? ['--enable-debugging-handlers=false'] : []),
+    ...(tlsMinVersion && isTlsVersion(tlsMinVersion) ? [`--tls-min-version=${tlsMinVersion}`] : []),
+    ...tlsCipherSuites.filter(isCipherSuite).map((suite) => `--tls-cipher-suites=${suite}`),
   ]
 }
 

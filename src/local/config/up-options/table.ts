@@ -21,6 +21,7 @@ export interface OptionValues extends DistributionFlags {
   readonly zones?: string[]
   readonly etcd?: StoreKind
   readonly config?: string
+  readonly allowUnsupported?: true
   readonly runtime?: Runtime
   readonly permissive?: true
   readonly registry?: string
@@ -40,6 +41,9 @@ export interface OptionValues extends DistributionFlags {
 }
 
 export type OptionName = keyof OptionValues
+
+export const allowUnsupportedHelp =
+  'Only warn about the settings of a kind configuration that the cluster cannot honor (default: $QUORATE_ALLOW_UNSUPPORTED)'
 
 /** The help lists the options in this order. */
 export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNullable<OptionValues[Name]>> } = {
@@ -113,6 +117,10 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
     help: [groups.modifiers, 'kind configuration file that describes the cluster, or - for standard input'],
     needs: ['ownTopology', 'init'],
   },
+  allowUnsupported: {
+    flag: '--allow-unsupported',
+    help: [groups.pods, allowUnsupportedHelp],
+  },
   runtime: {
     flag: '--runtime',
     value: { name: 'kind', choices: runtimes, suggest: meantByRuntime },
@@ -128,7 +136,7 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
     flag: '--permissive',
     help: [
       groups.pods,
-      'Let charts install on simulated pods: skip their webhooks, and start them although a Secret or ConfigMap is missing',
+      'Let charts install on simulated pods: skip their webhooks, and start them although a Secret or ConfigMap is missing. Implies --allow-unsupported',
     ],
     needs: ['simulatedPods', 'ownApiServer'],
     setting: 'permissive',

@@ -1,0 +1,121 @@
+/** Each setting that a cluster cannot honor either changes a result, which makes it an error, or has a reason to be a warning. */
+import { describe, expect, it } from 'vitest'
+import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
+import type { Runtime } from '../../capabilities.js'
+import type { KindConfig } from './config-file.js'
+import { planKindCluster } from './plan.js'
+
+const patched = (kind: string, fields: object): KindConfig => ({ kubeadmConfigPatches: [JSON.stringify({ kind, ...fields })] })
+const cluster = (fields: object) => patched('ClusterConfiguration', fields)
+const init = (fields: object) => patched('InitConfiguration', fields)
+const proxy = (fields: object) => patched('KubeProxyConfiguration', fields)
+const withWorker = { nodes: [{}, { role: 'worker' }] }
+const kubelet = (fields: object) => ({ ...patched('KubeletConfiguration', fields), ...withWorker })
+const workerFlags = (kubeletExtraArgs: object) => ({
+  ...patched('JoinConfiguration', { nodeRegistration: { kubeletExtraArgs } }),
+  ...withWorker,
+})
+const managerFlags = (extraArgs: object) => cluster({ controllerManager: { extraArgs } })
+const volume = (path: string) =>
+  cluster({ apiServer: { extraArgs: { 'audit-log-path': path }, extraVolumes: [{ name: 'a', hostPath: '/a', mountPath: '/b' }] } })
+const jsonPatch = (kind: string, operation: object) => ({ kubeadmConfigPatchesJSON6902: [{ kind, patch: JSON.stringify([operation]) }] })
+const registry = (line: string) => ({ containerdConfigPatches: [`[plugins."io.containerd.grpc.v1.cri".registry]\n${line}`] })
+const port = (fields: object) => ({ nodes: [{ extraPortMappings: [{ containerPort: 80, hostPort: 8080, ...fields }] }] })
+
+async function outcome(runtime: Runtime, config: KindConfig): Promise<string> {
+  const { ignored } = await planKindCluster(config, runtime, 'f.yaml')
+  if (ignored.length === 0) return 'honored'
+  return ignored.some(({ impact }) => impact === changesResult) ? 'error' : 'warning'
+}
+
+const cases: Record<string, [Runtime, KindConfig][]> = {
+  error: [
+    ['sim', { featureGates: { PodLevelResources: false } }],
+    ['sim', { featureGates: { Typo: true } }],
+    ['sim', { featureGates: { EphemeralContainers: false } }],
+    ['sim', { networking: { disableDefaultCNI: true } }],
+    ['sim', { networking: { apiServerAddress: '0.0.0.0' } }],
+    ['sim', { nodes: [{ image: 'kindest/node:v1.34.0' }] }],
+    ['sim', { nodes: [{ image: 'kindest/node:latest' }] }],
+    ['sim', jsonPatch('ClusterConfiguration', { op: 'remove', path: '/apiServer/missing' })],
+    ['sim', jsonPatch('KubeProxyConfiguration', { op: 'remove', path: '/missing' })],
+    ['sim', cluster({ kubernetesVersion: 'v1.34.0' })],
+    ['sim', cluster({ dns: { disabled: true } })],
+    ['sim', cluster({ etcd: { local: { dataDir: '/tmp/etcd', extraArgs: [{ name: 'max-request-bytes', value: '9' }] } } })],
+    ['sim', cluster({ apiServer: { extraArgs: { 'egress-selector-config-file': '/x' } } })],
+    ['sim', cluster({ apiServer: { extraArgs: { 'secure-port': '7443' } } })],
+    ['sim', volume('/b/audit.log')],
+    ['sim', init({ patches: { directory: '/patches' } })],
+    ['sim', init({ skipPhases: ['preflight', 'addon/coredns'] })],
+    ['sim', kubelet({ enableServer: false })],
+    ['sim', kubelet({ authorization: { mode: 'AlwaysAllow' } })],
+    ['sim', kubelet({ systemReserved: { cpu: '1' } })],
+    ['sim', kubelet({ maxPods: 'many' })],
+    ['sim', kubelet({ port: 10_251 })],
+    ['sim', workerFlags({ 'enable-debugging-handlers': 'false' })],
+    ['sim', workerFlags({ 'cloud-provider': 'external' })],
+    ['sim', workerFlags({ 'feature-gates': 'EphemeralContainers=true,Typo=true' })],
+    ['process', kubelet({ podsPerCore: 1 })],
+    ['cri', { nodes: [{}, { role: 'worker' }, { role: 'worker' }] }],
+    ['cri', { networking: { kubeProxyMode: 'none' } }],
+    ['cri', { networking: { dnsSearch: [] } }],
+    ['cri', port({ protocol: 'UDP' })],
+    ['cri', port({ hostPort: 0 })],
+    ['cri', registry('mirrors."docker.io".endpoint = ["http://mirror"]')],
+    ['hosts', { networking: { kubeProxyMode: 'ipvs' } }],
+    ['hosts', proxy({ iptables: { masqueradeAll: true } })],
+  ],
+  warning: [
+    ['sim', { featureGates: { EphemeralContainers: true } }],
+    ['sim', { networking: { kubeProxyMode: 'none', dnsSearch: [] } }],
+    ['sim', { networking: { kubeProxyMode: 'ipvs' } }],
+    ['sim', port({})],
+    ['sim', registry('mirrors."docker.io".endpoint = ["http://mirror"]')],
+    ['sim', proxy({ iptables: { masqueradeAll: true } })],
+    ['sim', cluster({ schedulerExtraArgs: {} })],
+    ['sim', cluster({ etcd: { local: { dataDir: '/tmp/etcd', extraArgs: [{ name: 'unsafe-no-fsync', value: 'true' }] } } })],
+    ['sim', managerFlags({ profiling: 'true', 'deployment-controller-sync-period': '10s', 'bind-address': '0.0.0.0' })],
+    ['sim', volume('/a/audit.log')],
+    ['sim', patched('Unknown', { a: 1 })],
+    ['sim', kubelet({ serverTLSBootstrap: true, cgroupDriver: 'systemd', typo: 1, protectKernelDefaults: true })],
+    ['sim', kubelet({ evictionHard: { 'nodefs.available': '0%' }, featureGates: { EphemeralContainers: true } })],
+    ['sim', workerFlags({ v: '4', 'cgroup-driver': 'systemd', 'pod-max-pids': '9', 'anonymous-auth': 'false' })],
+    ['process', kubelet({ podPidsLimit: 9 })],
+    ['hosts', { networking: { kubeProxyMode: 'iptables' } }],
+    ['hosts', proxy({ metricsBindAddress: '0.0.0.0', iptables: { minSyncPeriod: '5s' } })],
+    ['hosts', { ...proxy({ mode: 'ipvs' }), networking: { kubeProxyMode: 'none' } }],
+  ],
+  honored: [
+    ['sim', kubelet({ enableDebuggingHandlers: false, tlsMinVersion: 'VersionTLS13' })],
+    ['sim', kubelet({ authentication: { anonymous: { enabled: false } }, address: '0.0.0.0', staticPodPath: '/etc/kubernetes/manifests' })],
+    ['sim', init({ skipPhases: ['preflight'] })],
+    ['sim', cluster({ kubernetesVersion: '1.37' })],
+    ['cri', registry('config_path = "/etc/containerd/certs.d"')],
+    ['hosts', proxy({ mode: 'nftables' })],
+  ],
+}
+
+describe.each(Object.entries(cases))('the outcome is "%s"', (expected, configs) => {
+  it.each(configs)('with the runtime %s for %j', async (runtime, config) => {
+    expect(await outcome(runtime, config)).toBe(expected)
+  })
+})
+
+it("takes a subnet from a patch in place of the file's own", async () => {
+  const config = { ...cluster({ networking: { serviceSubnet: '10.0.0.0/16' } }), networking: { serviceSubnet: '10.1.0.0/16' } }
+  expect((await planKindCluster(config, 'sim', 'f.yaml')).layout.settings?.serviceSubnet).toBe('10.0.0.0/16')
+})
+
+it('applies a JSON patch that names a group without a version', async () => {
+  const patch = { group: 'kubelet.config.k8s.io', kind: 'KubeletConfiguration', patch: '[{op: add, path: /maxPods, value: 7}]' }
+  expect((await planKindCluster({ kubeadmConfigPatchesJSON6902: [patch] }, 'sim', 'f.yaml')).layout.settings?.kubelet).toEqual({
+    maxPods: 7,
+  })
+})
+
+it.each([
+  [{ networking: { kubeProxyMode: 'userspace' } }, 'must be iptables, nftables or ipvs'],
+  [{ kubeadmConfigPatchesJSON6902: ['text'] }, 'must have a patch'],
+])('rejects %j, as kind does', async (config, message) => {
+  await expect(outcome('sim', config)).rejects.toThrow(message)
+})

@@ -1,0 +1,80 @@
+/** Converts the KubeletConfiguration patches of a kind configuration, which apply to all kubelets. */
+import { isRecord } from '../../../base/record.js'
+import { checkArgs } from '../../../component-base/components/check-args.js'
+import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
+import { withFlagValues } from '../../../components/kubelet/config-sources.js'
+import { ignoredKubeletFields } from '../../../components/kubelet/ignored-fields.js'
+import { kubeletFields } from '../../../kubelet/configuration/kubelet-fields.js'
+import { readFields } from '../../../kubelet/configuration/read.js'
+import type { ClusterSettings } from '../layout/settings.js'
+import type { KindConfig } from './config-file.js'
+import { withoutContainers } from './container-fields.js'
+import { gateImpact } from './gate-impact.js'
+import { onlySetup, unknownToKubeadm } from './impacts.js'
+import type { PatchField } from './patches.js'
+import type { Review } from './review.js'
+
+/** Quorate's other files depend on these fields. */
+const reservedFields = new Set(['address', 'port', 'staticPodPath', 'cgroupsPerQOS'])
+
+/** They also depend on these fields, which only connect the kubelet to its node. */
+const plumbingFields = new Set(['healthzBindAddress', 'healthzPort', 'containerRuntimeEndpoint', 'cgroupRoot', 'cgroupDriver'])
+
+/** `given` has the fields of the KubeletConfiguration patches. */
+export async function kubeletSettings(
+  config: KindConfig,
+  given: readonly PatchField[],
+  dnsDomain: string,
+  review: Review,
+): Promise<Pick<ClusterSettings, 'kubelet'>> {
+  const fields = given.flatMap((each) => {
+    const { path, value, field } = each
+    if (plumbingFields.has(path)) return review.ignore(field, 'Quorate sets this field itself', onlySetup)
+    if (reservedFields.has(path)) return isDefault(path, value) ? [] : review.ignore(field, 'Quorate sets this field itself', changesResult)
+    if (path !== 'clusterDomain') return each
+    return value === dnsDomain ? [] : review.ignore(field, 'set networking.dnsDomain in a patch of the ClusterConfiguration', changesResult)
+  })
+  if (review.isUpstream('kubelet')) return upstreamKubeletSettings(config, fields, review)
+  const entries = fields.flatMap(({ path, value, field }) => {
+    const [error] = readFields(kubeletFields, { [path]: value }).errors
+    if (error !== undefined) return review.ignore(field, error, Object.hasOwn(kubeletFields, path) ? changesResult : unknownToKubeadm)
+    reviewKubeletField({ path, value, field }, review)
+    return [[path, value] as const]
+  })
+  if (entries.length === 0) return {}
+  const kubelet = Object.fromEntries(entries)
+  const { flags, definitions } = await checkArgs('kubelet', [])
+  for (const error of withFlagValues(kubelet, flags, definitions).errors) review.reject('the KubeletConfiguration patches', error)
+  return { kubelet }
+}
+
+/** Returns whether kind's kubelets have this value of a reserved field anyway. */
+function isDefault(path: string, value: unknown): boolean {
+  return value === (path === 'staticPodPath' ? '/etc/kubernetes/manifests' : readFields(kubeletFields, {}).values[path])
+}
+
+function upstreamKubeletSettings(
+  { featureGates = {} }: KindConfig,
+  fields: readonly PatchField[],
+  review: Review,
+): Pick<ClusterSettings, 'kubelet'> {
+  for (const { field } of fields) review.applied.add(field)
+  const kubelet = Object.fromEntries(fields.map(({ path, value }) => [path, value]))
+  if (Object.keys(featureGates).length > 0)
+    kubelet.featureGates = { ...featureGates, ...(isRecord(kubelet.featureGates) ? kubelet.featureGates : {}) }
+  return Object.keys(kubelet).length > 0 ? { kubelet } : {}
+}
+
+/** A field without effect still goes into the kubelet's file, so that /configz shows it. */
+function reviewKubeletField({ path, value, field }: Omit<PatchField, 'kind'>, review: Review): void {
+  const ignored = ignoredKubeletFields({ [path]: value })
+  const needsContainers = withoutContainers(path, review)
+  for (const { setting, reason, impact } of ignored) {
+    const gate = setting.slice('featureGates.'.length)
+    const actual = path === 'featureGates' && isRecord(value) ? gateImpact(`${gate}=${String(value[gate])}`) : needsContainers?.impact
+    review.ignore(`${field}${setting.slice(path.length)}`, reason, actual ?? impact)
+  }
+  if (ignored.length > 0) return
+  if (needsContainers) review.ignore(field, needsContainers.reason, needsContainers.impact)
+  else review.applied.add(field)
+}
