@@ -18,7 +18,7 @@ it('rejects a flag that contradicts the file', () => {
   expect(() => chooseIpFamily('ipv6', dual, undefined)).toThrow('--ip-family ipv6 conflicts with networking.ipFamily')
 })
 
-it('starts an IPv4 cluster that an earlier release created from a dual-stack file, with a warning', () => {
+it('reports a dual-stack file for an existing IPv4 cluster', () => {
   expect(chooseIpFamily(undefined, dual, {})).toEqual({
     settings: {},
     config: { networking: { ipFamily: 'ipv4' } },
@@ -28,7 +28,9 @@ it('starts an IPv4 cluster that an earlier release created from a dual-stack fil
 
 it('falls back to IPv4 only if nothing but the file asks for IPv6', () => {
   const reason = 'the kernel has no IPv6'
-  expect(chooseIpFamily(undefined, dual, undefined, reason).ignored).toEqual([{ field: 'networking.ipFamily', reason }])
+  expect(chooseIpFamily(undefined, dual, undefined, reason).ignored).toEqual([
+    { field: 'networking.ipFamily', reason, impact: 'changesResult' },
+  ])
   expect(chooseIpFamily('dual', dual, undefined, reason).settings).toEqual({ ipFamily: 'dual' })
   expect(chooseIpFamily(undefined, dual, { ipFamily: 'dual' }, reason).settings).toEqual({ ipFamily: 'dual' })
 })

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { type ClusterIpFamily, clusterIpFamilies } from '../../api/ip-families.js'
 import { QuorateError } from '../../base/errors.js'
+import { changesResult } from '../../component-base/ignored/ignored-settings.js'
 import type { Capabilities } from '../../local/capabilities.js'
 import type { KindConfig } from '../../local/config/kind/config-file.js'
 import type { IgnoredField } from '../../local/config/kind/review.js'
@@ -30,7 +31,6 @@ export function chooseIpFamily(
     throw new QuorateError('BadUsage', `--ip-family ${flag} conflicts with networking.ipFamily in --config`, {
       remedy: 'Change the file, or omit --ip-family.',
     })
-  // Earlier releases ignored the field, so a file that has it must still start a cluster wherever they did.
   const ofNew = flag === undefined && (inFile === 'dual' || inFile === 'ipv6') ? obstacle : undefined
   const ofStored = stored?.ipFamily === undefined && (inFile ?? 'ipv4') !== 'ipv4' ? 'the cluster was created with only IPv4' : undefined
   const reason = stored ? ofStored : ofNew
@@ -39,14 +39,14 @@ export function chooseIpFamily(
   return {
     settings: ipFamily && ipFamily !== 'ipv4' ? { ipFamily } : {},
     config: { ...config, networking: { ...config.networking, ipFamily: text } },
-    ignored: reason ? [{ field: 'networking.ipFamily', reason }] : [],
+    ignored: reason ? [{ field: 'networking.ipFamily', reason, impact: changesResult }] : [],
   }
 }
 
 /** Returns why a runtime cannot have IPv6 on this machine, or undefined if it can. */
 export function ipv6Obstacle(capabilities: Capabilities): string | undefined {
   if (!capabilities.ipv6) return 'this runtime supports only IPv4. Use another one, such as --runtime cri'
-  return lacksKernelIpv6(capabilities) ? "this machine's kernel has no IPv6, so the cluster uses only IPv4" : undefined
+  return lacksKernelIpv6(capabilities) ? "this machine's kernel has no IPv6" : undefined
 }
 
 /** Simulated addresses need nothing from the machine, but containers need IPv6 in its kernel. Other checks require Linux. */

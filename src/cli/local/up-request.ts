@@ -2,10 +2,11 @@
  * Resolves the flags of `quorate up`, the kind configuration and the existing cluster into a request for a provider. It chooses the
  * defaults on which the options' needs depend, validates the options and converts them. It changes no cluster.
  */
+import { changesResult } from '../../component-base/ignored/ignored-settings.js'
 import { type Runtime, capabilitiesOf } from '../../local/capabilities.js'
 import type { LocalCluster } from '../../local/cluster.js'
 import { findCluster } from '../../local/clusters.js'
-import { firstImage, imageWarning } from '../../local/config/kind/node-image.js'
+import { firstImage, kubeadmVersionOfImage, unmetPin } from '../../local/config/kind/node-image.js'
 import type { KindPlan } from '../../local/config/kind/plan.js'
 import type { IgnoredField } from '../../local/config/kind/review.js'
 import { ignoredStoredSettings } from '../../local/config/kind/stored-settings.js'
@@ -17,18 +18,20 @@ import { checkNeeds } from '../../local/config/up-options/needs.js'
 import { defaultClusterName, type LocalContext } from '../../local/context.js'
 import { isEngine } from '../../local/engine/engine.js'
 import { binariesFor } from '../../local/upstream/binaries.js'
-import { releaseDifferences, requestedRelease, unusedVariables } from '../../local/upstream/choice.js'
+import { overrulingChoice, releaseDifferences, requestedRelease, unusedVariables } from '../../local/upstream/choice.js'
 import { type ObtainOptions, resolveRelease } from '../../local/upstream/obtain.js'
 import type { UpstreamBinary, UpstreamRelease } from '../../local/upstream/release.js'
+import { imageVersion } from '../../local/upstream/version.js'
 import { chooseDriver } from './driver-choice.js'
+import { type ToleratedField, tolerate } from './ignored-warning.js'
 import { checkKernelIpv6, chooseIpFamily, type IpFamilyChoice, ipv6Obstacle } from './ip-family.js'
 import type { UpFlags } from './up-flags.js'
-import { type KindFile, planFile } from './up-kind-file.js'
+import { type KindFile, needsOwnComponents, planFile } from './up-kind-file.js'
 import { chooseLabRelease, type ReleaseChoice } from './up-release.js'
 
 export interface UpRequest {
   readonly options: Omit<ProviderOptions, 'progress' | 'signal'>
-  readonly ignored: readonly IgnoredField[]
+  readonly ignored: readonly ToleratedField[]
   readonly applied: readonly string[]
   /** The sources of mounts that must be created before the nodes start. */
   readonly missingDirectories: readonly string[]
@@ -66,7 +69,7 @@ export async function upRequest(
   const target = await chooseTarget(context, given ?? (file?.config.name || defaultClusterName), flags, work)
   const image = flags.image || (file && firstImage(file.config))
   checkCombination(flags, target)
-  checkUnchanged(flags, target, image)
+  checkUnchanged(flags, target)
   const family = chooseFamily(flags, target, file)
   const release = await chooseRelease(context, flags, target, image, work)
   const plan = file && (await planTarget({ ...file, config: family.config }, flags, target, release.upstream))
@@ -74,7 +77,7 @@ export async function upRequest(
   const { applied = [], missingDirectories = [] } = plan ?? {}
   return {
     options: providerOptions(flags, target, choices),
-    ignored: await ignoredFields(flags, target, choices),
+    ignored: tolerate(await ignoredFields(flags, target, choices), flags, process.env),
     applied,
     missingDirectories,
     binaries: binariesOf(target),
@@ -115,9 +118,9 @@ function checkCombination(flags: UpFlags, { runtime }: Target): void {
 }
 
 /** The providers compare the other options, under the cluster's lock. These have values that a cluster stores in another form. */
-function checkUnchanged(flags: UpFlags, { name, existing, stored }: Target, image: string | undefined): void {
+function checkUnchanged(flags: UpFlags, { name, existing, stored }: Target): void {
   if (!existing) return
-  const differences = [...releaseDifferences(flags, stored.upstream, image), ...storedValueDifferences(flags, stored)]
+  const differences = [...releaseDifferences(flags, stored.upstream), ...storedValueDifferences(flags, stored)]
   if (differences.length > 0) throw clusterDiffers(name, differences)
 }
 
@@ -134,16 +137,28 @@ async function chooseRelease(
   image: string | undefined,
   work: ObtainOptions,
 ): Promise<ReleaseChoice> {
-  const request = existing ? undefined : requestedRelease(flags, process.env, image)
+  const request = existing ? undefined : requestedRelease(flags, process.env, needsOwnComponents(flags) ? undefined : image)
   checkNeeds(flags, { ownApiServer: !request && !stored.upstream })
   if (!request) return { upstream: stored.upstream }
   if (capabilitiesOf[runtime].hosts) return chooseLabRelease(context, request, driver, work)
   return { upstream: await resolveRelease(context, request, binariesFor.processes, work) }
 }
 
-function planTarget(file: KindFile, { etcd }: UpFlags, target: Target, upstream: UpstreamRelease | undefined): Promise<KindPlan> {
+function versionChoice(flags: UpFlags): string | undefined {
+  return needsOwnComponents(flags) ?? overrulingChoice(flags, process.env)
+}
+
+function planTarget(file: KindFile, flags: UpFlags, target: Target, upstream: UpstreamRelease | undefined): Promise<KindPlan> {
+  const { etcd, image } = flags
   const hasStackedEtcd = etcd ? etcd === 'stacked' : upstream !== undefined
-  return planFile(file, target.runtime, { hasEngine: target.hasEngine, hasStackedEtcd }, upstream?.version, target.existing)
+  const options = {
+    hasEngine: target.hasEngine,
+    hasStackedEtcd,
+    kubeadmVersion: kubeadmVersionOfImage(image),
+    // As in kind, --image replaces the images of the file.
+    versionChosenWith: versionChoice(flags) ?? (image ? '--image' : undefined),
+  }
+  return planFile(file, target.runtime, options, upstream?.version, target.existing)
 }
 
 function providerOptions(flags: UpFlags, { name, driver }: Target, { upstream, engineInfo, family, plan }: Choices): UpRequest['options'] {
@@ -168,9 +183,8 @@ function providerOptions(flags: UpFlags, { name, driver }: Target, { upstream, e
 
 async function ignoredFields(flags: UpFlags, target: Target, { upstream, family, plan }: Choices): Promise<IgnoredField[]> {
   const { existing, stored, runtime } = target
-  const imageReason = flags.image && imageWarning(flags.image, upstream?.version)
   return [
-    ...(imageReason ? [{ field: '--image', reason: imageReason }] : []),
+    ...(flags.image ? unmetPin('--image', imageVersion(flags.image), upstream?.version, versionChoice(flags)) : []),
     ...(existing ? ignoredVariables(flags, target) : []),
     ...family.ignored,
     ...(plan?.ignored ?? (await ignoredStoredSettings(stored, existing?.nodes ?? [], runtime))),
@@ -179,6 +193,6 @@ async function ignoredFields(flags: UpFlags, target: Target, { upstream, family,
 
 function ignoredVariables(flags: UpFlags, { name, stored: { upstream } }: Target): IgnoredField[] {
   const running = upstream ? `upstream Kubernetes ${upstream.version}` : "Quorate's own components"
-  const reason = `it applies only to new clusters, and "${name}" runs ${running}`
-  return unusedVariables(flags, process.env, upstream).map((field) => ({ field, reason }))
+  const reason = `the existing cluster "${name}" runs ${running}`
+  return unusedVariables(flags, process.env, upstream).map((field) => ({ field, reason, impact: changesResult }))
 }

@@ -51,6 +51,11 @@ it('takes the kind of cluster from the file, and says that a lab runs its progra
   expect(messages).toEqual([expect.stringContaining("a node's privileges")])
 })
 
+it('rejects a pinned version that the saved cluster does not have', async () => {
+  vi.stubEnv('QUORATE_KUBERNETES_VERSION', '1.33')
+  await expect(restore(simulation)).rejects.toThrow('QUORATE_KUBERNETES_VERSION does not match')
+})
+
 it('passes on the flags that the file does not decide', async () => {
   const flags = { trust: true, driver: 'podman', apiPort: 7000, kubeconfig: '/k', nodeImage: 'own' }
   expect(await restore(lab, flags)).toMatchObject(flags)

@@ -18,6 +18,7 @@ import { withSavedCluster } from '../../local/saved/reader.js'
 import { restoreCluster } from '../../local/saved/restore.js'
 import { neededTrust } from '../../local/saved/trust.js'
 import { binariesFor } from '../../local/upstream/binaries.js'
+import { unusedVariables } from '../../local/upstream/choice.js'
 import { obtainRelease, resolveRelease } from '../../local/upstream/obtain.js'
 import type { UpFlags } from './up-flags.js'
 import { chooseLabRelease } from './up-release.js'
@@ -48,6 +49,14 @@ function checkFlags(flags: UpFlags): void {
     })
 }
 
+/** A test matrix that varies the variable would otherwise test the saved version each time. */
+function checkPinnedVersion(saved: ClusterSettings['upstream']): void {
+  if (!unusedVariables({}, process.env, saved).includes('QUORATE_KUBERNETES_VERSION')) return
+  throw new QuorateError('BadUsage', 'QUORATE_KUBERNETES_VERSION does not match the version of the saved cluster', {
+    remedy: 'Unset the variable, or restore a cluster that was saved with that version.',
+  })
+}
+
 type Options = Omit<ProviderOptions, 'name' | keyof Work>
 
 async function providerOptions(context: LocalContext, cluster: SavedCluster, flags: UpFlags, work: Work): Promise<Options> {
@@ -58,6 +67,7 @@ async function providerOptions(context: LocalContext, cluster: SavedCluster, fla
     throw new QuorateError('BadUsage', "--kubernetes-dir has no effect, because the saved cluster runs Quorate's own components", {
       remedy: 'Omit --kubernetes-dir.',
     })
+  checkPinnedVersion(cluster.settings?.upstream)
   const request = { version, directory: flags.kubernetesDir ?? (process.env.QUORATE_KUBERNETES_DIR || undefined) }
   const withRelease = (upstream: ClusterSettings['upstream']): Pick<Options, 'layout'> => ({
     layout: { settings: { ...cluster.settings, ...(upstream && { upstream }) } },

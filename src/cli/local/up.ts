@@ -1,10 +1,11 @@
 import { Argument, type Command } from 'commander'
 import { pathArgument, sh } from '../../base/shell-word.js'
 import { escapeLine } from '../../base/terminal-text.js'
+import { warning, warningLine } from '../../base/warning.js'
 import { withExamples } from '../../component-base/help-examples.js'
+import { changesResult } from '../../component-base/ignored/ignored-settings.js'
 import { upCluster } from '../../local/clusters.js'
 import { createMountSource } from '../../local/config/kind/mounts.js'
-import type { IgnoredField } from '../../local/config/kind/review.js'
 import { defaultClusterName, type LocalContext } from '../../local/context.js'
 import { apiUrl, contextName } from '../../local/home/cluster-state.js'
 import type { UpOutcome } from '../../local/providers/provider.js'
@@ -13,10 +14,10 @@ import { obtainRelease } from '../../local/upstream/obtain.js'
 import { clusterKinds } from '../help-layout.js'
 import { namedCluster, withClusterArgument } from './cluster-option.js'
 import { localContext } from './context.js'
-import { warnIgnored } from './ignored-warning.js'
+import { type ToleratedField, tolerate, warnIgnored } from './ignored-warning.js'
 import { outputOption } from './output.js'
 import { type UpFlags, withUpOptions } from './up-flags.js'
-import { type KindFile, readKindFile } from './up-kind-file.js'
+import { type KindFile, readKindFile, withImageHint } from './up-kind-file.js'
 import { type UpRequest, upRequest } from './up-request.js'
 import { waitOption } from './values.js'
 import { checkNeeds } from '../../local/config/up-options/needs.js'
@@ -78,7 +79,10 @@ export async function startCluster(
   checkNeeds(flags, { savedCluster: flags.restore !== undefined })
   const { restore } = flags
   return withInterruption(context.clock, out, async (work) => {
-    if (restore === undefined) return createOrStart(context, name, flags, file, work)
+    if (restore === undefined)
+      return createOrStart(context, name, flags, file, work).catch((error: unknown) => {
+        throw withImageHint(error, flags, file)
+      })
     const { restoreFromFile } = await import('./up-restore.js')
     const outcome = await restoreFromFile(context, name ?? defaultClusterName, restore, flags, work)
     return { ...outcome, text: outcomeText(outcome, flags), ignored: [], applied: [] }
@@ -111,7 +115,7 @@ async function createOrStart(
   }
   const outcome = await upCluster(context, { ...requested, ...work })
   work.progress.end()
-  const dropped = reportApiAddress(requested.layout?.settings?.apiAddress, outcome.cluster.state.settings?.apiAddress)
+  const dropped = reportApiAddress(requested.layout?.settings?.apiAddress, outcome.cluster.state.settings?.apiAddress, flags)
   return { ...outcome, text: outcomeText(outcome, flags), ignored: [...ignored, ...dropped], applied }
 }
 
@@ -119,13 +123,14 @@ function outcomeText({ cluster, hasKubeconfig, note }: UpOutcome, flags: UpFlags
   return (hasKubeconfig ? `${readyText(cluster.state.name, flags)}\n` : '') + note
 }
 
-/** Warns if the API is exposed, or if it does not use the requested address. In the second case, it returns the ignored field. */
-function reportApiAddress(requested: string | undefined, used: string | undefined): IgnoredField[] {
+/** Warns if the API is exposed. If the API lacks the requested address, it throws or returns the field, as `tolerate` does. */
+function reportApiAddress(requested: string | undefined, used: string | undefined, flags: UpFlags): ToleratedField[] {
   const field = 'networking.apiServerAddress'
   if (used && used !== '::1' && !used.startsWith('127.'))
-    console.error(`Warning: ${field} publishes the API on ${used}, where other machines may reach it.`)
+    console.error(warningLine(warning(`${field} publishes the API on ${used}, where other machines may reach it.`, { chosenWith: field })))
   if (!requested || used) return []
-  const ignored = [{ field, reason: `the engine cannot listen on ${requested}, so the API uses 127.0.0.1` }]
+  const reason = `the engine cannot listen on ${requested}, so the cluster is running with its API on 127.0.0.1`
+  const ignored = tolerate([{ field, reason, impact: changesResult }], flags, process.env)
   warnIgnored(ignored)
   return ignored
 }
@@ -141,7 +146,7 @@ function outcomeJson({ cluster: { state, paths }, created, started, renewed, nod
     kubeconfig: paths.kubeconfig,
     directory: paths.dir,
     nodes: nodes.map((node) => node.name),
-    ignored,
+    ignored: ignored.map(({ field, reason }) => ({ field, reason })),
     applied,
     ...distributionOf(state.settings),
   })
