@@ -1,17 +1,32 @@
 import type { Command } from 'commander'
-import { type ClusterFiles, findKindConflict, kindConflictWarning, writeContextWithLock } from '../../local/api/user-kubeconfig.js'
+import { changesResult } from '../../component-base/ignored/ignored-settings.js'
+import { type ClusterFiles, findKindConflict, writeContextWithLock } from '../../local/api/user-kubeconfig.js'
 import { kindContextName } from '../../local/config/kind/context-entries.js'
 import { contextName } from '../../local/home/cluster-state.js'
 import { localContext } from '../local/context.js'
-import { inform } from './options.js'
+import { type ToleranceFlags, type ToleratedField, tolerate, warnIgnored } from '../local/ignored-warning.js'
+import { inform, type KindFlags } from './options.js'
 
-/** Writes both of a cluster's contexts and switches to kind-NAME. If that name is taken, it warns even with --quiet. */
-export async function exportContext(cluster: ClusterFiles, given: string | undefined, command: Command, server?: string): Promise<void> {
-  const context = localContext()
+type ContextFlags = KindFlags & ToleranceFlags
+
+/** Throws as `tolerate` does if kind-NAME belongs to another cluster, because a script would then act on that cluster. */
+export function checkContextName(name: string, flags: ContextFlags): ToleratedField[] {
+  const file = findKindConflict(localContext(), name, flags.kubeconfig)
+  if (file === undefined) return []
+  const kind = kindContextName(name)
+  const reason = `${kind} in ${file} belongs to another cluster. Choose another name, or remove that cluster, user and context`
+  return tolerate([{ field: `the context name ${kind}`, reason, impact: changesResult }], flags, process.env)
+}
+
+/** Writes both of a cluster's contexts and switches to kind-NAME. If the user allows that name to be taken, it writes only the other. */
+export async function exportContext(cluster: ClusterFiles, flags: ContextFlags, command: Command, server?: string): Promise<void> {
   const { name } = cluster.state
-  const [own, kind] = [contextName(name), kindContextName(name)]
-  const conflict = findKindConflict(context, name, given)
-  const { entriesFile } = await writeContextWithLock(context, cluster, given, { asKind: conflict === undefined, server })
-  inform(command, `Merged the kubeconfig into ${entriesFile}. The current context is ${conflict === undefined ? kind : own}.`)
-  if (conflict !== undefined) console.error(kindConflictWarning(name, conflict))
+  const conflicts = checkContextName(name, flags)
+  const asKind = conflicts.length === 0
+  const { entriesFile } = await writeContextWithLock(localContext(), cluster, flags.kubeconfig, { asKind, server })
+  inform(
+    command,
+    `Merged the kubeconfig into ${entriesFile}. The current context is ${asKind ? kindContextName(name) : contextName(name)}.`,
+  )
+  warnIgnored(conflicts)
 }

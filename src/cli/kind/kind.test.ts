@@ -1,12 +1,14 @@
 /** The commands, flags and variables of kind v0.32.0. Each one has an effect, or gets a warning or an error that names it. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Command } from 'commander'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { packageVersion } from '../../api/version.js'
+import { clusterPaths } from '../../local/home/paths.js'
 import { programFor } from '../program.js'
 import { ignoredVariables } from './ignored-variables.js'
+import { isKindCluster } from './own-clusters.js'
 
 let home: string
 beforeEach(() => {
@@ -73,8 +75,6 @@ describe('flags', () => {
   it.each([
     ['-v 3 get clusters', '--verbosity'],
     ['get clusters --verbosity=1', '--verbosity'],
-    ['load docker-image app --nodes kind-worker', '--nodes'],
-    ['load image-archive app.tar --nodes kind-worker -q', '--nodes'],
     ['get clusters -v 0', undefined],
     ['get clusters -v 3 -q', undefined],
   ])('of `kind %s` get a warning for %s', async (line, flag) => {
@@ -119,4 +119,42 @@ describe('variables', () => {
   ] as const)('%s=%s with the driver %s gets a warning: %s', (variable, value, driver, isIgnored) => {
     expect(ignoredVariables({ [variable]: value }, driver).map(({ field }) => field)).toEqual(isIgnored ? [variable] : [])
   })
+})
+
+describe('a cluster that does not come from a kind configuration', () => {
+  function store(name: string, text: string): string {
+    const { dir, state } = clusterPaths(home, name)
+    mkdirSync(dir, { recursive: true })
+    writeFileSync(state, text)
+    return state
+  }
+
+  it('is recognized by its stored settings', () => {
+    store('plain', '{"settings": {"faults": true}}')
+    store('damaged', '{')
+    store('e2e', '{"settings": {"podSubnet": "10.244.0.0/16"}}')
+    expect(['plain', 'damaged', 'e2e', 'missing', '../x'].filter((name) => isKindCluster({ home }, name))).toEqual(['e2e'])
+  })
+
+  it.each(['get clusters', 'get nodes', 'get nodes -A', 'delete clusters --all'])('is invisible to `kind %s`', async (line) => {
+    const state = store('kind', '{}')
+    expect(await kind(...line.split(' '))).toMatchObject({ stdout: '', error: undefined })
+    expect(existsSync(state)).toBe(true)
+  })
+
+  it.each(['delete cluster', 'delete clusters kind', 'load docker-image app', 'export kubeconfig'])('stops `kind %s`', async (line) => {
+    const state = store('kind', '{}')
+    expect((await kind(...line.split(' '))).error).toMatchObject({ message: expect.stringContaining('does not come from quorate-kind') })
+    expect(existsSync(state)).toBe(true)
+  })
+})
+
+it('creates no cluster if its context belongs to another one', async () => {
+  writeFileSync(join(home, 'kubeconfig'), 'contexts: [{name: kind-kind}]')
+  expect((await kind('create', 'cluster')).error).toMatchObject({ message: expect.stringContaining('belongs to another cluster') })
+})
+
+it('fails for a node image that it cannot run, and names the way to run another version', async () => {
+  const { error } = await kind('create', 'cluster', '--runtime=sim', '--image=kindest/node:v1.20.0', '-q')
+  expect(error).toMatchObject({ message: expect.stringContaining('v1.20.0'), remedy: expect.stringContaining('--distribution quorate') })
 })

@@ -7,10 +7,10 @@ import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { QuorateError } from '../../base/errors.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
+import { debugging } from '../../component-base/ignored/ignored-settings.js'
 import { type ClusterFiles, ownKubeconfig } from '../../local/api/user-kubeconfig.js'
 import { openCluster } from '../../local/clusters.js'
 import { withKindEntries } from '../../local/config/kind/context-entries.js'
-import { listClusterNames } from '../../local/home/cluster-state.js'
 import { exportLogs } from '../../local/logs/export-logs.js'
 import { existingClusterNames, isVanished } from '../../local/vanished.js'
 import { announceCluster } from '../local/announce-cluster.js'
@@ -19,7 +19,8 @@ import { warnIgnored } from '../local/ignored-warning.js'
 import { loadWithProgress } from '../local/load.js'
 import { addCreate, addDelete } from './create.js'
 import { exportContext } from './export-context.js'
-import { inform, isQuiet, kindCommand, type KindFlags, nameOf, nameOption } from './options.js'
+import { givenName, inform, isQuiet, kindCommand, type KindFlags, nameOf, nameOption } from './options.js'
+import { checkKindCluster, isKindCluster } from './own-clusters.js'
 import { addVersion } from './version.js'
 
 interface KubeconfigFlags extends KindFlags {
@@ -34,7 +35,13 @@ export function addKind(program: Command): void {
   kind.hook('preAction', (_, command) => {
     // As in kind, --quiet silences the log that --verbosity would extend.
     if (Number(command.optsWithGlobals<{ verbosity?: string }>().verbosity ?? 0) !== 0 && !isQuiet(command))
-      warnIgnored([{ field: '--verbosity', reason: 'the commands have one level of detail. For more, run `quorate kind export logs`' }])
+      warnIgnored([
+        {
+          field: '--verbosity',
+          reason: 'the commands have one level of detail. For more, run `quorate kind export logs`',
+          impact: debugging,
+        },
+      ])
   })
 }
 
@@ -55,22 +62,24 @@ function addUnsupported(kind: Command): void {
 
 function addGet(kind: Command): void {
   const get = kindCommand(kind, 'get', 'List clusters or nodes, or print a kubeconfig')
-  const clusters = kindCommand(get, 'clusters', 'List the names of all local clusters').action(async (_: unknown, command: Command) => {
-    const names = await existingClusterNames(localContext())
-    if (names.length > 0) console.log(names.join('\n'))
-    else inform(command, 'No local clusters found.')
-  })
+  const clusters = kindCommand(get, 'clusters', 'List the clusters that come from quorate-kind or a kind configuration').action(
+    async (_: unknown, command: Command) => {
+      const names = await kindClusterNames()
+      if (names.length > 0) console.log(names.join('\n'))
+      else inform(command, 'No kind clusters found.')
+    },
+  )
   withExamples(clusters, [['quorate kind get clusters', 'Print one name on each line']])
   const nodes = kindCommand(get, 'nodes', "List the names of a cluster's nodes")
     .addOption(nameOption())
-    .option('-A, --all-clusters', 'List the nodes of all local clusters')
+    .option('-A, --all-clusters', 'List the nodes of all clusters that `get clusters` lists')
     .action(async (flags: KindFlags & { allClusters?: true }, command: Command) => {
       const context = localContext()
       const given = nameOf(flags)
       // Scripts test for a cluster by this empty list.
-      if (!flags.allClusters && (!listClusterNames(context.home).includes(given) || (await isVanished(context, given))))
+      if (!flags.allClusters && (!isKindCluster(context, given) || (await isVanished(context, given))))
         return inform(command, escapeLine(`No kind nodes found for cluster ${JSON.stringify(given)}.`))
-      const names = flags.allClusters ? await existingClusterNames(context) : [given]
+      const names = flags.allClusters ? await kindClusterNames() : [given]
       if (names.length === 0) inform(command, 'No kind nodes for any cluster.')
       for (const name of names) {
         const cluster = openCluster(context, name)
@@ -91,6 +100,17 @@ function addGet(kind: Command): void {
   withExamples(kubeconfig, [['quorate kind get kubeconfig --name e2e > e2e.conf', 'Save the kubeconfig to a file']])
 }
 
+async function kindClusterNames(): Promise<string[]> {
+  const context = localContext()
+  return (await existingClusterNames(context)).filter((name) => isKindCluster(context, name))
+}
+
+/** Returns the cluster that a command reads or loads images into. Only a name that the user gave can select any local cluster. */
+function clusterOf(flags: KindFlags): string {
+  if (givenName(flags) === undefined) checkKindCluster(localContext(), nameOf(flags))
+  return nameOf(flags)
+}
+
 /** Returns the URL that --internal asks for, or undefined without that flag. */
 function serverOf(flags: KubeconfigFlags): string | undefined {
   if (!flags.internal) return undefined
@@ -103,8 +123,7 @@ function serverOf(flags: KubeconfigFlags): string | undefined {
 }
 
 function filesOf(flags: KindFlags): Promise<ClusterFiles> {
-  const context = localContext()
-  return openCluster(context, nameOf(flags)).files()
+  return openCluster(localContext(), clusterOf(flags)).files()
 }
 
 function addLoad(kind: Command): void {
@@ -113,11 +132,11 @@ function addLoad(kind: Command): void {
     kindCommand(load, name, description)
       .argument(argument, isArchive ? 'Archives from `docker save`' : 'Names of the images')
       .addOption(nameOption())
-      .option('--nodes <names>', 'Ignored with a warning. Images are always loaded into every node that runs containers')
+      .option('--nodes <names>', 'Comma-separated nodes of a lab to load the images into (default: all nodes that run containers)')
       .action(async (sources: string[], flags: KindFlags & { nodes?: string }, command: Command) => {
-        if (flags.nodes) warnIgnored([{ field: '--nodes', reason: 'images are loaded into every node that runs containers' }])
-        if (!isQuiet(command)) announceCluster(localContext(), { cluster: nameOf(flags) })
-        const images = await loadWithProgress(nameOf(flags), sources, () => isArchive)
+        const cluster = clusterOf(flags)
+        if (!isQuiet(command)) announceCluster(localContext(), { cluster })
+        const images = await loadWithProgress(cluster, sources, () => isArchive, flags.nodes ? nodeNames(cluster, flags.nodes) : undefined)
         inform(command, `Loaded ${escapeLine(images.join(', '))}.`)
       })
   withExamples(add('docker-image', 'Load images from Docker or Podman', '<image...>', false), [
@@ -126,6 +145,12 @@ function addLoad(kind: Command): void {
   withExamples(add('image-archive', 'Load image archives', '<archive...>', true), [
     ['quorate kind load image-archive images.tar', 'Load an archive into the cluster "kind"'],
   ])
+}
+
+/** Scripts pass the names that `get nodes` prints. */
+function nodeNames(cluster: string, list: string): string[] {
+  const { nodes } = openCluster(localContext(), cluster)
+  return list.split(',').map((given) => nodes.find(({ kindName }) => kindName === given)?.name ?? given)
 }
 
 function addExport(kind: Command): void {
@@ -144,8 +169,6 @@ function addExport(kind: Command): void {
     .addOption(nameOption())
     .option('--kubeconfig <file>', 'Kubeconfig file to add the context to (default: $KUBECONFIG or ~/.kube/config)')
     .option('--internal', internalHelp)
-    .action(async (flags: KubeconfigFlags, command: Command) =>
-      exportContext(await filesOf(flags), flags.kubeconfig, command, serverOf(flags)),
-    )
+    .action(async (flags: KubeconfigFlags, command: Command) => exportContext(await filesOf(flags), flags, command, serverOf(flags)))
   withExamples(kubeconfig, [['quorate kind export kubeconfig --name e2e', 'Point kubectl at the cluster "e2e"']])
 }

@@ -2,14 +2,15 @@
 import { QuorateError } from '../../base/errors.js'
 import { parseBool } from '../../base/parse-bool.js'
 import { requestedRelease } from '../../local/upstream/choice.js'
+import type { ToleratedField } from '../local/ignored-warning.js'
 import type { UpFlags } from '../local/up-flags.js'
 
 export type LabFlags = Pick<UpFlags, 'controlPlane' | 'allowKernelModules'>
 
 /** A variable is often set for a whole shell or job, so it yields to a runtime or distribution that excludes it. */
-export function labFlagsOf(flags: Partial<UpFlags>, env: NodeJS.ProcessEnv, warn: (message: string) => void): LabFlags {
+export function labFlagsOf(flags: Partial<UpFlags>, env: NodeJS.ProcessEnv, warn: (fields: readonly ToleratedField[]) => void): LabFlags {
   const applies = (variable: string, obstacle: string | undefined): boolean => {
-    if (obstacle) warn(`Warning: ${variable} is not honored: it does not apply to ${obstacle}.`)
+    if (obstacle) warn([{ field: variable, reason: `it does not apply to ${obstacle}`, impact: { chosenWith: obstacle } }])
     return obstacle === undefined
   }
   const otherRuntime = flags.runtime && flags.runtime !== 'hosts' ? `--runtime ${flags.runtime}` : undefined

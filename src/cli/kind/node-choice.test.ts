@@ -5,7 +5,7 @@ async function choose(given: NodeChoice, usable: string[], env: NodeJS.ProcessEn
   const messages: string[] = []
   const choice = await chooseNodes(given, {
     env,
-    criObstacle: () => (usable.includes('cri') ? undefined : 'containers require Linux'),
+    criObstacle: async () => (usable.includes('cri') ? undefined : 'containers require Linux'),
     isUsable: async (engine) => usable.includes(engine),
     inform: (message) => messages.push(message),
   })
@@ -35,7 +35,7 @@ it('falls back only to the engine that KIND_EXPERIMENTAL_PROVIDER names', async 
 it('prefers an engine for the options of a lab', async () => {
   const surroundings = {
     env: {},
-    criObstacle: () => undefined,
+    criObstacle: async () => undefined,
     isUsable: async (engine: string) => engine === 'podman',
     inform: () => undefined,
   }

@@ -7,8 +7,8 @@ export type NodeChoice = Pick<UpFlags, 'runtime' | 'driver'>
 
 export interface Surroundings {
   readonly env: NodeJS.ProcessEnv
-  /** Returns the reason why `--runtime cri` cannot run on this machine, if there is one. */
-  criObstacle(): string | undefined
+  /** Returns the reason why `--runtime cri` cannot run on this machine or cannot honor a setting, if there is one. */
+  criObstacle(): Promise<string | undefined>
   isUsable(engine: EngineKind): Promise<boolean>
   inform(message: string): void
 }
@@ -21,7 +21,7 @@ export async function chooseNodes(given: NodeChoice, surroundings: Surroundings,
   if (given.runtime || given.driver || surroundings.env.QUORATE_DRIVER) return given
   // If no engine responds, Docker's error is the most helpful one.
   if (needsLab) return { driver: (await findEngine(surroundings)) ?? 'docker' }
-  const obstacle = surroundings.criObstacle()
+  const obstacle = await surroundings.criObstacle()
   const engine = obstacle === undefined ? undefined : await findEngine(surroundings)
   if (!engine) return { runtime: 'cri' }
   surroundings.inform(`Using ${engineNames[engine]} (--driver ${engine}), because --runtime cri cannot run here: ${obstacle}`)
