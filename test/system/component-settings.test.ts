@@ -31,6 +31,7 @@ nodes:
 - role: control-plane
   kubeadmConfigPatches:
   - "{kind: JoinConfiguration, nodeRegistration: {kubeletExtraArgs: {enable-server: 'false'}}}"
+- role: worker
 `
 
 /** Returns the negotiated cipher suite, or the code of the error. */
@@ -58,7 +59,10 @@ describe.skipIf(!isOnPath('kubectl'))('the component settings of a kind file (sk
   })
 
   it('are listed as applied or ignored, and a later `up` without the file warns again', async () => {
-    expect(report.ignored).toEqual([{ field: 'runtimeConfig.api/all', reason: expect.stringContaining('resource.k8s.io/v1beta1') }])
+    expect(report.ignored).toEqual([
+      { field: 'runtimeConfig.api/all', reason: expect.stringContaining('resource.k8s.io/v1beta1') },
+      { field: 'kubeadmConfigPatches[0].logging (on the workers)', reason: expect.any(String) },
+    ])
     expect(report.applied).toContain('kubeadmConfigPatches[0].enableDebuggingHandlers')
     expect((await cluster.tryQuorate('up', 'strict')).stderr).toContain('--runtime-config=api/all=true of kube-apiserver is not honored')
   })
@@ -67,6 +71,8 @@ describe.skipIf(!isOnPath('kubectl'))('the component settings of a kind file (sk
     const get = (path: string) => cluster.kubectl('get', '--raw', `/api/v1/nodes/cp-1/proxy/${path}`)
     expect(await get('pods')).toContain('kube-apiserver-cp-1')
     await expect(get('containerLogs/kube-system/kube-apiserver-cp-1/kube-apiserver')).rejects.toThrow('MethodNotAllowed')
+    const ofWorker = cluster.kubectl('get', '--raw', '/api/v1/nodes/worker-1/proxy/containerLogs/default/web/web')
+    await expect(ofWorker).rejects.toThrow('MethodNotAllowed')
     await expect(get('configz')).rejects.toThrow('NotFound')
     expect(await handshake(portsOf(1).kubelet)).toBe('ECONNREFUSED')
   })

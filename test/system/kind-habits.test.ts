@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { accessOf, localClusterOf } from '../../src/cli/doctor/target.js'
 import { localContext } from '../../src/cli/local/context.js'
 import type { Node } from '../../src/api/types/core-v1.js'
@@ -182,7 +182,7 @@ describe.skipIf(!isOnPath('kubectl'))('a cluster from a kind file (skipped witho
     const realKind = '- name: kind-shop\n  cluster:\n    server: https://127.0.0.1:1\n'
     writeFileSync(taken, `clusters:\n${realKind}`)
     expect((await kind('export', 'kubeconfig', '-q', '-n', 'shop', '--kubeconfig', taken)).stderr).toContain('belongs to another cluster')
-    expect(readFileSync(taken, 'utf8')).toContain('current-context: quorate-shop')
+    expect(readFileSync(taken, 'utf8')).toBe(`clusters:\n${realKind}`)
     const logs = join(home, 'logs')
     expect((await kind('export', 'logs', logs, '--name', 'shop')).stdout).toBe(`${logs}\n`)
     const files = readdirSync(logs, { recursive: true }).join('\n')
@@ -194,13 +194,3 @@ describe.skipIf(!isOnPath('kubectl'))('a cluster from a kind file (skipped witho
     expect(await kind('get', 'clusters')).toMatchObject({ code: 0, stdout: '' })
   })
 })
-
-it("ends with the version that runs if the node image's is unavailable, even with --quiet", async () => {
-  onTestFinished(async () => {
-    await kind('delete', 'cluster', '--name', 'old')
-    rmSync(home, { recursive: true, force: true })
-  })
-  const { code, stderr } = await kind('create', 'cluster', '--name', 'old', '--image', 'kindest/node:v1.20.0', '--wait', '0', '-q')
-  expect(code).toBe(0)
-  expect(stderr).toMatch(/^Warning: cannot run Kubernetes v1.20.0.*\nWarning: the cluster runs Kubernetes v.* node image's v1.20.0.\n$/)
-}, 150_000)

@@ -17,9 +17,9 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
   const networks = async () => (await sh('docker network ls --format {{.Name}}')).split('\n')
 
   /** Returns the command's warnings. */
-  async function create(config: object): Promise<string[]> {
+  async function create(config: object, flags = ''): Promise<string[]> {
     const input = JSON.stringify({ kind: 'Cluster', apiVersion: 'kind.x-k8s.io/v1alpha4', ...config })
-    const output = await sh('QUORATE_DRIVER=docker quorate-kind create cluster --config=- 2>&1', input)
+    const output = await sh(`QUORATE_DRIVER=docker quorate-kind create cluster --config=- ${flags} 2>&1`, input)
     return output.match(/^Warning.*/gm) ?? []
   }
 
@@ -111,11 +111,12 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
       }
     })
 
-    it('loads an image from the engine', async () => {
+    it('loads an image from the engine into the named nodes', async () => {
       await sh(
-        'tar -c registry.yml | docker import - kind-test:dev; quorate-kind load docker-image kind-test:dev; docker rmi kind-test:dev',
+        'tar -c registry.yml | docker import - kind-test:dev; quorate-kind load docker-image kind-test:dev --nodes kind-worker; docker rmi kind-test:dev',
       )
       expect(await sh('docker exec kind-worker crictl images')).toContain('docker.io/library/kind-test')
+      expect(await sh('docker exec kind-control-plane crictl images')).not.toContain('kind-test')
     })
 
     it('serves other containers at kind-control-plane', async () => {
@@ -151,12 +152,12 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
     let warnings: string[]
 
     beforeAll(async () => {
-      warnings = await create({ name: 'ha', nodes: [{}, {}, {}], networking: { apiServerAddress: '192.0.2.77' } })
+      warnings = await create({ name: 'ha', nodes: [{}, {}, {}], networking: { apiServerAddress: '192.0.2.77' } }, '--allow-unsupported')
     })
 
     afterAll(() => sh('quorate-kind delete cluster --name ha'))
 
-    it("uses the loopback address instead of an apiServerAddress that the engine's machine lacks", async () => {
+    it("uses the loopback address instead of an apiServerAddress that the engine's machine lacks, on request", async () => {
       expect(warnings).toEqual([expect.stringContaining('the engine cannot listen on 192.0.2.77')])
       expect(await sh('kubectl config view --minify')).toContain('server: https://127.0.0.1:')
     })

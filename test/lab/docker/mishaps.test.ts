@@ -12,9 +12,10 @@ describeLaptop('docker', 'mishaps of a lab in Docker', (laptop) => {
   const quorate = (...args: string[]) => laptop.user.quorate(...args)
   const docker = (...args: string[]) => laptop.engine.run(args)
   const fileOf = (path: string) => join(laptop.user.home, '.quorate/clusters/default', path)
+  const listed = async () => JSON.parse(await quorate('list', '-o', 'json')) as { name: string }[]
 
   afterEach(async () => {
-    await quorate('kind', 'delete', 'clusters', '--all')
+    for (const { name } of await listed()) await quorate('delete', name)
   })
 
   it('creates nothing if the subnet or a name is in use', async () => {
@@ -24,7 +25,7 @@ describeLaptop('docker', 'mishaps of a lab in Docker', (laptop) => {
     await expect(quorate('up', ...oneNode, '--subnet=192.168.189.0/24')).rejects.toThrow('it overlaps the network "other"')
     await expect(quorate('up', 'taken', ...oneNode)).rejects.toThrow('the container quorate-taken-cp-1 already exists')
     expect(await engineObjects(laptop)).toEqual(['quorate-taken-cp-1', 'other'])
-    expect(await quorate('kind', 'get', 'clusters')).toBe('')
+    expect(await listed()).toEqual([])
   })
 
   it('uses Docker for --runtime hosts without root, and loses nothing while the engine is stopped', async () => {

@@ -117,7 +117,7 @@ async function checkCommands(account: Account, cwd: string): Promise<void> {
   const output = await account.bash('./quorate up --control-planes 1 --workers 0 2>&1', { cwd })
   try {
     expect(output).not.toMatch(/warning|flag/i)
-    expect(await account.bash('./quorate-kind get clusters 2>&1', { cwd })).toBe('default\n')
+    expect(await account.bash('./quorate-kind get clusters 2>&1', { cwd })).toBe('No kind clusters found.\n')
     // The cluster has no workload, so the rehearsal is incomplete.
     const report = await account.bash('./quorate rehearse --drain all || echo "exit code $?"', { cwd })
     expect(report).toContain('Rehearsed 1 scenario on a copy of quorate-default')
