@@ -17,7 +17,12 @@ export interface ToleranceFlags {
 }
 
 /** Throws QuorateError NotSupported for the fields whose absence changes a result, unless the user has allowed that. */
-export function tolerate(fields: readonly IgnoredField[], flags: ToleranceFlags, env: NodeJS.ProcessEnv): ToleratedField[] {
+export function tolerate(
+  fields: readonly IgnoredField[],
+  flags: ToleranceFlags,
+  env: NodeJS.ProcessEnv,
+  nextStep = 'Change or remove them.',
+): ToleratedField[] {
   const chosenWith = allowance(flags, env)
   const tolerated: ToleratedField[] = []
   const errors: string[] = []
@@ -28,7 +33,7 @@ export function tolerate(fields: readonly IgnoredField[], flags: ToleranceFlags,
   }
   if (errors.length === 0) return tolerated
   throw new QuorateError('NotSupported', `cannot honor these settings, which can change a test's result:\n  ${errors.join('\n  ')}`, {
-    remedy: 'Change or remove them. To continue without them, pass --allow-unsupported or set QUORATE_ALLOW_UNSUPPORTED=true.',
+    remedy: `${nextStep} To continue without them, pass --allow-unsupported or set QUORATE_ALLOW_UNSUPPORTED=true.`,
   })
 }
 

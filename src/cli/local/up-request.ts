@@ -74,10 +74,11 @@ export async function upRequest(
   const release = await chooseRelease(context, flags, target, image, work)
   const plan = file && (await planTarget({ ...file, config: family.config }, flags, target, release.upstream))
   const choices = { ...release, family, plan }
+  const nextStep = target.existing && file && `To start the cluster as it was created, run \`quorate up ${target.name}\` without --config.`
   const { applied = [], missingDirectories = [] } = plan ?? {}
   return {
     options: providerOptions(flags, target, choices),
-    ignored: tolerate(await ignoredFields(flags, target, choices), flags, process.env),
+    ignored: tolerate(await ignoredFields(flags, target, choices), flags, process.env, nextStep),
     applied,
     missingDirectories,
     binaries: binariesOf(target),

@@ -86,6 +86,8 @@ export async function obstacleOf(component: string, arg: Arg, review: Review): P
   // Other flags may be valid only together, such as those of OIDC, so only their syntax is checked alone.
   const reason = lists.has(name) || !flags.has(name) ? errors[0] : undefined
   if (reason === undefined) return undefined
-  const impact = name === 'feature-gates' ? gateImpact(value) : harmless.find(([pattern]) => pattern.test(name))?.[1]
-  return impact ? { reason: `the ${component} works without it`, impact } : { reason, impact: changesResult }
+  const ofGate = name === 'feature-gates' && gateImpact(value)
+  if (ofGate) return { reason: 'Kubernetes has removed this gate, and always behaves as its value asks', impact: ofGate }
+  const [, impact] = harmless.find(([pattern]) => pattern.test(name)) ?? []
+  return impact ? { reason: `Quorate's ${component} does not need this flag`, impact } : { reason, impact: changesResult }
 }

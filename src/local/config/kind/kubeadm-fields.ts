@@ -45,11 +45,11 @@ const harmless: readonly (readonly [RegExp, Impact])[] = [
 /** Reports each value in a field of a patch that has no effect. */
 export function reviewUnsupportedField({ kind, path, value, field }: PatchField, review: Review): void {
   const [top = ''] = path.split('.')
-  if (!knownFields[kind]?.includes(top)) review.ignore(field, `a ${kind} has no such field`, unknownToKubeadm)
+  if (!knownFields[kind]?.includes(top)) review.ignore(field, `the ${kind} has no such field`, unknownToKubeadm)
   else if (!skipsOnlyPreflight(path, value))
     for (const suffix of valuePaths(value)) {
       const [, impact = changesResult] = harmless.find(([pattern]) => pattern.test(path + suffix)) ?? []
-      review.ignore(field + suffix, `Quorate does not implement this field of a ${kind}`, impact)
+      review.ignore(field + suffix, `Quorate does not implement this field of the ${kind}`, impact)
     }
 }
 
