@@ -51,26 +51,32 @@ export async function acceptedArgs(component: string, given: readonly PatchedArg
     else accepted.push(arg)
   }
   if (review.isUpstream(component)) for (const { field } of accepted) review.applied.add(field)
-  else if (accepted.length > 0) await reviewTogether(component, accepted, review)
-  return accepted.map(({ name, value }) => ({ name, value }))
+  const unusable = review.isUpstream(component) || accepted.length === 0 ? [] : await reviewTogether(component, accepted, review)
+  // On a host, a component does not start with a flag that it cannot honor.
+  return accepted.filter((arg) => !review.capabilities.hosts || !unusable.includes(arg)).map(({ name, value }) => ({ name, value }))
 }
 
-async function reviewTogether(component: string, args: readonly PatchedArg[], review: Review): Promise<void> {
+/** Returns the flags that the component parses but cannot honor. */
+async function reviewTogether(component: string, args: readonly PatchedArg[], review: Review): Promise<PatchedArg[]> {
   const { errors, ignored, flags, definitions } = await checkArgs(component, args)
   for (const error of errors) review.reject(`the flags of ${component}`, error)
-  if (errors.length > 0) return
+  if (errors.length > 0) return []
   const needRuntime = (component === 'kubelet' ? flagDocuments(flags, definitions) : []).flatMap(({ flag, document }) =>
     Object.keys(document)
       .flatMap((field) => withoutContainers(field, review) ?? [])
       .map((explanation) => ({ setting: `--${flag}`, ...explanation })),
   )
   const [exception] = review.capabilities.containers ? privilegedAddOns(flags) : []
-  for (const { name, value, field } of args) {
+  const unusable: PatchedArg[] = []
+  for (const arg of args) {
+    const { name, value, field } = arg
     const found = [...needRuntime, ...ignored].find(({ setting }) => setting === `--${name}` || setting === `--${name}=${value}`)
     if (found) review.ignore(field, found.reason, (name === 'feature-gates' && gateImpact(value)) || found.impact)
     else review.applied.add(field)
+    if (found?.impact === changesResult) unusable.push(arg)
     if (exception && name === 'allow-privileged') review.ignore(`${field} (for the add-ons)`, exception.reason, exception.impact)
   }
+  return unusable
 }
 
 /** Returns why the component cannot get a flag, or undefined if it can. */

@@ -119,3 +119,11 @@ it.each([
 ])('rejects %j, as kind does', async (config, message) => {
   await expect(outcome('sim', config)).rejects.toThrow(message)
 })
+
+it("keeps the settings that a lab's kubelets cannot honor away from them", async () => {
+  const featureGates = { EphemeralContainers: true, WatchList: true }
+  const fields = await planKindCluster(kubelet({ cpuManagerPolicy: 'static', eventRecordQPS: 0, featureGates }), 'hosts', 'f.yaml')
+  expect(fields.layout.settings?.kubelet).toEqual({ eventRecordQPS: 0, featureGates: { WatchList: true } })
+  const flags = await planKindCluster(workerFlags({ 'logging-format': 'xml', 'max-pods': '9' }), 'hosts', 'f.yaml')
+  expect(flags.layout.workers).toEqual([{ kubeletArgs: [{ name: 'max-pods', value: '9' }] }])
+})

@@ -39,7 +39,7 @@ export async function kubeletSettings(
     const [error] = readFields(kubeletFields, { [path]: value }).errors
     if (error !== undefined) return review.ignore(field, error, Object.hasOwn(kubeletFields, path) ? changesResult : unknownToKubeadm)
     reviewKubeletField({ path, value, field }, review)
-    return [[path, value] as const]
+    return review.capabilities.hosts ? forHosts(path, value) : [[path, value] as const]
   })
   if (entries.length === 0) return {}
   const kubelet = Object.fromEntries(entries)
@@ -51,6 +51,13 @@ export async function kubeletSettings(
 /** Returns whether kind's kubelets have this value of a reserved field anyway. */
 function isDefault(path: string, value: unknown): boolean {
   return value === (path === 'staticPodPath' ? '/etc/kubernetes/manifests' : readFields(kubeletFields, {}).values[path])
+}
+
+/** A kubelet on a host does not start with a setting that it cannot honor, so a lab leaves out those that the user has allowed. */
+function forHosts(path: string, value: unknown): (readonly [path: string, value: unknown])[] {
+  const isUsable = (given: unknown): boolean => ignoredKubeletFields({ [path]: given }).every(({ impact }) => impact !== changesResult)
+  if (path !== 'featureGates' || !isRecord(value)) return isUsable(value) ? [[path, value]] : []
+  return [[path, Object.fromEntries(Object.entries(value).filter(([gate, isOn]) => isUsable({ [gate]: isOn })))]]
 }
 
 function upstreamKubeletSettings(
