@@ -7,7 +7,6 @@ import { runtimes } from '../../local/capabilities.js'
 import { openCluster, removeCluster } from '../../local/clusters.js'
 import { kindEntriesOwner } from '../../local/config/kind/context-entries.js'
 import { driverKinds } from '../../local/config/options.js'
-import { allowUnsupportedHelp } from '../../local/config/up-options/table.js'
 import { Engine } from '../../local/engine/engine.js'
 import { canRunLab } from '../../local/engine/info.js'
 import { type CommonState, hasLabFormat, listClusterNames } from '../../local/home/cluster-state.js'
@@ -26,12 +25,10 @@ import { checkContextName, exportContext } from './export-context.js'
 import { ignoredVariables } from './ignored-variables.js'
 import { asksForLab, labFlagsOf } from './lab-variables.js'
 import { chooseNodes, type Surroundings } from './node-choice.js'
-import { defaultKindName, givenName, inform, isQuiet, kindCommand, type KindFlags, nameOf, nameOption } from './options.js'
+import { defaultKindName, givenName, inform, isQuiet, kindCommand, type KindFlags, nameOf, nameOption, withBestEffort } from './options.js'
 import { checkKindCluster, isKindCluster } from './own-clusters.js'
 
-type CreateFlags = KindFlags &
-  DistributionFlags &
-  Pick<UpFlags, 'config' | 'image' | 'runtime' | 'driver' | 'nodeImage' | 'wait' | 'allowUnsupported'>
+type CreateFlags = KindFlags & DistributionFlags & Pick<UpFlags, 'config' | 'image' | 'runtime' | 'driver' | 'nodeImage' | 'wait'>
 
 export function addCreate(kind: Command): void {
   const command = kindCommand(kindCommand(kind, 'create', 'Create a cluster'), 'cluster', 'Create a cluster that runs real containers')
@@ -58,7 +55,7 @@ export function addCreate(kind: Command): void {
       ).choices(driverKinds),
     )
     .option('--node-image <image>', 'With Docker or Podman, a prebuilt Quorate node image to use instead of building one')
-    .option('--allow-unsupported', allowUnsupportedHelp)
+    .option('--best-effort', 'Only warn if the cluster cannot honor a setting (default: $QUORATE_KIND_BEST_EFFORT)')
     .action(create)
   withExamples(withDistributionOptions(command), [
     ['quorate kind create cluster --name e2e --config kind.yaml', 'Create the cluster "e2e" from a kind configuration'],
@@ -78,7 +75,7 @@ async function create({ runtime, ...flags }: CreateFlags, command: Command): Pro
   const nodes = await chooseNodes(given, surroundingsOf(command, file), asksForLab(process.env))
   // kind waits only on request. Scripts that already use other nodes may rely on the wait.
   const wait = labFlags.controlPlane === 'compact' && command.getOptionValueSource('wait') === 'default' ? 0 : flags.wait
-  const upFlags: UpFlags = { ...flags, ...labFlags, ...nodes, wait, kindNames: true }
+  const upFlags: UpFlags = { ...withBestEffort(flags), ...labFlags, ...nodes, wait, kindNames: true }
   const { cluster, text } = await startCluster(name, upFlags, file, isQuiet(command) ? undefined : process.stderr)
   warnIgnored(ignoredVariables(process.env, openCluster(localContext(), name).driver))
   inform(command, text)

@@ -8,6 +8,7 @@ import { packageVersion } from '../../api/version.js'
 import { clusterPaths } from '../../local/home/paths.js'
 import { programFor } from '../program.js'
 import { ignoredVariables } from './ignored-variables.js'
+import { withBestEffort } from './options.js'
 import { isKindCluster } from './own-clusters.js'
 
 let home: string
@@ -157,4 +158,12 @@ it('creates no cluster if its context belongs to another one', async () => {
 it('fails for a node image that it cannot run, and names the way to run another version', async () => {
   const { error } = await kind('create', 'cluster', '--runtime=sim', '--image=kindest/node:v1.20.0', '-q')
   expect(error).toMatchObject({ message: expect.stringContaining('v1.20.0'), remedy: expect.stringContaining('--distribution quorate') })
+})
+
+it.each([
+  ['true', { bestEffort: true }],
+  ['false', {}],
+])('reads QUORATE_KIND_BEST_EFFORT=%s', (value, flags) => {
+  vi.stubEnv('QUORATE_KIND_BEST_EFFORT', value)
+  expect(withBestEffort({})).toEqual(flags)
 })

@@ -1,9 +1,11 @@
 /** The flags that all commands of `quorate kind` share. */
 import { type Command, Option } from 'commander'
+import { parseBool } from '../../base/parse-bool.js'
 
 export interface KindFlags {
   readonly name?: string
   readonly kubeconfig?: string
+  readonly bestEffort?: true
 }
 
 export const defaultKindName = 'kind'
@@ -37,4 +39,9 @@ export function isQuiet(command: Command): boolean {
 /** Writes a message to standard error, as kind does, so that standard output has only results. */
 export function inform(command: Command, message: string): void {
   if (!isQuiet(command)) console.error(message)
+}
+
+/** Returns the flags with --best-effort if its variable is true, because a script for kind passes no such flag. */
+export function withBestEffort<Flags extends KindFlags>(flags: Flags): Flags {
+  return parseBool(process.env.QUORATE_KIND_BEST_EFFORT ?? '') ? { ...flags, bestEffort: true } : flags
 }

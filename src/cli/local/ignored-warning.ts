@@ -1,6 +1,5 @@
 /** Decides whether a command can continue without the fields, flags and variables that have no effect, and prints their warnings. */
 import { QuorateError } from '../../base/errors.js'
-import { parseBool } from '../../base/parse-bool.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { type WarningReason, warning, warningLine } from '../../base/warning.js'
 import { changesResult } from '../../component-base/ignored/ignored-settings.js'
@@ -12,18 +11,13 @@ export interface ToleratedField extends IgnoredField {
 }
 
 export interface ToleranceFlags {
-  readonly allowUnsupported?: true
+  readonly bestEffort?: true
   readonly permissive?: true
 }
 
 /** Throws QuorateError NotSupported for the fields whose absence changes a result, unless the user has allowed that. */
-export function tolerate(
-  fields: readonly IgnoredField[],
-  flags: ToleranceFlags,
-  env: NodeJS.ProcessEnv,
-  nextStep = 'Change or remove them.',
-): ToleratedField[] {
-  const chosenWith = allowance(flags, env)
+export function tolerate(fields: readonly IgnoredField[], flags: ToleranceFlags, nextStep = 'Change or remove them.'): ToleratedField[] {
+  const chosenWith = flags.bestEffort ? '--best-effort' : flags.permissive && '--permissive'
   const tolerated: ToleratedField[] = []
   const errors: string[] = []
   for (const each of fields) {
@@ -33,14 +27,8 @@ export function tolerate(
   }
   if (errors.length === 0) return tolerated
   throw new QuorateError('NotSupported', `cannot honor these settings, which can change a test's result:\n  ${errors.join('\n  ')}`, {
-    remedy: `${nextStep} To continue without them, pass --allow-unsupported or set QUORATE_ALLOW_UNSUPPORTED=true.`,
+    remedy: `${nextStep} To continue without them, pass --best-effort, or set QUORATE_KIND_BEST_EFFORT=true for quorate-kind.`,
   })
-}
-
-function allowance({ allowUnsupported, permissive }: ToleranceFlags, env: NodeJS.ProcessEnv): string | undefined {
-  if (allowUnsupported) return '--allow-unsupported'
-  if (permissive) return '--permissive'
-  return parseBool(env.QUORATE_ALLOW_UNSUPPORTED ?? '') ? 'QUORATE_ALLOW_UNSUPPORTED' : undefined
 }
 
 /** Prints a warning for each field, flag or variable that has no effect. */

@@ -24,7 +24,7 @@ import type { UpstreamBinary, UpstreamRelease } from '../../local/upstream/relea
 import { imageVersion } from '../../local/upstream/version.js'
 import { chooseDriver } from './driver-choice.js'
 import { type ToleratedField, tolerate } from './ignored-warning.js'
-import { checkKernelIpv6, chooseIpFamily, type IpFamilyChoice, ipv6Obstacle } from './ip-family.js'
+import { checkKernelIpv6, chooseIpFamily, type IpFamilyChoice } from './ip-family.js'
 import type { UpFlags } from './up-flags.js'
 import { type KindFile, needsOwnComponents, planFile } from './up-kind-file.js'
 import { chooseLabRelease, type ReleaseChoice } from './up-release.js'
@@ -78,7 +78,7 @@ export async function upRequest(
   const { applied = [], missingDirectories = [] } = plan ?? {}
   return {
     options: providerOptions(flags, target, choices),
-    ignored: tolerate(await ignoredFields(flags, target, choices), flags, process.env, nextStep),
+    ignored: tolerate(await ignoredFields(flags, target, choices), flags, nextStep),
     applied,
     missingDirectories,
     binaries: binariesOf(target),
@@ -126,7 +126,8 @@ function checkUnchanged(flags: UpFlags, { name, existing, stored }: Target): voi
 }
 
 function chooseFamily(flags: UpFlags, { existing, stored, hasEngine, runtime }: Target, file: KindFile | undefined): IpFamilyChoice {
-  const family = chooseIpFamily(flags.ipFamily, file?.config ?? {}, existing && stored, ipv6Obstacle(capabilitiesOf[runtime]))
+  const family = chooseIpFamily(flags.ipFamily, file?.config ?? {}, existing && stored)
+  checkNeeds(family.settings, { ipv6: capabilitiesOf[runtime].ipv6 })
   if (!hasEngine) checkKernelIpv6(family.settings, capabilitiesOf[runtime])
   return family
 }
@@ -182,12 +183,11 @@ function providerOptions(flags: UpFlags, { name, driver }: Target, { upstream, e
   }
 }
 
-async function ignoredFields(flags: UpFlags, target: Target, { upstream, family, plan }: Choices): Promise<IgnoredField[]> {
+async function ignoredFields(flags: UpFlags, target: Target, { upstream, plan }: Choices): Promise<IgnoredField[]> {
   const { existing, stored, runtime } = target
   return [
     ...(flags.image ? unmetPin('--image', imageVersion(flags.image), upstream?.version, versionChoice(flags)) : []),
     ...(existing ? ignoredVariables(flags, target) : []),
-    ...family.ignored,
     ...(plan?.ignored ?? (await ignoredStoredSettings(stored, existing?.nodes ?? [], runtime))),
   ]
 }

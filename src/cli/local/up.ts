@@ -3,7 +3,6 @@ import { pathArgument, sh } from '../../base/shell-word.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { warning, warningLine } from '../../base/warning.js'
 import { withExamples } from '../../component-base/help-examples.js'
-import { changesResult } from '../../component-base/ignored/ignored-settings.js'
 import { upCluster } from '../../local/clusters.js'
 import { createMountSource } from '../../local/config/kind/mounts.js'
 import { defaultClusterName, type LocalContext } from '../../local/context.js'
@@ -14,7 +13,7 @@ import { obtainRelease } from '../../local/upstream/obtain.js'
 import { clusterKinds } from '../help-layout.js'
 import { namedCluster, withClusterArgument } from './cluster-option.js'
 import { localContext } from './context.js'
-import { type ToleratedField, tolerate, warnIgnored } from './ignored-warning.js'
+import { warnIgnored } from './ignored-warning.js'
 import { outputOption } from './output.js'
 import { type UpFlags, withUpOptions } from './up-flags.js'
 import { type KindFile, readKindFile, withImageHint } from './up-kind-file.js'
@@ -115,24 +114,18 @@ async function createOrStart(
   }
   const outcome = await upCluster(context, { ...requested, ...work })
   work.progress.end()
-  const dropped = reportApiAddress(requested.layout?.settings?.apiAddress, outcome.cluster.state.settings?.apiAddress, flags)
-  return { ...outcome, text: outcomeText(outcome, flags), ignored: [...ignored, ...dropped], applied }
+  warnIfExposed(outcome.cluster.state.settings?.apiAddress)
+  return { ...outcome, text: outcomeText(outcome, flags), ignored, applied }
 }
 
 function outcomeText({ cluster, hasKubeconfig, note }: UpOutcome, flags: UpFlags): string {
   return (hasKubeconfig ? `${readyText(cluster.state.name, flags)}\n` : '') + note
 }
 
-/** Warns if the API is exposed. If the API lacks the requested address, it throws or returns the field, as `tolerate` does. */
-function reportApiAddress(requested: string | undefined, used: string | undefined, flags: UpFlags): ToleratedField[] {
+function warnIfExposed(address: string | undefined): void {
+  if (!address || address === '::1' || address.startsWith('127.')) return
   const field = 'networking.apiServerAddress'
-  if (used && used !== '::1' && !used.startsWith('127.'))
-    console.error(warningLine(warning(`${field} publishes the API on ${used}, where other machines may reach it.`, { chosenWith: field })))
-  if (!requested || used) return []
-  const reason = `the engine cannot listen on ${requested}, so the cluster is running with its API on 127.0.0.1`
-  const ignored = tolerate([{ field, reason, impact: changesResult }], flags, process.env)
-  warnIgnored(ignored)
-  return ignored
+  console.error(warningLine(warning(`${field} publishes the API on ${address}, where other machines may reach it.`, { chosenWith: field })))
 }
 
 function outcomeJson({ cluster: { state, paths }, created, started, renewed, nodes, ignored, applied }: Outcome): string {

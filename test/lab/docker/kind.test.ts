@@ -17,9 +17,9 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
   const networks = async () => (await sh('docker network ls --format {{.Name}}')).split('\n')
 
   /** Returns the command's warnings. */
-  async function create(config: object, flags = ''): Promise<string[]> {
+  async function create(config: object): Promise<string[]> {
     const input = JSON.stringify({ kind: 'Cluster', apiVersion: 'kind.x-k8s.io/v1alpha4', ...config })
-    const output = await sh(`QUORATE_DRIVER=docker quorate-kind create cluster --config=- ${flags} 2>&1`, input)
+    const output = await sh('QUORATE_DRIVER=docker quorate-kind create cluster --config=- 2>&1', input)
     return output.match(/^Warning.*/gm) ?? []
   }
 
@@ -149,17 +149,13 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
   })
 
   describe('in a network that Quorate creates', () => {
-    let warnings: string[]
-
-    beforeAll(async () => {
-      warnings = await create({ name: 'ha', nodes: [{}, {}, {}], networking: { apiServerAddress: '192.0.2.77' } }, '--allow-unsupported')
-    })
+    beforeAll(() => create({ name: 'ha', nodes: [{}, {}, {}] }))
 
     afterAll(() => sh('quorate-kind delete cluster --name ha'))
 
-    it("uses the loopback address instead of an apiServerAddress that the engine's machine lacks, on request", async () => {
-      expect(warnings).toEqual([expect.stringContaining('the engine cannot listen on 192.0.2.77')])
-      expect(await sh('kubectl config view --minify')).toContain('server: https://127.0.0.1:')
+    it("rejects an apiServerAddress that the engine's machine lacks", async () => {
+      const creating = create({ name: 'elsewhere', networking: { apiServerAddress: '192.0.2.77' } })
+      await expect(creating).rejects.toThrow('the engine cannot listen on 192.0.2.77')
     })
 
     it('gives a node the address that the engine reports', async () => {

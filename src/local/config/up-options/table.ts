@@ -16,12 +16,12 @@ export interface OptionValues extends DistributionFlags {
   readonly from?: readonly string[]
   readonly restore?: string
   readonly trust?: true
+  readonly bestEffort?: true
   readonly controlPlanes?: number
   readonly workers?: number
   readonly zones?: string[]
   readonly etcd?: StoreKind
   readonly config?: string
-  readonly allowUnsupported?: true
   readonly runtime?: Runtime
   readonly permissive?: true
   readonly registry?: string
@@ -41,9 +41,6 @@ export interface OptionValues extends DistributionFlags {
 }
 
 export type OptionName = keyof OptionValues
-
-export const allowUnsupportedHelp =
-  'Only warn about the settings of a kind configuration that the cluster cannot honor (default: $QUORATE_ALLOW_UNSUPPORTED)'
 
 /** The help lists the options in this order. */
 export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNullable<OptionValues[Name]>> } = {
@@ -78,6 +75,10 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
     help: [groups.kind, "With --restore, allow the file's node image, mounts, non-loopback addresses, and settings that can run programs"],
     needs: ['savedCluster'],
     field: 'trust',
+  },
+  bestEffort: {
+    flag: '--best-effort',
+    help: [groups.kind, 'Only warn if the cluster cannot honor a setting of --config'],
   },
   controlPlanes: {
     flag: '--control-planes',
@@ -117,10 +118,6 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
     help: [groups.modifiers, 'kind configuration file that describes the cluster, or - for standard input'],
     needs: ['ownTopology', 'init'],
   },
-  allowUnsupported: {
-    flag: '--allow-unsupported',
-    help: [groups.pods, allowUnsupportedHelp],
-  },
   runtime: {
     flag: '--runtime',
     value: { name: 'kind', choices: runtimes, suggest: meantByRuntime },
@@ -136,7 +133,7 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
     flag: '--permissive',
     help: [
       groups.pods,
-      'Let charts install on simulated pods: skip their webhooks, and start them although a Secret or ConfigMap is missing. Implies --allow-unsupported',
+      'Let charts install on simulated pods: skip their webhooks, and start them although a Secret or ConfigMap is missing. Also allows unsupported settings of --config',
     ],
     needs: ['simulatedPods', 'ownApiServer'],
     setting: 'permissive',
