@@ -7,6 +7,7 @@ import { isRecord } from '../../../base/record.js'
 import { InputTooLargeError } from '../../../base/input-budget.js'
 import type { Arg } from '../layout/settings.js'
 import type { Patched } from './config-file.js'
+import { asInKind } from './impacts.js'
 import { generatedDocument, versionMismatch } from './kubeadm-documents.js'
 import type { Review } from './review.js'
 
@@ -19,7 +20,7 @@ export interface PatchField {
   readonly value: unknown
   /** The place in the file, for messages. */
   readonly field: string
-  /** The API version of a merge patch, by the current rules. */
+  /** The API version of a merge patch. */
   readonly apiVersion?: unknown
 }
 
@@ -41,7 +42,7 @@ export function patchFields({ kubeadmConfigPatches = [] }: Patched, prefix: stri
   const newer = new Set(fields.flatMap(({ kind, path, apiVersion }) => (apiVersion === 'kubeadm.k8s.io/v1beta4' ? `${kind} ${path}` : [])))
   return fields.flatMap((each) =>
     each.apiVersion === olderVersion && newer.has(`${each.kind} ${each.path}`)
-      ? review.ignore(each.field, 'a patch for v1beta4 sets the same field')
+      ? review.ignore(each.field, 'a patch for v1beta4 sets the same field', asInKind)
       : each,
   )
 }
@@ -64,17 +65,16 @@ function parsePatch(text: string, place: string, review: Review): Readonly<Recor
 function fieldsOf(document: Readonly<Record<string, unknown>>, place: string, review: Review): PatchField[] {
   // Older files name the patched document in `metadata`.
   const { kind, apiVersion, metadata: _, ...fields } = document
-  if (typeof kind !== 'string') return review.ignore(place, 'it matches no document. Add a kind, such as ClusterConfiguration')
+  if (typeof kind !== 'string') return review.ignore(place, 'it matches no document. Add a kind, such as ClusterConfiguration', asInKind)
   const all = entriesOf(fields).map(([path, value]) => ({ kind, path, value, field: `${place}.${path}` }))
-  if (!generatedDocument(kind, {})) return all.flatMap(({ field }) => review.ignore(field, `a ${kind} cannot be patched`))
-  if (review.rules !== 'current') return all
+  if (!generatedDocument(kind, {})) return review.ignore(place, `kind writes no ${kind}`, asInKind)
   const isUnpinnedOlder = apiVersion === olderVersion && review.kubeadmVersion === 'v1beta4' && !review.isPinned
   const version = isUnpinnedOlder ? 'v1beta3' : review.kubeadmVersion
   const mismatch = versionMismatch(kind, apiVersion, version)
-  if (mismatch) return review.ignore(place, mismatch)
+  if (mismatch) return review.ignore(place, mismatch, asInKind)
   return all.flatMap((each) =>
     apiVersion && version === 'v1beta4' && isFlagsPath(each.path) && isRecord(each.value)
-      ? review.ignore(each.field, 'kind skips a map of flags in a patch for v1beta4. List objects with a name and a value')
+      ? review.ignore(each.field, 'kind skips a map of flags in a patch for v1beta4. List objects with a name and a value', asInKind)
       : { ...each, apiVersion },
   )
 }
@@ -94,12 +94,11 @@ export function isFlagsPath(path: string): boolean {
  * Applies the fields of one kind of document in order, as JSON merge patches: maps are merged, null removes a value, and a list replaces
  * the earlier one. kind has other rules for flags and certSANs, so every patch of those stays in the result.
  */
-export function mergedFields(fields: readonly PatchField[], { rules, kubeadmVersion }: Review): PatchField[] {
-  if (rules === 'legacy') return fields.filter(({ value }) => value !== null)
+export function mergedFields(fields: readonly PatchField[], { kubeadmVersion }: Review): PatchField[] {
   return fields.reduce<PatchField[]>((earlier, next) => {
     const { path, value } = next
     // Before v1beta4, flags are an ordinary map, which null removes.
-    const removesFlags = value === null && isFlagsPath(path) && kubeadmVersion !== 'v1beta4' && rules === 'current'
+    const removesFlags = value === null && isFlagsPath(path) && kubeadmVersion !== 'v1beta4'
     if ((isFlagsPath(path) || path.endsWith('.certSANs')) && !removesFlags) return value === null ? earlier : [...earlier, next]
     const others = earlier.filter((each) => each.path !== path && !each.path.startsWith(`${path}.`))
     if (value === null) return others
@@ -113,13 +112,20 @@ export function argsOf(fields: readonly PatchField[], review: Review): PatchedAr
   return fields.reduce<PatchedArg[]>((earlier, { value, field }) => {
     const pairs = pairsOf(value)
     if (!pairs) return [...earlier, ...review.reject(field, 'must map flag names to strings, or list objects with a name and a value')]
-    if (review.rules === 'legacy')
-      return [...earlier, ...pairs.map(([name, text]) => ({ name, value: String(text ?? ''), field: `${field}.${name}` }))]
     return [
       ...earlier.filter((arg) => !pairs.some(([name]) => name === arg.name)),
       ...pairs.flatMap(([name, text]) => (typeof text === 'string' ? { name, value: text, field: `${field}.${name}` } : [])),
     ]
   }, [])
+}
+
+/**
+ * kind turns some fields of the file into a flag. Returns the flag of a patch that replaces it. A JSON patch can repeat the flag instead,
+ * and the generated one is then still in the list, with an empty value.
+ */
+export function replacingArg(args: readonly PatchedArg[], name: string): PatchedArg | undefined {
+  const named = args.filter((arg) => arg.name === name)
+  return named.some(({ value }) => value === '') ? undefined : named[0]
 }
 
 /** Flags are a map in kubeadm's v1beta3 and a list in v1beta4. Returns undefined for anything else. */

@@ -16,6 +16,7 @@ export interface OptionValues extends DistributionFlags {
   readonly from?: readonly string[]
   readonly restore?: string
   readonly trust?: true
+  readonly bestEffort?: true
   readonly controlPlanes?: number
   readonly workers?: number
   readonly zones?: string[]
@@ -76,6 +77,10 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
     needs: ['savedCluster'],
     field: 'trust',
   },
+  bestEffort: {
+    flag: '--best-effort',
+    help: [groups.kind, 'Only warn if the cluster cannot honor a setting of --config'],
+  },
   controlPlanes: {
     flag: '--control-planes',
     value: { name: 'count', parser: 'count' },
@@ -129,7 +134,7 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
     flag: '--permissive',
     help: [
       groups.pods,
-      'Let charts install on simulated pods: skip their webhooks, and start them although a Secret or ConfigMap is missing',
+      'Let charts install on simulated pods: skip their webhooks, and start them although a Secret or ConfigMap is missing. Also allows unsupported settings of --config',
     ],
     needs: ['simulatedPods', 'ownApiServer'],
     setting: 'permissive',
@@ -252,10 +257,9 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
   kubernetesDir: { flag: '--kubernetes-dir', needs: ['anyControlPlane'] },
 }
 
-/** Returns the entries of the table. Those in `first` precede the others, which keeps the messages and files of earlier releases. */
-export function optionsInOrder(first: readonly OptionName[] = []): (readonly [OptionName, UpOption<unknown>])[] {
-  const names = new Set([...first, ...(Object.keys(upOptions) as OptionName[])])
-  return [...names].map((name) => [name, upOptions[name] as UpOption<unknown>])
+/** Returns the entries of the table. */
+export function optionsInOrder(): (readonly [OptionName, UpOption<unknown>])[] {
+  return Object.entries(upOptions) as [OptionName, UpOption<unknown>][]
 }
 
 /** Other tools use the word runtime for a container engine or a container runtime. */
