@@ -1,5 +1,6 @@
 /** Builds a Job's pods, and reads their indexes, failure counts and finish times. */
 import { findCondition } from '../../api/conditions.js'
+import { helmHookAnnotation, helmTestRole, jobHelmHookAnnotation } from '../../api/helm-hooks.js'
 import type { Job } from '../../api/types/batch-v1.js'
 import type { Container, Pod, PodTemplateSpec } from '../../api/types/core-v1.js'
 import { controllerReference } from '../../api/owner.js'
@@ -28,6 +29,8 @@ export const replacesOnlyFailed = (job: Job): boolean => job.spec?.podReplacemen
 export function makeJobPod(job: Job, index?: number, replaced?: Pod): Pod {
   const template: PodTemplateSpec = job.spec?.template ?? {}
   const pod = podFromTemplate(template, job, controllerReference(job, jobKind))
+  const hook = job.metadata.annotations?.[helmHookAnnotation]
+  if (hook && helmTestRole(job) !== 'never') pod.metadata.annotations = { ...pod.metadata.annotations, [jobHelmHookAnnotation]: hook }
   const finalizers = [...(pod.metadata.finalizers ?? []).filter((each) => each !== trackingFinalizer), trackingFinalizer]
   if (index === undefined) return { ...pod, metadata: { ...pod.metadata, finalizers } }
   const suffix = `-${index}-`
