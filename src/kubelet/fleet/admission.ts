@@ -7,7 +7,7 @@ import type { PodFailure } from '../pods/status.js'
 import { namespacedSysctls, sysctlFailure } from '../pods/sysctls.js'
 
 export interface AdmissionSettings {
-  /** If true, pods start although a ConfigMap, Secret or key is missing, and may set unsafe sysctls. */
+  /** If true, pods start although a ConfigMap, Secret or key is missing, and may set unsafe sysctls. Helm tests succeed. */
   readonly permissive?: boolean
   /** The unsafe sysctls that the nodes without a list of their own allow. */
   readonly allowedUnsafeSysctls?: readonly string[]

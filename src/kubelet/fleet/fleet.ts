@@ -46,6 +46,8 @@ export interface FleetOptions extends ComponentDeps, AdmissionSettings {
   readonly startDelayMs?: number
   /** The maximum restart backoff. Defaults to five minutes. */
   readonly restartMsMax?: number | undefined
+  /** If true, references and sysctls are checked as in a permissive cluster, because a copy lacks its source's Secrets and settings. */
+  readonly isCopy?: boolean
   /** Times the heartbeats of the nodes. Defaults to `clock`. */
   readonly heartbeatClock?: Clock | undefined
 }
@@ -107,10 +109,13 @@ class RunningFleet implements Fleet {
     this.#identity = { ...identity, runtimeVersion: `sim://${version}` }
     this.#addresses = new NodeAddresses(identity.ipFamilies, (ip) => this.#nodes.lister.by('ip', ip))
     this.#wanted = new Map(options.nodes.map((node) => [node.name, node]))
-    this.#admission = new FleetAdmission(options, (name) => this.#wanted.get(name)?.allowedUnsafeSysctls)
+    const lenience = { permissive: options.permissive || options.isCopy }
+    this.#admission = new FleetAdmission({ ...options, ...lenience }, (name) => this.#wanted.get(name)?.allowedUnsafeSysctls)
     this.runtime = new SimRuntime({
       clock,
       version,
+      client,
+      permissive: options.permissive,
       startDelayMs: options.startDelayMs,
       // As in kwok, the podCIDR does not limit the pods of a user-created Node.
       mayOverflow: (name) => this.keeper.get(name)?.registers === false,
@@ -131,7 +136,7 @@ class RunningFleet implements Fleet {
       pods: client.resource<Pod>(resources.pods),
       eventAllowance,
       restartMsMax: options.restartMsMax,
-      references: new References(client, { permissive: options.permissive }),
+      references: new References(client, lenience),
       recorder,
       admissionCheck: (pod) => this.#admission.failure(pod, this.node(pod.spec?.nodeName ?? '')),
       areVolumesReady: (pod) => volumes.areReady(pod),

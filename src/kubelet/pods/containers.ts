@@ -60,3 +60,8 @@ export function isTerminalPhase(phase: string | undefined): boolean {
 export function findPort({ ports }: Pick<Container, 'ports'>, port: number | string): number | undefined {
   return typeof port === 'number' ? port : ports?.find(({ name }) => name === port)?.containerPort
 }
+
+/** Returns the error of a probe or hook for which `findPort` finds no port. */
+export function portNotFound(port: number | string): string {
+  return `port "${port}" not found`
+}

@@ -6,6 +6,7 @@ import { TimerQueue } from '../timer-queue.js'
 import type { ProbeResults } from '../pods/plan.js'
 import type { RuntimeContainer, RuntimePod } from '../runtime.js'
 import { componentOf } from '../runtimes/native/native-runtime.js'
+import { probeErroredMessage } from './probe-errored.js'
 
 /**
  * Runs container probes and applies their thresholds. A container must pass its startup probe before the others run, and must pass its
@@ -216,7 +217,7 @@ export class Prober implements ProbeResults {
     const result = failure ? (failure instanceof ProbeUnavailableError ? 'unknown' : 'failed') : 'successful'
     this.#options.onResult?.(target, result, (clock.monotonic() - sinceMs) / 1000)
     if (failure instanceof ProbeUnavailableError)
-      this.#options.recordEvent(uid, container.name, 'Unhealthy', `${kind} probe errored and resulted in unknown state: ${failure.message}`)
+      this.#options.recordEvent(uid, container.name, 'Unhealthy', probeErroredMessage(kind, failure.message))
     else {
       if (warning) this.#options.recordEvent(uid, container.name, 'ProbeWarning', `${kind} probe warning: ${warning}`)
       this.#applyResult(worker, failure?.message)

@@ -1,6 +1,6 @@
 /** Simulates the lifecycle hooks of a container. Only `sleep` needs no code, so annotations supply the duration and outcome of the others. */
 import type { Container, LifecycleHandler } from '../../../api/types/core-v1.js'
-import { findPort } from '../../pods/containers.js'
+import { findPort, portNotFound } from '../../pods/containers.js'
 
 export interface HookScript {
   readonly durationMs: number
@@ -22,7 +22,7 @@ export function hookOf(
 /** A real kubelet fails these hooks whatever the container does. */
 function certainError(container: Container, { httpGet, tcpSocket }: LifecycleHandler): string | undefined {
   if (tcpSocket) return 'invalid handler: tcpSocket is not supported in lifecycle hooks'
-  return httpGet && findPort(container, httpGet.port) === undefined ? `port "${httpGet.port}" not found` : undefined
+  return httpGet && findPort(container, httpGet.port) === undefined ? portNotFound(httpGet.port) : undefined
 }
 
 /** The minimum time between the signal and the kill, even if a preStop hook has used up the grace period. */

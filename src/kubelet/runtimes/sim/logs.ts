@@ -1,6 +1,7 @@
 import { realContainersAdvice } from '../../../api/simulation.js'
 import { sleepWith, type Clock } from '../../../base/clock.js'
 import type { LogOptions } from '../../runtime.js'
+import { helmTestMessage } from './helm-tests.js'
 import type { ContainerScript } from './script.js'
 
 /**
@@ -53,6 +54,7 @@ export function linesOf(source: LogSource, nowMs: number): Line[] {
   // Each line repeats the advice, because `--tail` and `--since` soon cut off the first lines.
   for (let beat = Math.max(1, beats - linesMax); beat <= beats; beat++)
     lines.push({ atMs: startedAtMs + beat * heartbeatMs, text: `${source.container}: simulated for ${beat} min. ${realContainersAdvice}` })
+  if (finishedAtMs !== undefined && script.message === helmTestMessage) lines.push({ atMs: finishedAtMs, text: helmTestMessage })
   if (finishedAtMs !== undefined) lines.push({ atMs: finishedAtMs, text: `${source.container}: exited with code ${source.exitCode ?? 0}` })
   return lines
 }

@@ -1,23 +1,29 @@
 import { parseDurationMs } from '../../../base/duration.js'
 import type { Container, LifecycleHandler, Pod } from '../../../api/types/core-v1.js'
 import { allContainers } from '../../../api/pods/containers.js'
+import { helmHookAnnotation } from '../../../api/helm-hooks.js'
 import { isQuantity, quantityMilliValue, quantityValue } from '../../../api/quantity.js'
 import { simulationPrefix } from '../../../api/well-known.js'
 import { isSidecar } from '../../pods/containers.js'
 import { type HookScript, hookOf } from './hooks.js'
+import { probeError } from './spec-errors.js'
 
 /**
  * The behavior of a simulated container, from its pod's annotations (docs/guides/simulation.md). `sim.quorate.dev/KEY` applies to all containers,
- * and `sim.quorate.dev/CONTAINER.KEY` to one. An invalid value is ignored, and `scriptProblems` reports it.
+ * and `sim.quorate.dev/CONTAINER.KEY` to one. An invalid value counts as absent here, and `scriptProblems` reports it.
  */
 export interface ContainerScript {
   /** The time from creation until the postStart hook begins, or else until the container is running. */
   readonly startDelayMs: number
-  /** The time from running until ready. */
+  /** False if the startup probe can never pass. */
+  readonly passesStartup: boolean
+  /** The time from running until ready. It is infinite if a probe can never pass. */
   readonly readyAfterMs: number
   /** The time from running until the exit. If undefined, the container runs until it is stopped. */
   readonly exitAfterMs: number | undefined
   readonly exitCode: number
+  /** True if an annotation decides when or how the container exits. */
+  readonly isExitScripted: boolean
   readonly oom: boolean
   /** The number of attempts that fail before one succeeds. If undefined, all exit with `exitCode`. */
   readonly failures: number | undefined
@@ -55,11 +61,15 @@ export function scriptOf(pod: Pod, container: Container, init: boolean, defaults
   const [cpu, memory] = [quantityOf(text('cpu')), quantityOf(text('memory'))]
   const hook = (key: string, handler: LifecycleHandler | undefined) =>
     handler && hookOf(container, handler, { durationMs: timeOf(text(`${key}-delay`)), error: ownText(`${key}-error`) })
+  const passesStartup = probeError(container, container.startupProbe) === undefined
+  const canBeReady = passesStartup && probeError(container, container.readinessProbe) === undefined
   return {
     startDelayMs: timeOf(text('start-delay')) ?? defaults.startDelayMs,
-    readyAfterMs: timeOf(ownText('ready-after')) ?? 0,
+    passesStartup,
+    readyAfterMs: canBeReady ? (timeOf(ownText('ready-after')) ?? 0) : Number.POSITIVE_INFINITY,
     exitAfterMs,
     exitCode: oom ? 137 : (code ?? (failures === undefined ? 0 : 1)),
+    isExitScripted: exits || ownText('exit-after') !== undefined,
     oom,
     failures,
     stopAfterMs: timeOf(text('stop-after')) ?? 0,
@@ -107,12 +117,12 @@ const rules: ReadonlyMap<string, ValueRule> = new Map<string, ValueRule>([
   ['exec-reply', anyText],
 ])
 
-/** Returns a message for each `sim.quorate.dev/` annotation that has no effect. */
+/** Returns a message for each `sim.quorate.dev/` annotation that cannot have an effect. */
 export function scriptProblems(pod: Pod): string[] {
   const problems: string[] = []
   for (const [annotation, value] of Object.entries(pod.metadata.annotations ?? {})) {
     const problem = annotation.startsWith(simulationPrefix) ? problemOf(pod, annotation.slice(simulationPrefix.length), value) : undefined
-    if (problem) problems.push(`The annotation ${annotation} is ignored: ${problem}.`)
+    if (problem) problems.push(`The annotation ${annotation} is invalid: ${problem}.`)
   }
   return problems
 }
@@ -149,12 +159,13 @@ export function exitCodeAtDetach({ spec }: Pod): number | undefined {
 }
 
 /** These mark pods that deployment tools wait for, such as chart tests and upgrade hooks. */
-const hookAnnotations = ['helm.sh/hook', 'argocd.argoproj.io/hook']
+const hookAnnotations = [helmHookAnnotation, 'argocd.argoproj.io/hook']
 
 /** Returns whether the pod belongs to a Job or is a deployment hook. */
 export function runsToCompletion({ metadata, spec }: Pod): boolean {
   if (metadata.ownerReferences?.some((owner) => owner.kind === 'Job' && owner.controller === true)) return true
-  return spec?.restartPolicy === 'Never' && hookAnnotations.some((name) => metadata.annotations?.[name] !== undefined)
+  const canFinish = spec?.restartPolicy === 'Never' || spec?.restartPolicy === 'OnFailure'
+  return canFinish && hookAnnotations.some((name) => metadata.annotations?.[name] !== undefined)
 }
 
 function timeOf(text: string | undefined): number | undefined {

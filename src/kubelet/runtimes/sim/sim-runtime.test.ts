@@ -65,9 +65,10 @@ describe('scripts', () => {
     expect(exitOf(script(podOf('p')), 0, false)).toBeUndefined()
   })
 
-  test('a Helm test pod exits only if its restart policy is Never', () => {
-    const hook = podOf('p', { 'helm.sh/hook': 'test' })
+  test('a Helm hook pod exits only if its restart policy lets it finish', () => {
+    const hook = podOf('p', { 'helm.sh/hook': 'post-install' })
     expect(script({ ...hook, spec: { ...hook.spec, restartPolicy: 'Never' } } as Pod)).toMatchObject({ exitAfterMs: 1_000, exitCode: 0 })
+    expect(script({ ...hook, spec: { ...hook.spec, restartPolicy: 'OnFailure' } } as Pod).exitAfterMs).toBe(1_000)
     expect(script(hook).exitAfterMs).toBeUndefined()
   })
 

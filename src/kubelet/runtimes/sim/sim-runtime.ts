@@ -2,9 +2,10 @@ import { ipFamilyOf } from '../../../api/ip-families.js'
 import type { Clock } from '../../../base/clock.js'
 import { realContainersAdvice } from '../../../api/simulation.js'
 import type { Container, ContainerStatus, Pod } from '../../../api/types/core-v1.js'
+import type { Client } from '../../../client/client.js'
 import { podIpsIn, wasCreated } from '../../pods/adoption.js'
-import { nonRootError } from '../../pods/non-root.js'
 import { inNodeOrder } from '../../pods/pod-ips.js'
+import { probeErroredMessage } from '../../probes/probe-errored.js'
 import { TimerQueue } from '../../timer-queue.js'
 import { ephemeralContainers, isSidecar } from '../../pods/containers.js'
 import {
@@ -22,10 +23,11 @@ import {
   type SandboxOptions,
   type Streams,
 } from '../../runtime.js'
+import { drillNamespacePrefix } from '../../volumes/missing-reference.js'
 import { imageNameError } from '../cri/image-name.js'
 import { PodAddresses } from './addresses.js'
+import { HelmTests, helmTestMessage } from './helm-tests.js'
 import { leastGraceMs } from './hooks.js'
-import { hostnameError } from './hostname.js'
 import { simLogs, simulationNotice } from './logs.js'
 import { digest, fullImageName, imageIdOf } from './names.js'
 import {
@@ -38,6 +40,7 @@ import {
   type ScriptDefaults,
   scriptProblems,
 } from './script.js'
+import { checkContainerConfig, probeError, processStartError, sandboxError } from './spec-errors.js'
 import { statsOf } from './stats.js'
 
 /**
@@ -53,6 +56,10 @@ export interface SimRuntimeOptions extends Partial<ScriptDefaults> {
   readonly fallbackCidr?: string
   /** Returns whether a node's pods also use that network once its podCIDR is full. */
   readonly mayOverflow?: (node: string) => boolean
+  /** If true, Helm tests succeed, and a pod starts although one of its annotations is invalid. */
+  readonly permissive?: boolean | undefined
+  /** Reads the Jobs and Helm releases that show whether a pod is a test. */
+  readonly client?: Client
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] }
@@ -64,6 +71,7 @@ interface SimContainer extends Mutable<RuntimeContainer> {
   readonly exit: { readonly afterMs: number; readonly code: number } | undefined
   readonly exitCodeAtDetach: number | undefined
   readonly stdinOnce: boolean
+  readonly spec: Container
   /** The time at which the postStart hook has finished too. It is infinite once that hook has failed. */
   startsAtMs: number
   /** The grace period of a stop that follows a failed postStart hook. */
@@ -90,6 +98,8 @@ const imageSizeBytes = 50_000_000
 /** The exit codes for an unhandled SIGTERM and for SIGKILL. */
 const terminated = 143
 const killed = 137
+/** The exit code that containerd reports for a process that did not start. */
+const startFailed = 128
 
 export class SimRuntime implements Runtime {
   readonly name = 'sim'
@@ -105,6 +115,8 @@ export class SimRuntime implements Runtime {
   readonly #addresses = new PodAddresses()
   readonly #reserved = new Map<string, readonly string[]>()
   readonly #mayOverflow: SimRuntimeOptions['mayOverflow']
+  readonly #permissive: boolean
+  readonly #helmTests: HelmTests
   readonly #timers: TimerQueue<SimContainer>
   readonly #images = new Set<string>()
   #handler: (uid: string) => void = () => undefined
@@ -118,6 +130,8 @@ export class SimRuntime implements Runtime {
     fallbackCidr = '10.0.0.0/10',
     mayOverflow,
     clusterDomain,
+    permissive = false,
+    client,
   }: SimRuntimeOptions) {
     this.version = version
     this.#clock = clock
@@ -125,6 +139,8 @@ export class SimRuntime implements Runtime {
     this.#fallbackCidr = fallbackCidr
     this.#clusterDomain = clusterDomain || 'cluster.local'
     this.#mayOverflow = mayOverflow
+    this.#permissive = permissive
+    this.#helmTests = new HelmTests(client)
     this.#timers = new TimerQueue(clock, (container) => this.#due(container))
   }
 
@@ -162,7 +178,7 @@ export class SimRuntime implements Runtime {
   runPod(pod: Pod, sandbox: SandboxOptions): Promise<void> {
     const { uid = '' } = pod.metadata
     if (this.#pods.has(uid)) return done
-    const invalid = hostnameError(pod, this.#clusterDomain)
+    const invalid = sandboxError(pod, this.#clusterDomain)
     if (invalid) return Promise.reject(invalid)
     let allocated = this.#addresses.allocate(this.#cidrsOf(pod, sandbox))
     if ('exhausted' in allocated && this.#mayOverflow?.(sandbox.nodeName))
@@ -208,12 +224,13 @@ export class SimRuntime implements Runtime {
   }
 
   #adoptContainer(made: SimPod, pod: Pod, container: Container, status: ContainerStatus, init: boolean): void {
-    const adopted = this.#container(made, pod, container, status.restartCount ?? 0, init, status)
+    const script = scriptOf(pod, container, init, this.#defaults)
+    const adopted = this.#container(made, pod, container, status.restartCount ?? 0, init, script, status)
     const { running, terminated: ended } = status.state ?? {}
     if (running) {
       adopted.state = 'running'
       adopted.startedAtMs = running.startedAt ? Date.parse(running.startedAt) : this.#clock.now()
-      adopted.started = true
+      adopted.started = script.passesStartup || status.ready
       adopted.ready = status.ready
     } else {
       const last = ended ?? status.lastState?.terminated
@@ -227,32 +244,65 @@ export class SimRuntime implements Runtime {
     this.#schedule(adopted)
   }
 
-  startContainer(pod: Pod, container: Container, attempt: number): Promise<void> {
-    const owner = this.#pods.get(pod.metadata.uid ?? '')
-    if (!owner) return Promise.reject(new RuntimeError('CreateContainerError', 'the pod has no sandbox'))
-    if (owner.containers.some((known) => known.name === container.name && known.attempt === attempt)) return done
+  async startContainer(pod: Pod, container: Container, attempt: number): Promise<void> {
     const init = pod.spec?.initContainers?.some(({ name }) => name === container.name) ?? false
-    const made = this.#container(owner, pod, container, attempt, init)
-    const invalid = this.#images.has(made.image) ? undefined : imageNameError(container.image ?? '')
-    if (invalid) return Promise.reject(invalid)
-    if (made.script.imagePullError !== undefined) {
-      const why = made.script.imagePullError || `failed to resolve reference "${made.image}": not found`
-      return Promise.reject(new RuntimeError('ErrImagePull', why))
-    }
-    this.#images.add(made.image)
-    const asRoot = nonRootError(pod, container, undefined)
-    if (asRoot) return Promise.reject(asRoot)
+    let script = scriptOf(pod, container, init, this.#defaults)
+    const wouldSucceed = !init && script.exitAfterMs !== undefined && !script.isExitScripted
+    // Without a running phase, a restart of this process cannot adopt the container and let it succeed.
+    if (wouldSucceed && !this.#permissive && (await this.#helmTests.isTest(pod)))
+      script = { ...script, exitAfterMs: 0, exitCode: cannotRun, message: helmTestMessage }
+    const owner = this.#pods.get(pod.metadata.uid ?? '')
+    if (!owner) throw new RuntimeError('CreateContainerError', 'the pod has no sandbox')
+    if (owner.containers.some((known) => known.name === container.name && known.attempt === attempt)) return
+    const made = this.#container(owner, pod, container, attempt, init, script)
+    this.#pull(made)
+    this.#checkAnnotations(pod)
+    checkContainerConfig(pod, container)
     const before = owner.containers.filter(({ name }) => name === container.name)
     // Only one attempt before this one is kept.
     for (const old of before.slice(0, -1)) owner.containers.splice(owner.containers.indexOf(old), 1)
     owner.containers.push(made)
-    if (made.startsAtMs <= this.#clock.now() && made.script.postStart?.error === undefined) this.#begin(made, this.#clock.now())
-    this.#schedule(made)
-    return done
+    this.#startProcess(made)
   }
 
-  #container(owner: SimPod, pod: Pod, container: Container, attempt: number, init: boolean, adopted?: ContainerStatus): SimContainer {
-    const script = scriptOf(pod, container, init, this.#defaults)
+  #pull({ image, specImage = '', script }: SimContainer): void {
+    const invalid = this.#images.has(image) ? undefined : imageNameError(specImage)
+    if (invalid) throw invalid
+    if (script.imagePullError !== undefined)
+      throw new RuntimeError('ErrImagePull', script.imagePullError || `failed to resolve reference "${image}": not found`)
+    this.#images.add(image)
+  }
+
+  /** A pod that ignored a misspelled annotation would succeed where its author wants it to fail. */
+  #checkAnnotations(pod: Pod): void {
+    // A drill's annotations are not the learner's, who may remove a container that they name.
+    if (this.#permissive || pod.metadata.namespace?.startsWith(drillNamespacePrefix)) return
+    const [problem] = scriptProblems(pod)
+    if (problem) throw new RuntimeError('CreateContainerConfigError', problem)
+  }
+
+  #startProcess(container: SimContainer): void {
+    const nowMs = this.#clock.now()
+    const error = processStartError(container.spec)
+    if (error !== undefined) {
+      this.#end(container, nowMs, startFailed)
+      container.reason = 'StartError'
+      container.message = error
+      throw new RuntimeError('RunContainerError', error)
+    }
+    if (container.startsAtMs <= nowMs && container.script.postStart?.error === undefined) this.#begin(container, nowMs)
+    this.#schedule(container)
+  }
+
+  #container(
+    owner: SimPod,
+    pod: Pod,
+    container: Container,
+    attempt: number,
+    init: boolean,
+    script: ContainerScript,
+    adopted?: ContainerStatus,
+  ): SimContainer {
     const image = adopted?.image || fullImageName(container.image ?? '')
     return {
       pod: owner,
@@ -264,6 +314,7 @@ export class SimRuntime implements Runtime {
       exit: exitOf(script, attempt, init ? !isSidecar(container) : runsToCompletion(pod)),
       exitCodeAtDetach: exitCodeAtDetach(pod),
       stdinOnce: container.stdinOnce ?? false,
+      spec: container,
       startsAtMs: this.#clock.now() + script.startDelayMs + (script.postStart?.durationMs ?? 0),
       graceMs: (pod.spec?.terminationGracePeriodSeconds ?? defaultGraceSeconds) * 1_000,
       id: adopted?.containerID || `sim://${digest(`${owner.uid}/${container.name}/${attempt}`)}`,
@@ -355,8 +406,18 @@ export class SimRuntime implements Runtime {
   #begin(container: SimContainer, nowMs: number): void {
     container.state = 'running'
     container.startedAtMs = nowMs
-    container.started = true
+    container.started = container.script.passesStartup
     container.ready = container.script.readyAfterMs === 0
+    this.#reportProbeErrors(container)
+  }
+
+  /** The other probes run only after the startup probe has passed. */
+  #reportProbeErrors({ pod, name, spec, started }: SimContainer): void {
+    const probes = started ? { Readiness: spec.readinessProbe, Liveness: spec.livenessProbe } : { Startup: spec.startupProbe }
+    for (const [kind, probe] of Object.entries(probes)) {
+      const error = probeError(spec, probe)
+      if (error) this.#notice(pod.uid, { container: name, reason: 'Unhealthy', message: probeErroredMessage(kind, error), warning: true })
+    }
   }
 
   #end(container: SimContainer, nowMs: number, exitCode: number): void {

@@ -14,17 +14,32 @@ const scripted = (script: Record<string, string>) =>
 const warningsOf = async (name: string) =>
   (await node.eventsOf(name)).filter(({ type }) => type === 'Warning').map(({ message }) => message)
 
-test('each annotation that has no effect gets a Warning event, and the pod runs', async () => {
+test('each invalid annotation gets a Warning event, and the pod waits until it is corrected', async () => {
   await node.run('good', { containers: [main] }, scripted({ 'main.ready-after': '1s', oom: 'false', cpu: '250m', logs: '' }))
   await node.run('bad', { containers: [main] }, scripted({ 'exit-after': '10', 'exit-cod': '1', 'mian.oom': 'true', memory: '1GB' }))
   expect(await warningsOf('good')).toEqual([])
   expect((await warningsOf('bad')).sort()).toEqual([
-    expect.stringMatching(/exit-after is ignored: its value must be a duration/),
-    expect.stringMatching(/exit-cod is ignored: the key is unknown/),
-    expect.stringMatching(/memory is ignored: its value must be a quantity/),
-    expect.stringMatching(/mian.oom is ignored: the pod has no such container. Use one of main/),
+    expect.stringMatching(/^Error: The annotation .* is invalid/),
+    expect.stringMatching(/exit-after is invalid: its value must be a duration/),
+    expect.stringMatching(/exit-cod is invalid: the key is unknown/),
+    expect.stringMatching(/memory is invalid: its value must be a quantity/),
+    expect.stringMatching(/mian.oom is invalid: the pod has no such container. Use one of main/),
   ])
+  expect((await node.get('bad')).status?.containerStatuses?.[0]?.state?.waiting?.reason).toBe('CreateContainerConfigError')
+  await node.pods.patch('default', 'bad', { type: 'merge', body: { metadata: { annotations: null } } })
+  for (const ms of [0, 10_000, 1_000]) await node.turns(ms)
   expect((await node.get('bad')).status?.phase).toBe('Running')
+})
+
+test.each([
+  ['in a permissive cluster', true, 'default'],
+  ['in a drill', false, 'drill-shop'],
+])('a pod starts despite an invalid annotation %s', async (_, permissive, namespace) => {
+  const runtime = new SimRuntime({ clock: node.clock, version: '0', startDelayMs: 0, permissive })
+  const pod = { metadata: { uid: 'u', namespace, annotations: scripted({ 'removed.oom': 'true' }) }, spec: { containers: [main] } }
+  await runtime.runPod(pod, { hostIps: [], podCidr: undefined, nodeName: 'n1' })
+  await runtime.startContainer(pod, main, 0)
+  expect(runtime.pod('u')?.containers).toMatchObject([{ state: 'running' }])
 })
 
 test('an ephemeral container runs, ignores the script of the main containers, and is adopted', async () => {
@@ -69,5 +84,5 @@ test.each([
 
 test('a hook key for a container without that hook gets a Warning event', async () => {
   await node.run('web', { containers: [{ ...main, lifecycle: { postStart: command } }] }, scripted({ 'pre-stop-delay': '1s' }))
-  expect(await warningsOf('web')).toEqual([expect.stringContaining('no container with a preStop hook')])
+  expect(await warningsOf('web')).toContainEqual(expect.stringContaining('no container with a preStop hook'))
 })
