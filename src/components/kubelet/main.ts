@@ -225,9 +225,10 @@ async function start(
   const node = real?.node ?? description
   const features = real?.features
   const { clusterDomain } = config.configuration
-  const simulation = real ? undefined : new SimRuntime({ clock, version: packageVersion, clusterDomain })
+  const permissive = flags.bool(permissivePodsFlag.name)
+  const simulation = real ? undefined : new SimRuntime({ clock, version: packageVersion, clusterDomain, permissive })
   const inProcess = hasMachine ? isUnmarkedControlPlane : real ? isNativeOnHost : isStaticComponent
-  const allowedSysctls = flags.bool(permissivePodsFlag.name) ? namespacedSysctls : config.configuration.allowedUnsafeSysctls
+  const allowedSysctls = permissive ? namespacedSysctls : config.configuration.allowedUnsafeSysctls
   const mixed = new MixedRuntime(runtime, real?.runtime ?? (simulation as SimRuntime), inProcess)
   const probe = containerProbe({ clock, runtime: mixed, network: (target) => probes.probe(target) })
   const kubelet = startKubelet({
@@ -241,7 +242,7 @@ async function start(
     metrics: counted,
     registerNode: config.registerNode,
     restartMsMax: config.configuration.crashLoopBackOff.maxContainerRestartPeriod,
-    ...(simulation ? { simulation: { isSimulated: (pod: Pod) => !inProcess(pod), permissive: flags.bool(permissivePodsFlag.name) } } : {}),
+    ...(simulation ? { simulation: { isSimulated: (pod: Pod) => !inProcess(pod), permissive } } : {}),
     admissionCheck: (pod: Pod) => (features ? features.admissionCheck(pod) : simulation && sysctlFailure(pod, allowedSysctls)),
     ...(features
       ? {

@@ -20,14 +20,3 @@ export function expand(text: string, valueOf: (name: string) => string | undefin
   }
   return result + text.slice(at)
 }
-
-/** Returns the undefined variables that the string refers to. */
-export function unknownNames(text: string, valueOf: (name: string) => string | undefined): string[] {
-  const unknown: string[] = []
-  expand(text, (name) => {
-    const value = valueOf(name)
-    if (value === undefined) unknown.push(name)
-    return value
-  })
-  return unknown
-}

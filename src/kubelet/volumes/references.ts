@@ -1,7 +1,8 @@
-import type { ConfigMap, Container, EnvVar, Pod, Secret, Volume } from '../../api/types/core-v1.js'
+import type { ConfigMap, Container, Pod, Secret, Volume } from '../../api/types/core-v1.js'
 import { ignoreNotFound } from '../../api/status.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
+import { checkSubPaths, hasSubPathExpr } from '../pods/sub-path.js'
 import { ignoredText, kindNames, MissingReference } from './missing-reference.js'
 
 /**
@@ -68,6 +69,14 @@ export class References {
       if (!this.#options.permissive) throw new MissingReference('CreateContainerConfigError', why, need)
       ignored(ignoredText('its environment', why))
     }
+    if (hasSubPathExpr(container) && !this.#options.permissive) await this.#checkSubPaths(pod, container)
+  }
+
+  /** The variables of a `subPathExpr` can come from any source of the environment, including an optional one. */
+  async #checkSubPaths(pod: Pod, container: Container): Promise<void> {
+    const keys = new Map<string, readonly string[]>()
+    for (const need of environmentSources(container)) keys.set(`${need.kind}/${need.name}`, (await this.#keysOf(need, pod)) ?? [])
+    checkSubPaths(pod, container, (kind, name) => keys.get(`${kind}/${name}`))
   }
 
   async #problemOf(need: Need, pod: Pod, keyText: (key: string) => string): Promise<string | undefined> {
@@ -122,18 +131,26 @@ function needsOf({ configMap, secret, projected }: Volume): Need[] {
   return needs
 }
 
-export function environmentNeeds({ env = [], envFrom = [] }: Pick<Container, 'env' | 'envFrom'>): Need[] {
-  const needs: Need[] = []
-  for (const { configMapRef, secretRef } of envFrom) {
-    if (configMapRef?.name && !configMapRef.optional) needs.push({ kind: 'configmap', name: configMapRef.name, keys: [] })
-    if (secretRef?.name && !secretRef.optional) needs.push({ kind: 'secret', name: secretRef.name, keys: [] })
-  }
-  for (const variable of env) addVariable(needs, variable)
-  return needs
+type Environment = Pick<Container, 'env' | 'envFrom'>
+type Source = Need & { readonly optional: boolean | undefined }
+
+/** Returns the required ConfigMaps and Secrets of a container's environment. */
+export function environmentNeeds(container: Environment): Need[] {
+  return environmentSources(container).flatMap(({ optional, ...need }) => (optional ? [] : need))
 }
 
-function addVariable(needs: Need[], { valueFrom }: EnvVar): void {
-  const { configMapKeyRef: configMap, secretKeyRef: secret } = valueFrom ?? {}
-  if (configMap?.name && !configMap.optional) needs.push({ kind: 'configmap', name: configMap.name, keys: [configMap.key] })
-  if (secret?.name && !secret.optional) needs.push({ kind: 'secret', name: secret.name, keys: [secret.key] })
+function environmentSources({ env = [], envFrom = [] }: Environment): Source[] {
+  const needs: Source[] = []
+  const add = (kind: Kind, source: { readonly name?: string; readonly optional?: boolean; readonly key?: string } | undefined) => {
+    if (source?.name) needs.push({ kind, name: source.name, keys: source.key ? [source.key] : [], optional: source.optional })
+  }
+  for (const { configMapRef, secretRef } of envFrom) {
+    add('configmap', configMapRef)
+    add('secret', secretRef)
+  }
+  for (const { valueFrom } of env) {
+    add('configmap', valueFrom?.configMapKeyRef)
+    add('secret', valueFrom?.secretKeyRef)
+  }
+  return needs
 }

@@ -8,7 +8,7 @@ import type { Logger } from '../../base/logger.js'
 import { sameJson } from '../../api/same-json.js'
 import type { Client } from '../../client/client.js'
 import { makeEnvironmentVariables } from '../environment/environment.js'
-import { expand, unknownNames } from '../environment/expansion.js'
+import { expandSubPath } from '../pods/sub-path.js'
 import { isMaster, masterServiceKey, servicesFor } from '../environment/service-variables.js'
 import { isStaticPod } from '../pods/source.js'
 import { RuntimeError } from '../runtime.js'
@@ -426,10 +426,7 @@ export class VolumeManager implements PodResources {
     // The pod's IPs may not be known yet, so only stable variables are useful in a subPathExpr.
     const { hostIps } = this.#options.node
     const variables = new Map((await this.environment(pod, container, podIpsOf(pod), hostIps())).map(({ name, value }) => [name, value]))
-    const valueOf = (name: string) => variables.get(name)
-    const [unknown] = unknownNames(text, valueOf)
-    if (unknown !== undefined) throw configError(`missing value for "${unknown}"`)
-    return expand(text, valueOf)
+    return expandSubPath(text, (name) => variables.get(name))
   }
 
   async #environmentFile(pod: Pod, volume: string, path: string): Promise<string | undefined> {

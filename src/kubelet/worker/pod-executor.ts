@@ -4,6 +4,7 @@ import type { Container } from '../../api/types/core-v1.js'
 import { currentAttempt } from '../pods/containers.js'
 import type { ContainerStart, ContainerStop, PodActions } from '../pods/plan.js'
 import type { PodFailure, Waiting } from '../pods/status.js'
+import { hasSubPathExpr } from '../pods/sub-path.js'
 import { allocatedPod } from '../resize/resize.js'
 import { RuntimeError, type SandboxOptions } from '../runtime.js'
 import { ignoredReferenceReason, withSimulationAdvice } from '../volumes/missing-reference.js'
@@ -153,7 +154,8 @@ export class PodExecutor {
     if (record.busy?.has(name)) return
     if (after !== undefined) record.backoff?.restarted(name, after, nowMs)
     record.stopping?.delete(name)
-    const checks = references?.covers(record.pod) && record.host.checksReferences && environmentNeeds(container).length > 0
+    const readsObjects = environmentNeeds(container).length > 0 || hasSubPathExpr(container)
+    const checks = references?.covers(record.pod) && record.host.checksReferences && readsObjects
     const run = () => runtime.startContainer(allocatedPod(record.pod, record.resize), container, attempt)
     const ignored = (message: string) => this.#events.recordContainerEvent(name, record, ignoredReferenceReason, message, true)
     const start = references && checks ? () => references.environment(record.pod, container, ignored).then(run) : run

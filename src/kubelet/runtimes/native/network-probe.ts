@@ -8,7 +8,7 @@ import { connect } from 'node:net'
 import { joinHostPort } from '../../../base/host-port.js'
 import { dialText } from '../../../base/node/dial-text.js'
 import type { Container, HTTPGetAction } from '../../../api/types/core-v1.js'
-import { findPort } from '../../pods/containers.js'
+import { findPort, portNotFound } from '../../pods/containers.js'
 import { type ProbeTarget, ProbeUnavailableError } from '../../probes/prober.js'
 import { kubernetesMinor } from '../../../api/version.js'
 
@@ -62,7 +62,7 @@ function createAgents(options: AgentOptions): Agents {
 /** As upstream, an unknown name leaves the probe's result unchanged, so it neither restarts the container nor makes it ready. */
 function portOf(port: number | string, container: Container): number {
   const number = findPort(container, port)
-  if (number === undefined) throw new ProbeUnavailableError(`port "${port}" not found`)
+  if (number === undefined) throw new ProbeUnavailableError(portNotFound(port))
   return number
 }
 
