@@ -31,8 +31,11 @@ export interface Cluster extends AsyncDisposable {
   readonly served: ServedCluster | undefined
   /** Returns a client that is authenticated as `user`. Its requests are subject to authorization. */
   clientAs(user: UserInfo): Client
-  /** Returns the contents of a kubeconfig file for an existing ServiceAccount, given as `NAMESPACE/NAME`. It starts HTTPS if necessary. */
-  kubeconfigFor(serviceAccount: string): Promise<string>
+  /**
+   * Returns the contents of a kubeconfig file for an existing ServiceAccount, given as `NAMESPACE/NAME`. It starts HTTPS if necessary.
+   * Unless you pass `allowDenials`, `stop` rejects if a client with this kubeconfig lacked a permission.
+   */
+  kubeconfigFor(serviceAccount: string, options?: { readonly allowDenials?: boolean }): Promise<string>
 
   /**
    * Creates or updates objects with server-side apply, and returns them. Namespaces and CRDs come first, and each CRD is served before the

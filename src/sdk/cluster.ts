@@ -10,11 +10,13 @@ import type { Clock } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
 import { VirtualClock } from '../base/virtual-clock.js'
 import { resources } from '../client/resources.js'
+import { checkShape } from './check-shape.js'
+import { checkedClient } from './checked-client.js'
 import type { Cluster, WaitOptions } from './cluster-api.js'
 import { Faults } from './faults.js'
 import { Helpers, type Target } from './objects/helpers.js'
 import type { ObjectRef } from './objects/reference.js'
-import { type ClusterOptions, checkNodes, checkOptions, checkShape, type Duration, millisecondsOf } from './options.js'
+import { type ClusterOptions, checkNodes, checkOptions, type Duration, millisecondsOf } from './options.js'
 import { masterUser } from './runtime/control-plane.js'
 import { type Runtime, startRuntime } from './runtime/runtime.js'
 import { type ServedCluster, serve, serviceAccountKubeconfig } from './serve.js'
@@ -30,7 +32,7 @@ export type ClusterOf<C extends Clock, S> = Cluster & { readonly clock: C } & ([
 
 /**
  * Starts a cluster in the current process. The promise resolves when the controllers are running and the nodes are registered. It rejects
- * if an option has a wrong value or a component cannot start. An unknown option causes a process warning.
+ * if an option is unknown or has a wrong value, or if a component cannot start.
  *
  * @example
  * const cluster = await startCluster({ nodes: 2 })
@@ -70,13 +72,21 @@ export async function clusterOf(runtime: Runtime, options: ClusterOptions): Prom
   return {
     clock,
     served,
-    client: runtime.clientAs(masterUser('admin'), 'admin'),
-    clientAs: (user) => runtime.clientAs(user, 'test'),
-    kubeconfigFor: async (account) =>
-      serviceAccountKubeconfig(account, helpers.client, (await (serving ??= serve(runtime, 0))).url, runtime.ca.cert),
+    client: checkedClient(runtime.clientAs(masterUser('admin'), 'admin')),
+    clientAs(user) {
+      checkShape('clientAs', { name: 'string', groups: { list: 'string' }, uid: 'string', extra: { map: { list: 'string' } } }, user)
+      return checkedClient(runtime.clientAs(user, 'test'))
+    },
+    async kubeconfigFor(account, given = {}) {
+      checkShape('kubeconfigFor', { allowDenials: 'boolean' }, given)
+      const { url } = await (serving ??= serve(runtime, 0))
+      const { token, kubeconfig } = await serviceAccountKubeconfig(account, helpers.client, url, runtime.ca.cert)
+      if (!given.allowDenials) runtime.denials.watch(token)
+      return kubeconfig
+    },
     async apply(manifests, given = {}) {
       checkShape('apply', { namespace: 'string' }, given)
-      return helpers.apply(manifests, given.namespace)
+      return helpers.apply(manifests, given.namespace, options.permissive === true)
     },
     async delete(ref, given = {}) {
       checkShape('delete', { namespace: 'string' }, given)
@@ -154,7 +164,7 @@ async function reportOf(runtime: Runtime, helpers: Helpers, faults: Faults): Pro
 }
 
 async function stopAll(runtime: Runtime, faults: Faults, closeEndpoint: () => Promise<void>): Promise<void> {
-  const missed = faults.missed()
+  const problems = [...runtime.denials.missing(), ...faults.missed()]
   await runtime.stop(closeEndpoint)
-  if (missed.length > 0) throw new Error(missed.join('\n'))
+  if (problems.length > 0) throw new Error(problems.join('\n'))
 }

@@ -1,7 +1,9 @@
 /** Gives each test a cluster of its own, and prints the cluster's report if the test fails. No test runner is imported. */
 import type { Clock } from '../base/clock.js'
+import { checkShape } from './check-shape.js'
 import { type Cluster, type ClusterOptions, startCluster } from './cluster.js'
 import { VirtualClock } from '../base/virtual-clock.js'
+import { optionShapes } from './options.js'
 
 /** These options configure the cluster of each test. */
 export interface FixtureOptions extends Omit<ClusterOptions, 'clock'> {
@@ -24,7 +26,7 @@ export function withCluster(
 ): () => Promise<void> {
   const [options, test] = args.length === 1 ? [{}, args[0]] : args
   return () =>
-    runTest(options, async (cluster) => {
+    runTest('withCluster', options, async (cluster) => {
       await test(cluster)
       return true
     })
@@ -47,14 +49,16 @@ export function clusterFixture(
 ): (context: VitestContext, use: (cluster: Cluster) => Promise<void>) => Promise<void> {
   // Vitest reads this function's source, and requires its first parameter to be destructured.
   return ({ task }, use) =>
-    runTest(options, async (cluster) => {
+    runTest('clusterFixture', options, async (cluster) => {
       await use(cluster)
       return task.result?.state !== 'fail'
     })
 }
 
 /** `test` returns whether the test has passed, or throws. */
-async function runTest({ setup, clock, ...options }: FixtureOptions, test: (cluster: Cluster) => Promise<boolean>): Promise<void> {
+async function runTest(what: string, given: FixtureOptions, test: (cluster: Cluster) => Promise<boolean>): Promise<void> {
+  checkShape(what, { ...optionShapes, setup: 'any' }, given)
+  const { setup, clock, ...options } = given
   const cluster = await startCluster({ ...options, clock: clock === 'virtual' ? new VirtualClock() : clock })
   let hasPassed = false
   let tearDown: unknown
@@ -71,7 +75,7 @@ async function finish(cluster: Cluster, tearDown: unknown, hasPassed: boolean): 
   try {
     if (typeof tearDown === 'function') await tearDown()
   } finally {
-    // A rule that never fired must not hide the error of the test itself.
+    // A rule that never fired or a missing permission must not hide the error of the test itself.
     await cluster.stop().catch((error: unknown) => (hasPassed ? Promise.reject(error) : undefined))
   }
 }

@@ -47,7 +47,8 @@ test('plain manifests run on the default node, and a live copy of that cluster k
     },
     { apiVersion: 'v1', kind: 'Service', metadata: { ...shop, name: 'portless' }, spec: {} },
   ])
-  const source = await start({ from: [file], serve: true, clock: new VirtualClock() })
+  await expect(startCluster({ from: file })).rejects.toThrow(/would lack parts.*shop\/portless.*permissive: true/s)
+  const source = await start({ from: [file], permissive: true, serve: true, clock: new VirtualClock() })
   expect(source.warnings).toHaveBeenCalledWith(expect.stringContaining('shop/portless'), 'QuorateWarning')
   await source.advance('30s')
   const running = { spec: { nodeName: 'node-1' }, status: { phase: 'Running' } }
@@ -55,6 +56,20 @@ test('plain manifests run on the default node, and a live copy of that cluster k
   writeFileSync(file, source.served?.kubeconfig ?? '')
   const copy = await start({ from: { kubeconfig: file } })
   await copy.waitFor('pod/app', { ...running, metadata: { uid: metadata.uid } }, shop)
+})
+
+test('an exported workload that cannot be loaded is an error, and a missing kind of object is a warning', async () => {
+  const pod = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { ...shop, name: 'app', uid: 'u' },
+    spec: { containers: [{ name: 'a', image: 'a' }] },
+  }
+  await expect(startCluster({ from: fileWith([pod, { ...pod, metadata: { ...shop, name: 'b', uid: 'v' }, spec: 7 }]) })).rejects.toThrow(
+    /would lack parts.*shop\/b/s,
+  )
+  const { warnings } = await start({ from: fileWith([pod]) })
+  expect(warnings).toHaveBeenCalledWith(expect.stringContaining('no PodDisruptionBudget'), 'QuorateWarning')
 })
 
 test.each([[''], [[]], [7], [null], [Promise.resolve('a')], [{ contxt: 'prod' }], [{ kubeconfig: 'kind: Config\n' }]])(

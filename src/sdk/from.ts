@@ -6,17 +6,20 @@ import { timestamp } from '../base/clock.js'
 import { silentLogger } from '../base/logger.js'
 import { realRandom } from '../base/random.js'
 import { realClock } from '../base/real-clock.js'
+import { escapeLine } from '../base/terminal-text.js'
+import { warning } from '../base/warning.js'
 import { commandTransport, userAgentOf } from '../client/kubeconfig/connect.js'
 import { readUserKubeconfig } from '../client/kubeconfig/read-kubeconfig.js'
 import { restClient } from '../client/rest-client.js'
-import type { ClusterCopy } from '../copy/copy.js'
+import type { ClusterCopy, Gap } from '../copy/copy.js'
 import { readFileCopy } from '../copy/read/files.js'
 import { readLiveCopy } from '../copy/read/live.js'
 import { applyManifests } from '../copy/seed/apply.js'
 import { seedOf } from '../copy/seed/seed.js'
 import { kubeconfigFiles } from '../local/api/kubeconfig-merge.js'
 import { thisPlatform } from '../local/home/platform.js'
-import { checkShape, type ClusterOptions, type CopySource } from './options.js'
+import { checkShape } from './check-shape.js'
+import type { ClusterOptions, CopySource } from './options.js'
 import { masterUser } from './runtime/control-plane.js'
 import { type Runtime, startRuntime } from './runtime/runtime.js'
 import { warn } from './warn.js'
@@ -29,12 +32,22 @@ export async function startCopy(from: CopySource, options: ClusterOptions): Prom
   const runtime = await startRuntime({ ...options, contents: { ...seed, objects } })
   try {
     const rejected = await applyManifests(runtime.clientAs(masterUser('admin'), 'admin'), seed.manifests)
-    for (const { message } of [...seed.gaps, ...rejected]) warn(message)
+    const omissions = [...seed.gaps.filter(({ omitted }) => omitted), ...rejected]
+    if (omissions.length > 0 && !options.permissive) throw incompleteCopy(omissions)
+    for (const { message } of omissions) warn(warning(message, { chosenWith: 'permissive' }))
+    // These gaps name what the source does not contain, and what no copy includes by definition.
+    for (const { message, omitted } of seed.gaps) if (!omitted) warn(warning(message, { chosenWith: 'from' }))
   } catch (error) {
     await runtime.stop()
     throw error
   }
   return runtime
+}
+
+function incompleteCopy(omissions: readonly Gap[]): Error {
+  const lines = omissions.map(({ message }) => `  ${escapeLine(message)}`)
+  const advice = 'Correct the source, or pass { permissive: true } to start without those parts.'
+  return new Error(['startCluster: the copy would lack parts of its source:', ...lines, advice].join('\n'))
 }
 
 async function readSource(from: CopySource): Promise<ClusterCopy> {

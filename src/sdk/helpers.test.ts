@@ -14,7 +14,7 @@ import {
   VirtualClock,
   withCluster,
 } from './index.js'
-import { collectWarnings, configMap, deployment, siteDefinition, testCluster } from './testdata/objects.js'
+import { configMap, deployment, siteDefinition, testCluster } from './testdata/objects.js'
 
 const site = 'apiVersion: example.test/v1\nkind: Site\nmetadata: {name: blog, namespace: shop}\n'
 
@@ -114,20 +114,22 @@ it.each<[unknown, string]>([
   [{ nodes: [{ name: 'Bad_Name' }] }, 'nodes[0].name is invalid: "Bad_Name"'],
   [{ nodes: [{ name: 'a' }, { name: 'a' }] }, 'another node has the same name'],
   [{ nodes: [{ name: 'a', labels: { 'a b': 'c' } }] }, 'node a is invalid'],
+  [{ node: 2 }, 'there is no option named node. Did you mean nodes?'],
+  [{ nodes: [{ name: 'a', zone: 'b' }] }, 'there is no option named nodes[0].zone. Use one of name, ip,'],
+  [{ nodes: [{ name: 'a', taints: [{ efect: 'b' }] }] }, 'nodes[0].taints[0].efect. Did you mean effect?'],
+  [{ controllers: ['*', '-deployment-controler'] }, 'is not a controller. Did you mean deployment-controller?'],
 ])('rejects the options %j', async (options, message) => {
   await expect(startCluster(options as ClusterOptions)).rejects.toThrow(message)
 })
 
-it.each<[unknown, string]>([
-  [{ node: 2 }, 'there is no option named node. Did you mean nodes?'],
-  [{ nodes: [{ name: 'a', zone: 'b' }] }, 'there is no option named nodes[0].zone.'],
-  [{ controllers: ['*', '-deployment-controler'] }, 'is not a controller. Did you mean deployment-controller?'],
-])('warns about the options %j, which the first release ignored, and starts', async (options, message) => {
-  const warnings = collectWarnings()
-  const cluster = await testCluster(options as ClusterOptions)
-  expect(warnings).toEqual([expect.stringContaining(message)])
-  await cluster.apply(deployment('web'))
-  await cluster.waitFor('deploy/web', { status: { readyReplicas: 2 } })
+it('waits for a kind that is registered later, and names one that never is', async () => {
+  const cluster = await testCluster()
+  const waiting = [cluster.waitFor('site/blog'), cluster.waitForDeletion('site/absent')]
+  const unknown = /timed out after 50 ms.*has no kind sight/
+  await expect(cluster.waitFor('sight/blog', {}, { timeout: 50 })).rejects.toThrow(unknown)
+  await expect(cluster.waitForDeletion('sight/blog', { timeout: 50 })).rejects.toThrow(unknown)
+  await cluster.apply([siteDefinition, { apiVersion: 'example.test/v1', kind: 'Site', metadata: { name: 'blog' } }])
+  expect(await Promise.all(waiting)).toMatchObject([{ kind: 'Site' }, undefined])
 })
 
 it('gives a client the permissions of a ServiceAccount, and serves the logs of a pod', async () => {
@@ -144,7 +146,7 @@ it('gives a client the permissions of a ServiceAccount, and serves the logs of a
   ])
   await cluster.waitFor('pod/a', { status: { phase: 'Running' } })
   const config = new KubeConfig()
-  config.loadFromString(await cluster.kubeconfigFor('default/default'))
+  config.loadFromString(await cluster.kubeconfigFor('default/default', { allowDenials: true }))
   const api = config.makeApiClient(CoreV1Api)
   expect(await api.readNamespacedPodLog({ namespace: 'default', name: 'a' })).toContain('simulated')
   await expect(api.listNamespacedSecret({ namespace: 'default' })).rejects.toMatchObject({ code: 403 })

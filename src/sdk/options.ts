@@ -1,5 +1,5 @@
-/** The options of `startCluster`, and their validation. JavaScript callers have no compiler to catch a misspelled one. */
-import { type Shape, shaped } from '../api/codec/config-shape.js'
+/** The options of `startCluster`, and their validation. */
+import type { Shape } from '../api/codec/config-shape.js'
 import { clusterIpFamilies } from '../api/ip-families.js'
 import { subdomainErrors } from '../api/validation/name-errors.js'
 import type { Clock } from '../base/clock.js'
@@ -9,10 +9,9 @@ import type { Logger } from '../base/logger.js'
 import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
 import { controllerAliases, controllerNames, selectControllers } from '../controllers/names.js'
-import { nearestWord } from '../doctor/typos.js'
 import type { FleetNode } from '../kubelet/fleet/fleet-node.js'
 import { nodeShape } from '../kubelet/fleet/nodes-file.js'
-import { warn } from './warn.js'
+import { checkShape, suggestion } from './check-shape.js'
 
 /** A Duration is a number of milliseconds, or a string such as `500ms`, `5m` or `1h30m`. */
 export type Duration = number | string
@@ -24,7 +23,7 @@ export type CopySource = string | URL | readonly (string | URL)[] | { readonly k
 export interface ClusterOptions {
   /**
    * Starts with a copy of another cluster. Pass the paths of exports or manifests, or `{ kubeconfig, context }` to read a live cluster.
-   * Anything that the copy lacks causes a process warning.
+   * A manifest that cannot be applied, or a workload or node that cannot be loaded, is an error unless the cluster is `permissive`.
    */
   readonly from?: CopySource
   /** Sets the simulated nodes. A number creates nodes named `node-1`, `node-2` and so on. Defaults to 1, unless `from` has nodes. */
@@ -50,7 +49,7 @@ export interface ClusterOptions {
   readonly serve?: boolean | number
   /**
    * If true, webhooks and aggregated APIs whose pods are simulated are skipped unless a server responds in their place, and pods start
-   * although a Secret, ConfigMap or key is missing. Defaults to false.
+   * although a Secret, ConfigMap or key is missing. Helm tests succeed, and `from` and `apply` accept incomplete exports. Defaults to false.
    */
   readonly permissive?: boolean
   /** If true, the cluster serves the FaultRule resource, which `Cluster.inject` needs. Defaults to false. */
@@ -59,11 +58,9 @@ export interface ClusterOptions {
   readonly timeout?: Duration
 }
 
-type Fields = Readonly<Record<string, Shape>>
-
 const controlPlanesMax = 7
 
-const optionShapes = {
+export const optionShapes = {
   from: 'any',
   nodes: 'any',
   controlPlanes: 'integer',
@@ -79,32 +76,8 @@ const optionShapes = {
   timeout: 'any',
 } satisfies Record<keyof ClusterOptions, Shape>
 
-/** Throws a TypeError that names the first wrong option. `what` is the function that takes them. */
-export function checkShape(what: string, fields: Fields, options: unknown): void {
-  const [unknown] = unknownOptions(what, fields, options)
-  if (unknown) throw new TypeError(unknown)
-}
-
-/** Programs for the first release can pass options that it ignored, so the functions of that release only warn about them. */
-function checkShapeLeniently(what: string, fields: Fields, options: unknown): void {
-  for (const unknown of unknownOptions(what, fields, options)) warn(`${unknown} Quorate ignores it.`)
-}
-
-/** Returns a message for each unknown option. Throws a TypeError for an option of the wrong type. */
-function unknownOptions(what: string, fields: Fields, options: unknown): string[] {
-  const { errors, unknown } = shaped({ fields }, options)
-  const [wrong] = errors
-  if (wrong) throw new TypeError(`${what}: ${wrong.path ? `the option ${wrong.path}` : 'the options'} ${wrong.detail}`)
-  return unknown.map(({ path }) => `${what}: there is no option named ${path}.${suggestion(path, Object.keys(fields))}`)
-}
-
-function suggestion(word: string, candidates: readonly string[]): string {
-  const nearest = nearestWord(word, candidates)
-  return nearest ? ` Did you mean ${nearest}?` : ''
-}
-
 export function checkOptions(options: ClusterOptions): void {
-  checkShapeLeniently('startCluster', optionShapes, options)
+  checkShape('startCluster', optionShapes, options)
   const { nodes = 1, controlPlanes = 1, ipFamily = 'ipv4', seed = 1, serve, clock, logger, controllers = [], timeout = 0 } = options
   const require = (isValid: boolean, option: string, expected: string): void => {
     if (!isValid) throw new TypeError(`startCluster: the option ${option} must be ${expected}`)
@@ -120,14 +93,15 @@ export function checkOptions(options: ClusterOptions): void {
     typeof logger?.child === 'function', 'logger', 'a Logger, with the methods debug, info, warn, error and child')
   millisecondsOf(timeout, 'startCluster: the option timeout')
   if (typeof nodes !== 'number') checkNodes('startCluster', nodes)
-  for (const unknown of selectControllers(controllers).unknown) {
+  const [unknown] = selectControllers(controllers).unknown
+  if (unknown !== undefined) {
     const hint = suggestion(unknown.replace(/^-/, ''), [...controllerNames, ...Object.keys(controllerAliases)])
-    warn(`startCluster: the option controllers names ${JSON.stringify(unknown)}, which is not a controller.${hint} Quorate ignores it.`)
+    throw new TypeError(`startCluster: the option controllers names ${JSON.stringify(unknown)}, which is not a controller.${hint}`)
   }
 }
 
 export function checkNodes(what: string, nodes: readonly FleetNode[]): void {
-  checkShapeLeniently(what, { nodes: { list: nodeShape } }, { nodes })
+  checkShape(what, { nodes: { list: nodeShape } }, { nodes })
   const names = new Set<string>()
   for (const [at, node] of nodes.entries()) {
     const name = node?.name ?? ''

@@ -48,18 +48,25 @@ export async function serve(runtime: Runtime, port: number): Promise<ServedClust
 /** A test may advance its clock by years. */
 const tokenSeconds = 50 * 365 * 86_400
 
-/** Returns the contents of a kubeconfig file with a token of a ServiceAccount, given as NAME or NAMESPACE/NAME. */
-export async function serviceAccountKubeconfig(account: string, client: Client, url: string, caPem: string): Promise<string> {
+/** Returns a new token of a ServiceAccount, given as NAME or NAMESPACE/NAME, and the contents of a kubeconfig file with it. */
+export async function serviceAccountKubeconfig(
+  account: string,
+  client: Client,
+  url: string,
+  caPem: string,
+): Promise<{ token: string; kubeconfig: string }> {
   const [name = '', namespace = 'default'] = account.split('/').toReversed()
   const { status } = await client
     .resource(resources.serviceAccounts)
     .createSubresource<object, TokenRequest>(namespace, name, 'token', { spec: { expirationSeconds: tokenSeconds } })
-  return writeYaml({
+  const token = status?.token ?? ''
+  const kubeconfig = writeYaml({
     apiVersion: 'v1',
     kind: 'Config',
     clusters: [{ name: 'kubernetes', cluster: { server: url, 'certificate-authority-data': Buffer.from(caPem).toString('base64') } }],
-    users: [{ name, user: { token: status?.token } }],
+    users: [{ name, user: { token } }],
     contexts: [{ name, context: { cluster: 'kubernetes', user: name, namespace } }],
     'current-context': name,
   })
+  return { token, kubeconfig }
 }

@@ -1,4 +1,6 @@
-/** Reports input that the SDK accepts but that is probably a mistake. Node.js prints a process warning on standard error. */
-export function warn(message: string): void {
+import type { Warning } from '../base/warning.js'
+
+/** Emits a process warning, which Node.js prints on standard error. */
+export function warn(message: Warning): void {
   process.emitWarning(message, 'QuorateWarning')
 }

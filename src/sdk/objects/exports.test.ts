@@ -49,8 +49,14 @@ it('keeps the pods, owners and volumes of an export in any order, and when it is
   }
 })
 
-it('warns of the references that an export loses, and leaves those of other objects alone', async () => {
-  const [cluster, warnings] = [await start(), collectWarnings()]
+it('rejects an export whose owner does not exist', async () => {
+  const ownerReferences = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'absent', uid: 'old' }]
+  const orphan = exported('v1', 'ConfigMap', 'orphan', {}, { ownerReferences })
+  await expect((await start()).apply(orphan)).rejects.toThrow(/owners do not exist.*ConfigMap absent/)
+})
+
+it('warns of the references that an export loses in a permissive cluster, and leaves those of other objects alone', async () => {
+  const [cluster, warnings] = [await testCluster({ permissive: true }), collectWarnings()]
   const ownerReferences = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'absent', uid: 'old' }]
   await cluster.apply([
     exported('v1', 'ConfigMap', 'kept', {}, { ownerReferences }),

@@ -6,6 +6,7 @@ import { keyOf, type KubeObject, type UnknownObject } from '../../api/object.js'
 import { ignoreNotFound } from '../../api/status.js'
 import type { PersistentVolume, PersistentVolumeClaim } from '../../api/types/core-v1.js'
 import type { OwnerReference } from '../../api/types/meta-v1.js'
+import { warning } from '../../base/warning.js'
 import type { ResourceClient } from '../../client/client.js'
 import { Gaps } from '../../copy/read/gaps.js'
 import { forNewUids } from '../../copy/read/recreate.js'
@@ -35,7 +36,8 @@ export class ReferenceKeeper {
   readonly #find: Find
   readonly #exported: UnknownObject[] = []
   readonly #unlinked = new Set<Unlinked>()
-  readonly #lost = new Gaps()
+  readonly #missingOwners = new Gaps()
+  readonly #unbound = new Gaps()
 
   constructor(objects: readonly UnknownObject[], find: Find) {
     this.#uids = new Set(objects.flatMap(({ metadata }) => metadata.uid ?? []))
@@ -65,11 +67,15 @@ export class ReferenceKeeper {
     }
   }
 
-  /** Adds the remaining references to owners, and warns of the references that lead nowhere. */
-  async finish(): Promise<void> {
+  /** Adds the remaining references to owners, and throws if an owner does not exist. Kubernetes would delete its dependents. */
+  async finish(isPermissive: boolean): Promise<void> {
     for (const unlinked of this.#unlinked) await this.#link(unlinked)
     for (const object of this.#exported) await this.#checkBinding(object)
-    for (const { message } of this.#lost.list()) warn(`apply: ${message}`)
+    for (const { message } of this.#unbound.list()) warn(warning(`apply: ${message}`, { sameAs: 'Kubernetes' }))
+    for (const { message } of this.#missingOwners.list()) {
+      if (!isPermissive) throw new Error(`apply: ${message} To keep the objects without them, pass { permissive: true } to startCluster.`)
+      warn(warning(`apply: ${message}`, { chosenWith: 'permissive' }))
+    }
   }
 
   /** A test may write a dangling reference on purpose, so only the references from or to an export change. */
@@ -87,8 +93,9 @@ export class ReferenceKeeper {
 
   async #link({ objects, object, stored, isExported }: Unlinked): Promise<void> {
     const { ownerReferences, missing } = await this.#currentOwners(object, isExported)
+    const remedy = 'Apply them in the same call, or remove the ownerReferences.'
     for (const { kind, name } of missing)
-      this.#lost.add(kind, 'the references to these missing owners were removed', `${kind} ${name}`, 'Apply them in the same call.')
+      this.#missingOwners.add(kind, 'these owners do not exist, so the objects were stored without them', `${kind} ${name}`, remedy)
     if (ownerReferences.length === 0) return
     const { namespace = '', name = '' } = stored.metadata
     Object.assign(stored, await ignoreNotFound(objects.patch(namespace, name, { type: 'merge', body: { metadata: { ownerReferences } } })))
@@ -101,6 +108,6 @@ export class ReferenceKeeper {
     const name = claimRef?.name ?? (object as PersistentVolumeClaim).spec?.volumeName
     const partner = claimRef ? 'PersistentVolumeClaim' : 'PersistentVolume'
     if (name && !(await this.#find({ apiVersion: 'v1', kind: partner, name }, claimRef?.namespace ?? 'default')))
-      this.#lost.add(kind, `these ${kind}s stay unbound`, keyOf(object), `Apply their ${partner}s too.`)
+      this.#unbound.add(kind, `these ${kind}s stay unbound`, keyOf(object), `Apply their ${partner}s too.`)
   }
 }

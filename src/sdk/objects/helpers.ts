@@ -18,7 +18,7 @@ import { applyOrder, type Stage } from './apply-order.js'
 import { differenceOf, shown } from './difference.js'
 import { type Find, ReferenceKeeper } from './exports.js'
 import { type Manifests, readManifests } from './manifests.js'
-import { type ObjectRef, referenceOf, resourceOf } from './reference.js'
+import { findResource, type ObjectRef, referenceOf, resourceOf, unknownKind } from './reference.js'
 
 const tickMs = 10
 const crdTimeoutMs = 30_000
@@ -44,7 +44,7 @@ export class Helpers {
     this.client = runtime.clientAs(masterUser(testHelperUser), 'quorate-test')
   }
 
-  async apply(manifests: Manifests, namespace: string | undefined): Promise<UnknownObject[]> {
+  async apply(manifests: Manifests, namespace: string | undefined, isPermissive: boolean): Promise<UnknownObject[]> {
     const objects = readManifests(manifests)
     const applied = new Map<UnknownObject, UnknownObject>()
     const keeper = new ReferenceKeeper(objects, this.#find)
@@ -64,7 +64,7 @@ export class Helpers {
     // A webhook could reject these updates too.
     await keeper.linkOwners()
     for (const stage of fromRules) await write(stage)
-    await keeper.finish()
+    await keeper.finish(isPermissive)
     await this.catchUp()
     return objects.flatMap((object) => applied.get(object) ?? [])
   }
@@ -145,8 +145,12 @@ export class Helpers {
   }
 
   async #poll(target: Target, goal: string, timeoutMs: number, check: Check): Promise<UnknownObject | undefined> {
-    const { objects, namespace, name, text } = this.#locate(target)
     const deadline = performance.now() + timeoutMs
+    const reference = referenceOf(target.ref)
+    // An operator can register its own CRDs.
+    if (!(await this.tickUntil(timeoutMs, () => findResource(reference, this.#served()) !== undefined)))
+      throw new Error(`timed out after ${timeoutMs} ms waiting for ${reference.kind} ${reference.name} ${goal}: ${unknownKind(reference)}`)
+    const { objects, namespace, name, text } = this.#locate(target)
     for (;;) {
       // The last check starts after the deadline, in case the event loop was blocked until then.
       const isLast = performance.now() >= deadline

@@ -110,27 +110,62 @@ describe('Kustomize directories', () => {
     'resources: [a.yaml]\nimages: [{name: controller, newTag: v2}]',
     'resources: [a.yaml, https://example.com/remote.yaml]',
     'resources: [a.yaml, overlay]',
-  ])("reads a directory's own files with a warning if no binary can build %j", (kustomization) => {
+  ])('rejects a directory if no binary can build %j', (kustomization) => {
     hideBinaries()
-    const warnings = collectWarnings()
     const directory = directoryWith({ ...overlay, 'kustomization.yaml': kustomization, 'a.yaml': configMap('own') })
-    expect(readManifests(directory)).toEqual([configMap('own')])
-    expect(warnings).toEqual([expect.stringMatching(/without their kustomization.*Install kustomize/)])
+    expect(() => readManifests(directory)).toThrow('needs Kustomize')
     expect(() => readManifests(join(directory, 'kustomization.yaml'))).toThrow('needs Kustomize')
   })
 
-  it('names the missing binary if a file of the directory is not a manifest', () => {
-    hideBinaries()
-    const generator = 'configMapGenerator: [{name: app, files: [settings.json]}]'
-    const directory = directoryWith({ 'kustomization.yaml': generator, 'a.yaml': configMap('a'), 'settings.json': {} })
-    expect(() => readManifests(directory)).toThrow('needs Kustomize')
+  const annotated = (name: string, value: string) => ({
+    ...configMap(name),
+    metadata: { name, annotations: { 'config.kubernetes.io/local-config': value } },
+  })
+  const ofKind = (apiVersion: string, kind: string) => ({ apiVersion, kind, metadata: { name: kind.toLowerCase() } })
+  const files = {
+    'outside.yaml': configMap('outside'),
+    'base/kustomization.yaml': 'resources: [b.yaml]',
+    'base/b.yaml': configMap('b'),
+    'app/a.yaml': configMap('a'),
+    'app/same.yaml': { ...configMap('a'), metadata: { name: 'a', namespace: 'default' } },
+    'app/nameless.yaml': { ...configMap('a'), metadata: { generateName: 'a-' } },
+    'app/repeated.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  name: b\n',
+    'app/local.yaml': annotated('local', 'true'),
+    'app/shared.yaml': annotated('shared', 'false'),
+    'app/plain/c.yaml': configMap('c'),
+    'app/pod.yaml': ofKind('v1', 'Pod'),
+    'app/limits.yaml': ofKind('v1', 'LimitRange'),
+    'app/webhook.yaml': ofKind('admissionregistration.k8s.io/v1', 'MutatingWebhookConfiguration'),
+  }
+  const listing = (resources: string, more = {}) =>
+    join(directoryWith({ ...files, ...more, 'app/kustomization.yaml': `resources: [${resources}]` }), 'app')
+  const accepted: [string, string[]][] = [
+    ['a.yaml', ['a']],
+    ['../base, plain/c.yaml', ['b', 'c']],
+    ['local.yaml, shared.yaml', ['shared']],
+    ['webhook.yaml, pod.yaml, limits.yaml, a.yaml', ['a', 'limitrange', 'pod', 'mutatingwebhookconfiguration']],
+  ]
+  const rejected: [string, string, object?][] = [
+    ['../outside.yaml', 'outside its directory'],
+    ['plain', 'has no kustomization.yaml'],
+    ['a.yaml, same.yaml', 'ConfigMap default/a twice'],
+    ['nameless.yaml', 'without a name'],
+    ['repeated.yaml', 'Kustomize rejects a repeated key'],
+    ['a.yaml', 'several kustomization files', { 'app/kustomization.yml': 'resources: [pod.yaml]' }],
+  ]
+
+  it.each(accepted)('reads only the resources %s, in the order of Kustomize', (resources, names) => {
+    expect(namesOf(readManifests(listing(resources)))).toEqual(names)
   })
 
-  it('still reads the unlisted files of a flat directory, with a warning', () => {
-    const warnings = collectWarnings()
-    const directory = directoryWith({ 'kustomization.yaml': 'resources: [a.yaml]', 'a.yaml': configMap('a'), 'b.json': configMap('b') })
-    expect(namesOf(readManifests(directory))).toEqual(['a', 'b'])
-    expect(warnings).toEqual([expect.stringContaining('b.json is applied although')])
+  it.each(rejected)('rejects the resources %s: %s', (resources, message, more) => {
+    expect(() => readManifests(listing(resources, more))).toThrow(message)
+  })
+
+  it.skipIf(!hasKubectl)('expects the same results as kubectl gives', { timeout: 60_000 }, () => {
+    const build = (directory: string) => spawnSync('kubectl', ['kustomize', directory], { encoding: 'utf8' })
+    for (const [resources, names] of accepted) expect(namesOf(readManifests(build(listing(resources)).stdout))).toEqual(names)
+    for (const [resources, , more] of rejected) expect(build(listing(resources, more)).status, resources).toBe(1)
   })
 
   it('rejects a cycle', () => {

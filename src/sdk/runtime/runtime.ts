@@ -36,6 +36,7 @@ import { routeSimulatedPods } from '../simulated-addresses.js'
 import { FunctionWebhooks } from '../webhooks.js'
 import { Activity } from './activity.js'
 import { ControlPlane, masterUser, maxRequestBytes } from './control-plane.js'
+import { Denials } from './denials.js'
 import { withRareRepeats } from './rare-repeats.js'
 import { RoutineClock } from './routine-clock.js'
 import { stoppedClock } from './stopped-clock.js'
@@ -99,6 +100,7 @@ export class Runtime {
   readonly ca: KeyPair
   readonly store: TestStore
   readonly activity: Activity
+  readonly denials = new Denials()
   readonly webhooks = new FunctionWebhooks()
   readonly controlPlanes = new Map<string, ControlPlane>()
   readonly #options: RuntimeOptions
@@ -146,8 +148,8 @@ export class Runtime {
       informers: this.#options.sharesInformers ? first.informers : undefined,
       client,
       nodes: this.#nodes,
-      // A copy lacks the Secrets and ConfigMaps of its pods.
-      permissive: permissive || contents !== undefined,
+      permissive,
+      isCopy: contents !== undefined,
       ipFamilies: this.#ipFamilies,
     })
     await Promise.all([synced, this.#simulation.fleet.ready])
@@ -295,7 +297,10 @@ export class Runtime {
       intercept,
       reconcileEndpoints: !this.#options.isQuiet,
       admission: this.#options.admission,
-      onResponse: (response) => this.activity.record(response),
+      onResponse: (response) => {
+        this.activity.record(response)
+        this.denials.record(response)
+      },
     })
     const routePods: (host: string) => string = routeSimulatedPods(podCidrs, server.access)
     return server
