@@ -131,7 +131,9 @@ export class Trial {
     this.#startRevision = await this.#runtime.store.revision()
     try {
       await this.#cluster.apply(setup)
-      const kubeconfig = serviceAccount ? await this.#cluster.kubeconfigFor(serviceAccount) : (this.#cluster.served?.kubeconfig ?? '')
+      const kubeconfig = serviceAccount
+        ? await this.#cluster.kubeconfigFor(serviceAccount, { allowDenials: true })
+        : (this.#cluster.served?.kubeconfig ?? '')
       writeFileAtomically(join(this.#directory, 'kubeconfig'), kubeconfig)
     } catch (error) {
       throw new QuorateError('ScenarioFailed', `the scenario's setup failed: ${messageOf(error)}`, {

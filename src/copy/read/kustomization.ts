@@ -24,9 +24,6 @@ const outputMaxBytes = 64 * 2 ** 20
 /** A kustomization yields either the absolute paths of its resources, or the YAML that Kustomize has built. */
 export type Kustomized = { readonly paths: readonly string[] } | { readonly yaml: string }
 
-/** A kustomization needs Kustomize, which is not installed. */
-export class KustomizeMissingError extends Error {}
-
 /** Returns the path of a directory's kustomization file, if it has one. */
 export function kustomizationIn(directory: string): string | undefined {
   return kustomizationNames.map((name) => join(directory, name)).find((file) => existsSync(file))
@@ -81,7 +78,5 @@ function build(file: string, reason: string): string {
     if (status === 0) return stdout
     throw new Error(`${binary} cannot build ${file}: ${error?.message ?? stderr.trim()}`)
   }
-  throw new KustomizeMissingError(
-    `${file} ${reason}, so it needs Kustomize. Install kustomize or kubectl in your PATH, or apply the built YAML.`,
-  )
+  throw new Error(`${file} ${reason}, so it needs Kustomize. Install kustomize or kubectl in your PATH, or apply the built YAML.`)
 }
