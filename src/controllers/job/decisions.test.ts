@@ -308,3 +308,12 @@ describe('pods and conditions', () => {
     expect(withSuspension(jobOf(), {}, nowMs)).toEqual({ status: {} })
   })
 })
+
+it.each([
+  ['pre-install, test', { 'quorate.dev/job-helm-hook': 'pre-install, test' }],
+  ['pre-install', undefined],
+])('the pod of a Job with the Helm hook %j has the annotations %j', (hook, annotations) => {
+  const job = jobOf()
+  job.metadata.annotations = { 'helm.sh/hook': hook }
+  expect(makeJobPod(job).metadata.annotations).toEqual(annotations)
+})

@@ -39,3 +39,7 @@ export function unprocessed(volumes: readonly string[], cause: string): RuntimeE
     `Unable to attach or mount volumes: unmounted volumes=${names}, unattached volumes=[], failed to process volumes=${names}: ${cause}`,
   )
 }
+
+export function noPlugin(volume: string): RuntimeError {
+  return unprocessed([volume], `failed to get Plugin from volumeSpec for volume "${volume}" err=no volume plugin matched`)
+}

@@ -22,7 +22,7 @@ import type { Mounter } from './mounter.js'
 import type { ObjectWatch } from './objects/object-watch.js'
 import type { Device, EnvironmentVariable, Mount, PodResources } from './pod-resources.js'
 import { attachLimitExceeded, podDirectory } from './pod-resources.js'
-import { unprocessed, usedVolumes, type VolumeUse } from './pod-volumes.js'
+import { noPlugin, unprocessed, usedVolumes, type VolumeUse } from './pod-volumes.js'
 import { bindSubPath, placeOfSubPath, unbindSubPath } from './sub-path/sub-path.js'
 import type { TokenManager } from './tokens/token-manager.js'
 import {
@@ -179,7 +179,7 @@ export class VolumeManager implements PodResources {
     const state = await this.#readyState(pod, container)
     const mounts: Mount[] = []
     for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
-      mounts.push(await this.#mountOf(state, container, mount, index))
+      mounts.push(await this.#mountOf(state, container, mount, index, podIps ?? podIpsOf(pod)))
     }
     const hasHosts = mounts.some(({ containerPath }) => containerPath === '/etc/hosts')
     if (podIps && !hasHosts) mounts.push(await this.#hostsMount(pod, podIps))
@@ -330,7 +330,7 @@ export class VolumeManager implements PodResources {
     const claimed = await claimedVolume(this.#options.client, pod, use.volume)
     const spec = specOf(use, claimed)
     const type = this.#options.types.find((candidate) => candidate.handles(spec))
-    if (!type) throw unprocessed([spec.name], `failed to get Plugin from volumeSpec for volume "${spec.name}" err=no volume plugin matched`)
+    if (!type) throw noPlugin(spec.name)
     this.#reserve(pod, spec)
     const attachable = type.attachable?.(spec)
     const inUse = this.#pods.get(pod.metadata.uid ?? '')?.inUse
@@ -379,15 +379,16 @@ export class VolumeManager implements PodResources {
     }
   }
 
-  async #mountOf(state: PodState, container: AnyContainer, mount: VolumeMount, index: number): Promise<Mount> {
+  async #mountOf(state: PodState, container: AnyContainer, mount: VolumeMount, index: number, podIps: readonly string[]): Promise<Mount> {
     const volume = state.volumes.get(mount.name)
     if (!volume) throw configError(`cannot find volume "${mount.name}" to mount into container "${container.name}"`)
     const { ready } = volume
     const readOnly = mount.readOnly === true || ready.readOnly === true
     const path = mount.mountPath.startsWith('/') ? mount.mountPath : `/${mount.mountPath}`
+    const subPath = mount.subPathExpr ? await this.#expanded(state.pod, container, mount.subPathExpr, podIps) : mount.subPath
     return {
       containerPath: path,
-      hostPath: await this.#subPath(state.pod, container, mount, index, ready),
+      hostPath: await this.#subPath(state.pod, container, { ...mount, subPath }, index, ready),
       readOnly,
       recursiveReadOnly: readOnly && (await this.#recursive(state.pod, mount)),
       propagation: mount.mountPropagation ?? 'None',
@@ -407,7 +408,7 @@ export class VolumeManager implements PodResources {
 
   /** Returns the host path to mount, which is the volume or its subPath. */
   async #subPath(pod: Pod, container: AnyContainer, mount: VolumeMount, index: number, { path }: VolumeReady): Promise<string> {
-    const subPath = mount.subPathExpr ? await this.#expanded(pod, container, mount.subPathExpr) : (mount.subPath ?? '')
+    const { subPath = '' } = mount
     if (subPath === '') return path
     const { mounter, logger, ownFiles } = this.#options
     const target = join(this.#podDirectory(pod.metadata.uid ?? ''), 'volume-subpaths', mount.name, container.name, String(index))
@@ -422,10 +423,9 @@ export class VolumeManager implements PodResources {
     }
   }
 
-  async #expanded(pod: Pod, container: AnyContainer, text: string): Promise<string> {
-    // The pod's IPs may not be known yet, so only stable variables are useful in a subPathExpr.
+  async #expanded(pod: Pod, container: AnyContainer, text: string, podIps: readonly string[]): Promise<string> {
     const { hostIps } = this.#options.node
-    const variables = new Map((await this.environment(pod, container, podIpsOf(pod), hostIps())).map(({ name, value }) => [name, value]))
+    const variables = new Map((await this.environment(pod, container, podIps, hostIps())).map(({ name, value }) => [name, value]))
     return expandSubPath(text, (name) => variables.get(name))
   }
 
