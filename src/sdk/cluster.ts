@@ -6,10 +6,13 @@
  */
 import { holderHostname } from '../api/lease-holder.js'
 import type { KubeObject } from '../api/object.js'
+import type { UserInfo } from '../apiserver/authn/authenticator.js'
 import type { Clock } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
 import { VirtualClock } from '../base/virtual-clock.js'
+import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
+import { restClient } from '../client/rest-client.js'
 import { checkShape } from './check-shape.js'
 import { checkedClient } from './checked-client.js'
 import type { Cluster, WaitOptions } from './cluster-api.js'
@@ -17,6 +20,7 @@ import { Faults } from './faults.js'
 import { Helpers, type Target } from './objects/helpers.js'
 import type { ObjectRef } from './objects/reference.js'
 import { type ClusterOptions, checkNodes, checkOptions, type Duration, millisecondsOf } from './options.js'
+import { cancelable } from './runtime/cancelable.js'
 import { masterUser } from './runtime/control-plane.js'
 import { type Runtime, startRuntime } from './runtime/runtime.js'
 import { type ServedCluster, serve, serviceAccountKubeconfig } from './serve.js'
@@ -66,16 +70,18 @@ export async function clusterOf(runtime: Runtime, options: ClusterOptions): Prom
     checkShape(what, { namespace: 'string', timeout: 'any' }, given)
     return [{ ref, namespace: given.namespace }, timeoutOf(what, given.timeout)]
   }
+  const clientOf = (user: UserInfo, userAgent: string): Client =>
+    checkedClient(restClient(cancelable(runtime.transportAs(user)), { userAgent }))
   let stopping: Promise<void> | undefined
   const stop = (): Promise<void> =>
     stopping?.catch(() => undefined) ?? (stopping = stopAll(runtime, faults, async () => (await serving)?.close()))
   return {
     clock,
     served,
-    client: checkedClient(runtime.clientAs(masterUser('admin'), 'admin')),
+    client: clientOf(masterUser('admin'), 'admin'),
     clientAs(user) {
       checkShape('clientAs', { name: 'string', groups: { list: 'string' }, uid: 'string', extra: { map: { list: 'string' } } }, user)
-      return checkedClient(runtime.clientAs(user, 'test'))
+      return clientOf(user, 'test')
     },
     async kubeconfigFor(account, given = {}) {
       checkShape('kubeconfigFor', { allowDenials: 'boolean' }, given)

@@ -27,11 +27,14 @@ export interface NodesFile {
   readonly kwokNodes: readonly KwokPower[]
 }
 
-/** Throws if the text is not a valid list of nodes. Unknown fields are logged. */
+/** Throws if the text is not a valid list of nodes. A node without its misspelled taints would run other pods, so no field is ignored. */
 export function parseFleetNodes(text: string, file: string, logger: Logger): NodesFile {
   const { nodes, kwokNodes } = parseShapedFile(text, file, {
     shape: { fields: { nodes: { list: nodeShape }, kwokNodes: { list: kwokShape } } },
     logger,
+    onUnknown(paths) {
+      if (paths.length > 0) throw new Error(`${file}: these fields are unknown: ${paths.join(', ')}. Correct or remove them.`)
+    },
   })
   if (!Array.isArray(nodes) || !nodes.every((node) => typeof (node as FleetNode)?.name === 'string'))
     throw new Error(`${file}: a "nodes" list is required, and each entry must have a name`)

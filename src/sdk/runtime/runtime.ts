@@ -16,7 +16,7 @@ import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
 import { realClock } from '../../base/real-clock.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
-import type { Client } from '../../client/client.js'
+import type { Client, Transport } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { restClient } from '../../client/rest-client.js'
 import { type ControllerSettings, createStorageClass } from '../../components/in-process/controllers.js'
@@ -166,10 +166,11 @@ export class Runtime {
   }
 
   clientAs(user: UserInfo, userAgent: string): Client {
-    return restClient(
-      inProcessTransport((request, responder) => this.handle(request, responder), { user }, limits),
-      { userAgent },
-    )
+    return restClient(this.transportAs(user), { userAgent })
+  }
+
+  transportAs(user: UserInfo): Transport {
+    return inProcessTransport((request, responder) => this.handle(request, responder), { user }, limits)
   }
 
   running(): ControlPlane[] {

@@ -275,7 +275,7 @@ export class SimRuntime implements Runtime {
 
   /** A pod that ignored a misspelled annotation would succeed where its author wants it to fail. */
   #checkAnnotations(pod: Pod): void {
-    // A drill's annotations are not the learner's, who may remove a container that they name.
+    // A learner can solve a drill by removing a container that the drill's annotations name.
     if (this.#permissive || pod.metadata.namespace?.startsWith(drillNamespacePrefix)) return
     const [problem] = scriptProblems(pod)
     if (problem) throw new RuntimeError('CreateContainerConfigError', problem)

@@ -18,6 +18,7 @@ const limit = (memory: string) => ({ resources: { limits: { memory } } })
 const mount = (subPathExpr: string) => ({ volumeMounts: [{ name: 'data', mountPath: '/data', subPathExpr }] })
 const cpuOf = (containerName: string) => ({ resourceFieldRef: { containerName, resource: 'limits.cpu' } })
 const cpuFile = (container: string) => ({ volumes: [{ name: 'info', downwardAPI: { items: [{ path: 'cpu', ...cpuOf(container) }] } }] })
+const gitRepo = { volumes: [{ name: 'code', gitRepo: { repository: 'https://example.com/app.git' } }] }
 
 async function run(container: Partial<Container>, spec: Partial<PodSpec> = {}) {
   const containers = [{ name: 'main', image: 'app', ...container }, ...(spec.containers ?? [])]
@@ -43,6 +44,7 @@ test.each<[string, Partial<Container>, Partial<PodSpec>?]>([
   ['executable file not found', { command: [''] }],
   ['container absent not found', { env: [{ name: 'CPU', valueFrom: cpuOf('absent') }] }],
   ['volume "info" : container absent not found', {}, cpuFile('absent')],
+  ['no volume plugin matched', { volumeMounts: [{ name: 'code', mountPath: '/code' }] }, gitRepo],
   ['breaks non-root policy', { securityContext: { runAsNonRoot: true, runAsUser: 0 } }],
   ['InvalidImageName', { image: 'App' }],
 ])('a pod never becomes ready, and reports: %s', async (message, container, spec) => {
@@ -56,6 +58,7 @@ test.each<[Partial<Container>, Partial<PodSpec>?]>([
   [{ ...mount('$(DIR)'), envFrom: [{ configMapRef: { name: 'settings' } }] }],
   [limit('4Mi')],
   [limit('0')],
+  [{}, gitRepo],
   [{ workingDir: '/app', command: ['app', ''] }],
   [{ workingDir: 'C:\\app' }],
   [{ env: [{ name: 'CPU', valueFrom: cpuOf('main') }] }, cpuFile('main')],
