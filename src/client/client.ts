@@ -79,7 +79,7 @@ export interface ListOptions {
   readonly resourceVersion?: string
   /** Specifies whether the result must be at exactly `resourceVersion`, or may be newer. */
   readonly resourceVersionMatch?: 'Exact' | 'NotOlderThan'
-  /** Cancels the request. An in-process client cancels only watches and other streams. */
+  /** Cancels the request. */
   readonly signal?: AbortSignal
 }
 
@@ -116,7 +116,7 @@ export interface WriteOptions {
   readonly fieldManager?: string
   /** Specifies how the server treats unknown or duplicate fields. Defaults to `Warn`. */
   readonly fieldValidation?: 'Ignore' | 'Warn' | 'Strict'
-  /** Cancels the request. An in-process client cancels only watches and other streams. */
+  /** Cancels the request. */
   readonly signal?: AbortSignal
 }
 
@@ -162,9 +162,9 @@ export interface TransportRequest {
   readonly headers?: Readonly<Record<string, string>>
   /** Sets the request body. */
   readonly body?: Uint8Array
-  /** Cancels the request. An in-process client cancels only watches and other streams. */
+  /** Cancels the request. */
   readonly signal?: AbortSignal
-  /** Limits the time to wait for a response over HTTPS, in milliseconds. An in-process client ignores it. */
+  /** Limits the time to wait for a response, in milliseconds. */
   readonly timeoutMs?: number
 }
 
