@@ -15,7 +15,7 @@ import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
 import { realClock } from '../../base/real-clock.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
-import type { Client } from '../../client/client.js'
+import type { Client, Transport } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { restClient } from '../../client/rest-client.js'
 import { guardedRemoteServers, guardedWebhookCaller } from '../../component-base/local-ports/guarded-callers.js'
@@ -37,6 +37,7 @@ import { localPortsOf, routeSimulatedPods } from '../simulated-addresses.js'
 import { FunctionWebhooks } from '../webhooks.js'
 import { Activity } from './activity.js'
 import { ControlPlane, masterUser, maxRequestBytes } from './control-plane.js'
+import { Denials } from './denials.js'
 import { withRareRepeats } from './rare-repeats.js'
 import { RoutineClock } from './routine-clock.js'
 import { stoppedClock } from './stopped-clock.js'
@@ -100,6 +101,7 @@ export class Runtime {
   readonly ca: KeyPair
   readonly store: TestStore
   readonly activity: Activity
+  readonly denials = new Denials()
   readonly webhooks = new FunctionWebhooks()
   readonly controlPlanes = new Map<string, ControlPlane>()
   readonly #options: RuntimeOptions
@@ -147,8 +149,8 @@ export class Runtime {
       informers: this.#options.sharesInformers ? first.informers : undefined,
       client,
       nodes: this.#nodes,
-      // A copy lacks the Secrets and ConfigMaps of its pods.
-      permissive: permissive || contents !== undefined,
+      permissive,
+      isCopy: contents !== undefined,
       ipFamilies: this.#ipFamilies,
       localPorts: localPortsOf(this.#options),
     })
@@ -166,10 +168,11 @@ export class Runtime {
   }
 
   clientAs(user: UserInfo, userAgent: string): Client {
-    return restClient(
-      inProcessTransport((request, responder) => this.handle(request, responder), { user }, limits),
-      { userAgent },
-    )
+    return restClient(this.transportAs(user), { userAgent })
+  }
+
+  transportAs(user: UserInfo): Transport {
+    return inProcessTransport((request, responder) => this.handle(request, responder), { user }, limits)
   }
 
   running(): ControlPlane[] {
@@ -298,7 +301,10 @@ export class Runtime {
       intercept,
       reconcileEndpoints: !this.#options.isQuiet,
       admission: this.#options.admission,
-      onResponse: (response) => this.activity.record(response),
+      onResponse: (response) => {
+        this.activity.record(response)
+        this.denials.record(response)
+      },
     })
     const routePods: (host: string) => string = routeSimulatedPods(podCidrs, server.access)
     return server
