@@ -15,7 +15,7 @@ it('starts an operator through npm, and kills its whole process tree', async () 
   writeFileSync(join(directory, 'package.json'), JSON.stringify({ scripts: { start: 'node main.cjs' } }))
   // The connection keeps the program running, and closes only when the program is killed.
   writeFileSync(join(directory, 'main.cjs'), `require('node:net').connect(${port}, '127.0.0.1').write(process.env.KUBECONFIG)`)
-  const operator = new Operator(['npm', 'start', '--no-update-notifier', '--prefix', directory], 'the-kubeconfig')
+  const operator = new Operator(['npm', 'start', '--no-update-notifier', '--prefix', directory], directory)
   onTestFinished(() => {
     operator.kill()
     server.close()
@@ -24,7 +24,7 @@ it('starts an operator through npm, and kills its whole process tree', async () 
 
   operator.start()
   const [socket] = await once(server, 'connection')
-  expect(String(await once(socket, 'data'))).toBe('the-kubeconfig')
+  expect(String(await once(socket, 'data'))).toBe(join(directory, '.kube', 'config'))
   operator.kill()
   await new Promise((resolve) => socket.on('error', resolve).on('close', resolve))
 })

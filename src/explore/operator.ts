@@ -1,8 +1,10 @@
 import type { ChildProcess } from 'node:child_process'
 import { messageOf } from '../base/errors.js'
 import { spawn, spawnSync } from '../base/node/child-process.js'
+import { goDirectories, kubeconfigIn, operatorEnvironment } from './operator-environment.js'
 
 const outputLengthMax = 4_000
+let goVariables: NodeJS.ProcessEnv | undefined
 
 /** The process of the operator under test. It leads a process group, so that a crash also ends the children of `go run` or `npm start`. */
 export class Operator {
@@ -11,13 +13,15 @@ export class Operator {
   /** Describes how the process ended, if it has ended without being killed. */
   exit: string | undefined
   readonly #command: readonly string[]
-  readonly #kubeconfig: string
+  readonly #env: NodeJS.ProcessEnv
   #child: ChildProcess | undefined
   readonly #killOnExit = (): void => this.kill()
 
-  constructor(command: readonly string[], kubeconfig: string) {
-    this.#command = command.map((word) => word.replaceAll('{kubeconfig}', kubeconfig))
-    this.#kubeconfig = kubeconfig
+  /** `home` has the kubeconfig of the test cluster. */
+  constructor(command: readonly string[], home: string) {
+    goVariables ??= goDirectories()
+    this.#command = command.map((word) => word.replaceAll('{kubeconfig}', kubeconfigIn(home)))
+    this.#env = operatorEnvironment(home, { ...process.env, ...goVariables }, process.platform)
   }
 
   get isRunning(): boolean {
@@ -26,9 +30,7 @@ export class Operator {
 
   start(): void {
     const [program = '', ...args] = this.#command
-    // In a pod, a client library would prefer the cluster of that pod.
-    const env = { ...process.env, KUBECONFIG: this.#kubeconfig, KUBERNETES_SERVICE_HOST: undefined, KUBERNETES_SERVICE_PORT: undefined }
-    const child = spawn(program, args, { env, stdio: ['ignore', 'pipe', 'pipe'], detached: process.platform !== 'win32' })
+    const child = spawn(program, args, { env: this.#env, stdio: ['ignore', 'pipe', 'pipe'], detached: process.platform !== 'win32' })
     const ended = (how: string): void => {
       if (this.#child !== child) return
       this.kill()

@@ -1,10 +1,9 @@
 /** One run of a scenario, with at most one fault, on a new cluster and with a new process of the operator. */
 import { mkdtempSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { splitKey, type UnknownObject } from '../api/object.js'
 import { messageOf, QuorateError } from '../base/errors.js'
-import { rmSync } from '../base/node/busy-files.js'
 import { writeFileAtomically } from '../base/node/files.js'
 import { pollUntil } from '../base/poll.js'
 import { realClock } from '../base/real-clock.js'
@@ -12,6 +11,7 @@ import { type Cluster, clusterOf } from '../sdk/cluster.js'
 import { testHelperUser } from '../apiserver/control-plane-users.js'
 import { masterUser } from '../sdk/runtime/control-plane.js'
 import { type Runtime, startRuntime } from '../sdk/runtime/runtime.js'
+import { checkArguments, kubeconfigIn, linkHome, removeHome } from './operator-environment.js'
 import { Operator } from './operator.js'
 import type { PlannedFault, Scenario, Step } from './scenario.js'
 import { type State, stateOf } from './state.js'
@@ -39,8 +39,9 @@ export class Trial {
   readonly #scenario: Scenario
   readonly #settings: TrialSettings
   readonly #fault: PlannedFault | undefined
-  readonly #directory = mkdtempSync(join(tmpdir(), 'quorate-explore-'))
-  readonly #removeDirectory = (): void => rmSync(this.#directory, { recursive: true, force: true })
+  /** The operator's home directory. */
+  readonly #home: string
+  readonly #removeHome = (): void => removeHome(this.#home)
   #runtime!: Runtime
   #cluster!: Cluster
   #startRevision = 0
@@ -50,7 +51,9 @@ export class Trial {
     this.#scenario = scenario
     this.#settings = settings
     this.#fault = fault
-    this.operator = new Operator(settings.command, join(this.#directory, 'kubeconfig'))
+    checkArguments(settings.command)
+    this.#home = mkdtempSync(join(tmpdir(), 'quorate-explore-'))
+    this.operator = new Operator(settings.command, this.#home)
     this.tap = new Tap(fault, { revision: () => this.#runtime.store.revision(), crash: () => this.operator.kill() })
   }
 
@@ -62,15 +65,15 @@ export class Trial {
     use: (trial: Trial) => Promise<T>,
   ): Promise<T> {
     const trial = new Trial(scenario, settings, how.fault)
-    process.once('exit', trial.#removeDirectory)
+    process.once('exit', trial.#removeHome)
     try {
       await trial.#setUp(how.seed)
       return await use(trial)
     } finally {
       trial.operator.kill()
       await trial.#cluster?.stop()
-      process.off('exit', trial.#removeDirectory)
-      trial.#removeDirectory()
+      process.off('exit', trial.#removeHome)
+      trial.#removeHome()
     }
   }
 
@@ -124,6 +127,7 @@ export class Trial {
 
   async #setUp(seed: number | undefined): Promise<void> {
     const { nodes, setup, serviceAccount } = this.#scenario
+    linkHome(this.#home, homedir())
     const options = { nodes, seed, serve: true }
     this.#runtime = await startRuntime({ ...options, intercept: (rest, serve) => this.tap.intercept(rest, serve) })
     this.#cluster = await clusterOf(this.#runtime, options)
@@ -132,7 +136,7 @@ export class Trial {
     try {
       await this.#cluster.apply(setup)
       const kubeconfig = serviceAccount ? await this.#cluster.kubeconfigFor(serviceAccount) : (this.#cluster.served?.kubeconfig ?? '')
-      writeFileAtomically(join(this.#directory, 'kubeconfig'), kubeconfig)
+      writeFileAtomically(kubeconfigIn(this.#home), kubeconfig)
     } catch (error) {
       throw new QuorateError('ScenarioFailed', `the scenario's setup failed: ${messageOf(error)}`, {
         remedy: 'Correct its setup or serviceAccount.',
@@ -171,6 +175,6 @@ export class Trial {
     operator.start()
     const polling = { clock: realClock(), timeoutMs: startTimeoutMs, intervalMs: pollMs }
     if (await pollUntil(polling, () => !operator.isRunning || tap.reads !== reads)) return undefined
-    return 'the operator did not list or watch any resource. It must use the kubeconfig file in $KUBECONFIG'
+    return 'the operator did not list or watch any resource. It must use the kubeconfig file in $KUBECONFIG or ~/.kube/config'
   }
 }

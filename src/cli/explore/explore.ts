@@ -5,9 +5,9 @@ import { duration } from '../local/values.js'
 import type { ExploreFlags } from './run.js'
 
 const details = `
-Each run gets a new cluster in this process. The operator must use the
-kubeconfig file in $KUBECONFIG. In its arguments, {kubeconfig} is replaced by
-the path of that file.
+Each run gets a new cluster in this process. The operator finds its kubeconfig
+file in $KUBECONFIG and in ~/.kube/config. In its arguments, {kubeconfig} is
+replaced by the path of that file.
 
 Exit codes: 0 if every plan passed, 1 if a plan failed or no fault could be
 injected, 2 for invalid usage.`
