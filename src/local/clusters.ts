@@ -6,6 +6,7 @@ import { checkClusterName } from './home/cluster-state.js'
 import { removeDiscarded } from './home/discard.js'
 import { checkOwnDirectory } from './home/foreign-files.js'
 import { clusterPaths } from './home/paths.js'
+import { recordSubject } from './implied-cluster.js'
 import { isAbandonedCopy, rejectIncompleteCopy } from './incomplete-copy.js'
 import { hostsProvider } from './providers/hosts/provider.js'
 import { processesProvider } from './providers/processes/provider.js'
@@ -41,6 +42,7 @@ export function openEvenIfIncomplete(context: LocalContext, name: string): Local
 
 /** The provider of an existing cluster rejects options that do not match it, including another runtime. */
 export function upCluster(context: LocalContext, options: ProviderOptions): Promise<UpOutcome> {
+  recordSubject(context, options.name)
   checkClusterName(options.name)
   checkOwnDirectory(clusterPaths(context.home, options.name))
   const requested = providers.find((provider) => options.runtime && provider.runtimes.includes(options.runtime))
@@ -53,6 +55,7 @@ export function upCluster(context: LocalContext, options: ProviderOptions): Prom
 export function removeCluster(context: LocalContext, name: string): Promise<boolean> {
   return withClusterLock(context, name, () => {
     checkOwnDirectory(clusterPaths(context.home, name))
+    recordSubject(context, name)
     removeDiscarded(context.home)
     return (providerOf(context, name) ?? processesProvider).delete(context, name)
   })

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { makeDirectory } from '../base/node/files.js'
 import { realClock } from '../base/real-clock.js'
 import { scaled } from '../base/timeout-scale.js'
-import { impliedClusterName, type LocalContext, saveTimeoutScale, withClusterLock } from './context.js'
+import { type LocalContext, saveTimeoutScale, withClusterLock } from './context.js'
 import { clusterPaths, clustersDirectory } from './home/paths.js'
 import { thisPlatform } from './home/platform.js'
 import { deleteCluster } from './providers/processes/delete.js'
@@ -64,10 +64,6 @@ describe('a cluster by its name', () => {
     expect(() => openProcessCluster(context, 'dev')).toThrow(/cluster "dev" does not exist/)
     for (const name of ['', 'Dev', '../x', 'a'.repeat(51), '-a'])
       expect(() => openProcessCluster(context, name), name).toThrow(/invalid cluster name/)
-  })
-
-  it('is the default one if no name is given, unless exactly one cluster exists', () => {
-    expect(impliedClusterName(context)).toBe('default')
   })
 })
 

@@ -51,12 +51,6 @@ export function commandOn(cluster: string, command: string): string {
   return cluster === defaultClusterName ? `quorate ${command}` : `quorate ${command} -c ${cluster}`
 }
 
-/** Returns the cluster to use if none is named. That is the only cluster if there is exactly one, and otherwise `default`. */
-export function impliedClusterName(context: LocalContext): string {
-  const names = listClusterNames(context.home)
-  return names.length === 1 ? (names[0] as string) : defaultClusterName
-}
-
 const lockWaitMs = 30_000
 const lockPollMs = 50
 

@@ -36,6 +36,10 @@ function useKubeconfigs(texts: readonly string[]): void {
 
 /** Runs a command until it opens or deletes the cluster "default", while kubectl uses another one. */
 async function runUntilItActs(line: string): Promise<void> {
+  await expect(run(line)).rejects.toThrow('reached default')
+}
+
+async function run(line: string): Promise<void> {
   const stop = (_: unknown, name: string): never => {
     throw new Error(`reached ${name}`)
   }
@@ -44,7 +48,7 @@ async function runUntilItActs(line: string): Promise<void> {
   vi.spyOn(hostsProvider, 'delete').mockImplementation(stop)
   useKubeconfigs([kubeconfig('quorate-lab', other)])
   const words = line.split(' ')
-  await expect((await programFor(words)).parseAsync(words, { from: 'user' })).rejects.toThrow('reached default')
+  await (await programFor(words)).parseAsync(words, { from: 'user' })
 }
 
 beforeEach(() => {
@@ -64,7 +68,7 @@ afterEach(() => {
 
 test.each([
   ['its own context', [kubeconfig('quorate-default', own)]],
-  ['a kind- context with another address', [kubeconfig('kind-default', { ...own, server: other.server })]],
+  ['a kind- context with another address', [kubeconfig('kind-default', { ...own, server: 'https://default-control-plane:6443' })]],
   ['a renamed context without an inline CA', [kubeconfig('mine', { server })]],
   ['a context that an earlier file selects', ['current-context: mine', kubeconfig('prod', other), kubeconfig('mine', own)]],
   ['no kubeconfig', []],
@@ -80,6 +84,7 @@ test.each([
   ['another cluster in the first file', 'prod', [kubeconfig('prod', other), kubeconfig('quorate-default', own)]],
   ['a real kind cluster of the same name', 'kind-default', [kubeconfig('kind-default', other)]],
   ['another cluster on the same port', 'quorate-lab', [kubeconfig('quorate-lab', { ...other, server })]],
+  ['a copy in another home', 'quorate-copy', [kubeconfig('quorate-copy', { ...own, server: other.server })]],
   ['a context that does not exist', 'deleted', ['current-context: deleted', kubeconfig('quorate-default', own)]],
   ['a context with a line break', 'a\\nb', [kubeconfig('a\nb', other)]],
 ])('warns if kubectl uses %s', (_, context, files) => {
@@ -118,6 +123,15 @@ test.each([
   await runUntilItActs(line)
   expect(printed[0]).toBe(warning('quorate-lab'))
 })
+
+test.each(['kill cp-1', 'node remove worker-1', 'heal', 'load app:dev', 'drill start', 'etcd defrag', 'ssh cp-1', 'down', 'delete'])(
+  '`%s` fails if kubectl uses another local cluster',
+  async (line) => {
+    writeFileAtomically(clusterPaths(home, 'lab').kubeconfig, kubeconfig('quorate-lab', other))
+    await expect(run(line)).rejects.toThrow('the default is "default", but kubectl uses "lab"')
+    await runUntilItActs(`${line} -c default`)
+  },
+)
 
 test.each([
   'status',

@@ -1,6 +1,7 @@
 import { Argument, type Command, Option } from 'commander'
 import { QuorateError } from '../../base/errors.js'
-import { impliedClusterName, type LocalContext } from '../../local/context.js'
+import type { LocalContext } from '../../local/context.js'
+import { impliedClusterName } from '../../local/implied-cluster.js'
 
 const implied = '(default: the only cluster if there is just one, otherwise "default")'
 
@@ -27,6 +28,7 @@ export function namedCluster(command: Command): string | undefined {
   })
 }
 
+/** Returns the cluster of a command that only reads. */
 export function clusterOf(context: LocalContext, given: string | undefined): string {
   return given ?? impliedClusterName(context)
 }

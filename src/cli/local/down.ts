@@ -2,9 +2,10 @@ import type { Command } from 'commander'
 import { withExamples } from '../../component-base/help-examples.js'
 import { openEvenIfIncomplete, removeCluster } from '../../local/clusters.js'
 import { listClusterNames } from '../../local/home/cluster-state.js'
+import { clusterToChange, clusterToDelete } from '../../local/implied-cluster.js'
 import { existingText } from '../foreign-commands.js'
 import { warnIfKubectlDiffers } from './announce-cluster.js'
-import { clusterOf, namedCluster, withClusterArgument } from './cluster-option.js'
+import { namedCluster, withClusterArgument } from './cluster-option.js'
 import { localContext } from './context.js'
 
 export function addDown(program: Command): void {
@@ -13,7 +14,7 @@ export function addDown(program: Command): void {
     .action(async () => {
       const given = namedCluster(command)
       const context = localContext()
-      const name = clusterOf(context, given)
+      const name = given ?? clusterToChange(context)
       if (given === undefined) warnIfKubectlDiffers(context, name)
       const stopped = await openEvenIfIncomplete(context, name).down()
       console.log(
@@ -28,14 +29,20 @@ export function addDown(program: Command): void {
   ])
 }
 
+const deleteDetails = `
+Without a name, it deletes "default", or the only cluster if the last \`up\` was
+for that one and no other has been deleted since. It fails if kubectl uses
+another local cluster.`
+
 export function addDelete(program: Command): void {
   const command = withClusterArgument(program.command('delete'))
     .summary('Delete a local cluster and its data')
     .description('Delete a local cluster, including its data and its kubeconfig context')
+    .addHelpText('after', deleteDetails)
     .action(async () => {
       const given = namedCluster(command)
       const context = localContext()
-      const name = clusterOf(context, given)
+      const name = given ?? clusterToDelete(context)
       if (given === undefined) warnIfKubectlDiffers(context, name)
       const existed = await removeCluster(context, name)
       console.log(existed ? `Deleted cluster "${name}".` : `Cluster "${name}" does not exist.`)

@@ -4,8 +4,9 @@ import { withExamples } from '../../component-base/help-examples.js'
 import { hostsRequired } from '../../local/capabilities.js'
 import { openCluster } from '../../local/clusters.js'
 import { commandOn } from '../../local/context.js'
+import { clusterToChange } from '../../local/implied-cluster.js'
 import { announceCluster, warnIfKubectlDiffers } from './announce-cluster.js'
-import { clusterOf, clusterOption } from './cluster-option.js'
+import { clusterOption } from './cluster-option.js'
 import { localContext } from './context.js'
 import { outputOption } from './output.js'
 import { runShell } from './shell.js'
@@ -35,7 +36,7 @@ export function addSsh(program: Command): void {
     .addHelpText('after', sshDetails)
     .action(async (node: string, words: string[], { cluster }: Flags) => {
       const context = localContext()
-      const name = clusterOf(context, cluster)
+      const name = cluster ?? clusterToChange(context)
       // Both output streams belong to the node's command, so only a likely mistake adds a line.
       if (cluster === undefined) warnIfKubectlDiffers(context, name)
       const local = openCluster(context, name)

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -22,6 +22,7 @@ let home: string
 beforeEach(() => {
   messages = []
   home = scratchDirectory()
+  vi.stubEnv('KUBECONFIG', join(home, 'config'))
   vi.stubEnv('QUORATE_DRIVER', '')
   vi.stubEnv('QUORATE_KUBERNETES_DIR', '')
 })
@@ -86,6 +87,18 @@ it('keeps the port of the API only if the user chose it and it is free', async (
   expect(messages).toEqual([expect.stringContaining('is in use'), expect.stringContaining('is in use')])
   await once(server.close(), 'close')
   expect(await portWith(apiPort + 1)).toBe(apiPort)
+})
+
+it('leaves a stopped cluster its port, and takes that of a deleted one', async () => {
+  const saved = { ...simulation, apiPort: 19_443, portBlock: 20_000 }
+  const paths = clusterPaths(home, 'dev')
+  mkdirSync(paths.dir, { recursive: true })
+  writeFileSync(paths.state, JSON.stringify(saved))
+  expect((await restore(saved)).apiPort).toBeUndefined()
+  for (const apiPort of [19_443, 20_020]) await expect(restore(saved, { apiPort })).rejects.toThrow('belongs to cluster "dev"')
+  expect((await restore(saved, { apiPort: 0 })).apiPort).toBe(0)
+  rmSync(paths.dir, { recursive: true })
+  expect((await restore(saved)).apiPort).toBe(19_443)
 })
 
 describe.skipIf(process.platform !== 'linux')("upstream's binaries", () => {

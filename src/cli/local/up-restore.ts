@@ -1,5 +1,6 @@
 /** `quorate up --restore`: checks the flags against a saved cluster, and starts it. */
 import { QuorateError } from '../../base/errors.js'
+import { warning, warningLine } from '../../base/warning.js'
 import { findCluster, removeAbandonedCopy } from '../../local/clusters.js'
 import type { ClusterSettings } from '../../local/config/layout/settings.js'
 import { type ProviderOptions, unsetFields, type Work } from '../../local/config/options.js'
@@ -21,7 +22,8 @@ import { binariesFor } from '../../local/upstream/binaries.js'
 import { obtainRelease, resolveRelease } from '../../local/upstream/obtain.js'
 import type { UpFlags } from './up-flags.js'
 import { chooseLabRelease } from './up-release.js'
-import { blockSize, isPortFree } from '../../local/home/port-allotment.js'
+import { isInBlock, isPortFree } from '../../local/home/port-allotment.js'
+import { type TakenPorts, takenPorts } from '../../local/taken-ports.js'
 
 /** The file decides all others. */
 const allowedOptions: readonly OptionName[] = ['restore', 'trust', 'driver', 'apiPort', 'kubeconfig', 'nodeImage', 'kubernetesDir']
@@ -33,7 +35,7 @@ export async function restoreFromFile(context: LocalContext, name: string, file:
   return withSavedCluster(file, async (saved) => {
     const { cluster } = saved.manifest
     checkTrust(file, neededTrust(cluster), { ...work, trust: flags.trust })
-    const options = await providerOptions(context, cluster, flags, work)
+    const options = await providerOptions(context, name, cluster, flags, work)
     if (cluster.kind === 'lab') work.progress.done("The file's programs run with a node's privileges, as those of an image do")
     if (startsOver && (await removeAbandonedCopy(context, name))) work.progress.done('Deleted the incomplete copy of an earlier command')
     return restoreCluster(context, { ...options, ...work, name, saved })
@@ -50,8 +52,10 @@ function checkFlags(flags: UpFlags): void {
 
 type Options = Omit<ProviderOptions, 'name' | keyof Work>
 
-async function providerOptions(context: LocalContext, cluster: SavedCluster, flags: UpFlags, work: Work): Promise<Options> {
-  const apiPort = flags.apiPort ?? (await chosenApiPort(cluster, work))
+async function providerOptions(context: LocalContext, name: string, cluster: SavedCluster, flags: UpFlags, work: Work): Promise<Options> {
+  const taken = takenPorts(context, { name, kubeconfig: flags.kubeconfig, canHaveCopies: true })
+  if (flags.apiPort) checkApiPort(flags.apiPort, taken)
+  const apiPort = flags.apiPort ?? (await chosenApiPort(cluster, taken, work))
   const common = { ...unsetFields, ...fieldsFrom(flags), apiPort, store: cluster.store, waitMs: flags.wait }
   const version = cluster.settings?.upstream?.version
   if (version === undefined && flags.kubernetesDir !== undefined)
@@ -75,11 +79,24 @@ async function providerOptions(context: LocalContext, cluster: SavedCluster, fla
   return { ...common, runtime: 'sim', ...withRelease(upstream) }
 }
 
-/** Returns the port that the saved cluster got from --api-port, unless it is in use. */
-async function chosenApiPort({ apiPort, portBlock }: SavedCluster, { progress }: Work): Promise<number | undefined> {
-  if (apiPort >= portBlock && apiPort < portBlock + blockSize) return undefined
-  if (await isPortFree(apiPort)) return apiPort
-  progress.done(`Warning: port ${apiPort} is in use, so the API gets another one`)
+function checkApiPort(port: number, taken: TakenPorts): void {
+  const owner = taken.ownerOf(port)
+  if (owner !== undefined)
+    throw new QuorateError(
+      'PortBusy',
+      `port ${port} belongs to cluster "${owner}", whose context could then lead to the restored cluster`,
+      {
+        remedy: 'Specify another --api-port, or 0 to choose a free port.',
+      },
+    )
+}
+
+/** Returns the port that the saved cluster got from --api-port, unless another cluster or program has it. */
+async function chosenApiPort({ apiPort, portBlock }: SavedCluster, taken: TakenPorts, { progress }: Work): Promise<number | undefined> {
+  if (isInBlock(apiPort, portBlock)) return undefined
+  if (taken.ownerOf(apiPort) === undefined && (await isPortFree(apiPort))) return apiPort
+  const text = `port ${apiPort} is in use, so the API gets another one`
+  progress.done(warningLine(warning(text, { changesNoResult: "the new cluster's context has the port that it gets" })))
   return undefined
 }
 

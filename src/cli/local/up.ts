@@ -20,6 +20,7 @@ import { type KindFile, readKindFile } from './up-kind-file.js'
 import { type UpRequest, upRequest } from './up-request.js'
 import { waitOption } from './values.js'
 import { checkNeeds } from '../../local/config/up-options/needs.js'
+import { recordSubject } from '../../local/implied-cluster.js'
 import { type TerminalWork, withInterruption } from './interruption.js'
 
 const description = `Create or start a local cluster. There are three kinds:
@@ -75,6 +76,7 @@ export async function startCluster(
   out: NodeJS.WriteStream | undefined,
 ): Promise<Outcome> {
   const context = localContext()
+  recordSubject(context, name ?? defaultClusterName)
   checkNeeds(flags, { savedCluster: flags.restore !== undefined })
   const { restore } = flags
   return withInterruption(context.clock, out, async (work) => {

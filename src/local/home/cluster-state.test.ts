@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { readState } from '../providers/processes/state.js'
-import { checkClusterName, reservedBlocks } from './cluster-state.js'
+import { checkClusterName, reservedPorts } from './cluster-state.js'
 import { clusterPaths } from './paths.js'
 
 let home: string
@@ -34,7 +34,7 @@ it.each([
 it('distinguishes a newer format from damage, and respects its ports', () => {
   expect(() => readState(save('newer', '{"version": 2, "portBlock": 20300}'))).toThrow(expect.objectContaining({ code: 'StateTooNew' }))
   expect(() => readState(save('binary', Buffer.of(0x7b, 0xff)))).toThrow(expect.objectContaining({ code: 'StateDamaged' }))
-  expect(reservedBlocks(home)).toEqual([20_300])
+  expect(reservedPorts(home)).toContainEqual(expect.objectContaining({ cluster: 'newer', portBlock: 20_300 }))
 })
 
 it('accepts the names with which kind can start a cluster', () => {

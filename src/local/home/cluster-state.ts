@@ -4,7 +4,7 @@ import { isSubdomain } from '../../api/validation/names.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { readIfPresent, writeFileAtomically } from '../../base/node/files.js'
 import { readTextFileIfPresent } from '../../base/node/text-file.js'
-import type { ClusterSettings, WithSettings } from '../config/layout/settings.js'
+import type { ClusterSettings, NodeSettings, WithSettings } from '../config/layout/settings.js'
 import { type ClusterPaths, clusterPaths, clustersDirectory } from './paths.js'
 
 export const storeKinds = ['embedded', 'stacked', 'external'] as const
@@ -65,23 +65,27 @@ export interface ReservedPorts {
   readonly cluster: string
   readonly portBlock: number | undefined
   readonly apiPort: number | undefined
+  /** The host ports of its port mappings. */
+  readonly mappedPorts: readonly number[]
+}
+
+interface NodesWithPorts {
+  readonly hosts?: readonly WithSettings<NodeSettings>[]
+  readonly realNode?: WithSettings<NodeSettings>
 }
 
 /** Returns the ports of every cluster in a home, including clusters of a newer release. A damaged file does not hide the others. */
 export function reservedPorts(home: string): ReservedPorts[] {
   return listClusterNames(home).flatMap((cluster) => {
     try {
-      const state = parseState(clusterPaths(home, cluster))
-      return [{ cluster, portBlock: state?.portBlock, apiPort: state?.apiPort }]
+      const state = parseState(clusterPaths(home, cluster)) as (CommonState & NodesWithPorts) | undefined
+      const nodes = [...(state?.hosts ?? []), state?.realNode]
+      const mappedPorts = nodes.flatMap((node) => node?.settings?.ports ?? []).map(({ hostPort }) => hostPort)
+      return [{ cluster, portBlock: state?.portBlock, apiPort: state?.apiPort, mappedPorts }]
     } catch {
       return []
     }
   })
-}
-
-/** Returns the port blocks that belong to the clusters in a home. */
-export function reservedBlocks(home: string): number[] {
-  return reservedPorts(home).flatMap(({ portBlock }) => portBlock ?? [])
 }
 
 export function writeState<State extends CommonState>(paths: ClusterPaths, state: State): void {

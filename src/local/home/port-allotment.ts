@@ -74,6 +74,14 @@ export async function allocateBlock({ seed, taken, claim, isFree }: BlockSearch)
   )
 }
 
+export function blockOf(port: number): number {
+  return port - (port % blockSize)
+}
+
+export function isInBlock(port: number, block: number): boolean {
+  return port >= block && port < block + blockSize
+}
+
 export function controlPlanePorts(block: number, index: number): ControlPlanePorts {
   const first = block + controlPlanesAt + index * portsPerControlPlane
   return {

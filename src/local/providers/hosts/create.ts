@@ -1,7 +1,6 @@
 /** Checks the options of a new lab and writes its state. Nothing runs yet. */
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { controlPlaneLabel } from '../../../api/well-known.js'
 import { timestamp } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
 import { checkPortMappings } from '../../config/layout/port-mappings.js'
@@ -10,7 +9,6 @@ import { inZones } from '../../config/layout/zones.js'
 import type { ProviderOptions } from '../../config/options.js'
 import { checkNeeds } from '../../config/up-options/needs.js'
 import type { LocalContext } from '../../context.js'
-import { reservedBlocks } from '../../home/cluster-state.js'
 import { clusterPaths } from '../../home/paths.js'
 import { portInUse, type BlockClaim, claimFreeBlock, isPortFree, loadBalancerPort } from '../../home/port-allotment.js'
 import { checkInotify } from '../../linux/inotify-needs.js'
@@ -23,7 +21,8 @@ import { Lab } from './lab.js'
 import { hostPrograms } from './software/programs.js'
 import { markCopyIncomplete } from '../../incomplete-copy.js'
 import { isEngine } from '../../engine/engine.js'
-import { checkClaims } from './saved/claims.js'
+import { takenPorts } from '../../taken-ports.js'
+import { checkClaims, relativesOf } from './saved/claims.js'
 import { loadedReleases, savedHosts, savedLab } from './saved/hosts.js'
 
 const externalEtcdMembers = 3
@@ -39,14 +38,17 @@ export async function createLab(context: LocalContext, options: ProviderOptions)
   if (settings?.upstream) checkLabRelease(settings.upstream.version, await labMachine(context.clock, driver, options.engineInfo))
   checkNeeds(options, { ownComponents: !settings?.upstream })
   const saved = savedLab(options)
+  const taken = takenPorts(context, { name, kubeconfig: options.kubeconfig, canHaveCopies: saved !== undefined })
   if (options.saved && isEngine(driver)) await checkClaims(context, driver, options.saved.manifest, options)
-  const hosts = saved ? await savedHosts(saved, options.progress) : newHosts(options)
+  const isCopy = async (): Promise<boolean> =>
+    saved !== undefined && isEngine(driver) && (await relativesOf(context, driver, saved)).length > 0
+  const hosts = saved ? await savedHosts(saved, { taken, isCopy, progress: options.progress }) : newHosts(options)
   await checkPortMappings(options.layout, driver !== 'namespaces')
   if (apiPort !== 0 && !(await isPortFree(apiPort)))
     throw portInUse(apiPort, 'the API (--api-port)', 'Specify another --api-port, or 0 to choose a free port.')
   checkNeeds(options, { noInit: !init })
   const root = driver === 'namespaces' ? await chooseRoot(context, options) : undefined
-  const claim = await claimFreeBlock(clusterPaths(context.home, name).dir, reservedBlocks(context.home))
+  const claim = await claimFreeBlock(clusterPaths(context.home, name).dir, taken.blocks)
   const state: LabState = {
     version: formatOf(options),
     runtime: 'hosts',
@@ -89,7 +91,7 @@ function newHosts(options: ProviderOptions): readonly LabHost[] {
     ...plan('worker', options.workers ?? 2, workers),
     ...plan('etcd', options.store === 'external' ? externalEtcdMembers : 0),
   ]
-  return options.init ? withSchedulableLoneNode(hosts, settings?.compact === true) : hosts
+  return options.init ? withSchedulableLoneNode(hosts) : hosts
 }
 
 /** The check takes a container of its own, and one compact node needs few instances. Such a lab is checked only if it fails to start. */
@@ -104,12 +106,10 @@ function formatOf({ layout, driver = 'namespaces' }: ProviderOptions): LabState[
 }
 
 /** As in kind, the only node of a cluster runs ordinary pods. */
-function withSchedulableLoneNode(hosts: readonly LabHost[], isCompact: boolean): readonly LabHost[] {
+function withSchedulableLoneNode(hosts: readonly LabHost[]): readonly LabHost[] {
   const [first, second] = withRole(hosts, 'control-plane', 'worker')
   if (second) return hosts
-  // Scripts for earlier releases remove the taint, and kubectl fails if it does not exist.
-  const taints = isCompact ? [] : [{ key: controlPlaneLabel, effect: 'PreferNoSchedule' as const }]
-  return hosts.map((host) => (host === first ? { ...host, settings: { taints, ...host.settings } } : host))
+  return hosts.map((host) => (host === first ? { ...host, settings: { taints: [], ...host.settings } } : host))
 }
 
 async function chooseRoot({ home }: LocalContext, { hostRoot, offline, progress, signal }: ProviderOptions): Promise<LabState['root']> {

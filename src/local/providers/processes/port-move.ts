@@ -5,18 +5,20 @@ import { readIfPresent, writeFileAtomically } from '../../../base/node/files.js'
 import { readTextFileIfPresent } from '../../../base/node/text-file.js'
 import { fieldValues, replaceField } from '../../api/kubeconfig-fields.js'
 import type { LocalContext } from '../../context.js'
-import { reservedBlocks, writeState, apiUrl } from '../../home/cluster-state.js'
+import { writeState, apiUrl } from '../../home/cluster-state.js'
 import {
   becomesFree,
   type BlockClaim,
   blockSize,
   claimBlock,
   claimFreeBlock,
+  isInBlock,
   isPortFree,
   loadBalancerPort,
 } from '../../home/port-allotment.js'
 import { certificateFiles } from './certificates/certificate-files.js'
 import { refreshMergedContexts } from '../../api/merged-contexts.js'
+import { takenPorts } from '../../taken-ports.js'
 import { canMovePorts, portsOf } from './launch.js'
 import type { ProcessCluster } from './process-cluster.js'
 import { processNames } from './process-specs.js'
@@ -44,7 +46,8 @@ export async function securePorts(context: LocalContext, cluster: ProcessCluster
   const held = claim ?? (await becomesFree(() => claimBlock(state.portBlock), context.clock))
   if (held && (await areFree(context, ports))) return { cluster, claim: held }
   await held?.release()
-  const next = await claimFreeBlock(paths.dir, reservedBlocks(context.home))
+  const taken = takenPorts(context, { name: state.name, canHaveCopies: true })
+  const next = await claimFreeBlock(paths.dir, [state.portBlock, ...taken.blocks])
   const moved = movedState(state, next.block, hasOwnApiPort)
   try {
     writeState(paths, moved)
@@ -92,8 +95,7 @@ export async function finishMove(context: LocalContext, cluster: ProcessCluster)
   const ports = new Set(processNames(state).flatMap((name) => portsOf(state, name).map(({ port }) => port)))
   const newPort = (old: string): string => {
     const port = Number(old) + shift
-    const isInBlock = port >= state.portBlock && port < state.portBlock + blockSize
-    return isInBlock && ports.has(port) && Number(old) !== state.apiPort ? String(port) : old
+    return isInBlock(port, state.portBlock) && ports.has(port) && Number(old) !== state.apiPort ? String(port) : old
   }
   for (const file of filesWithPorts(cluster)) {
     const text = readTextFileIfPresent(file) ?? ''

@@ -10,7 +10,7 @@ import { checkPortMappings } from '../../config/layout/port-mappings.js'
 import { type UpOptions, type Progress, checkControlPlaneCount } from '../../config/options.js'
 import { type LocalContext, withClusterLock } from '../../context.js'
 import { forgetInterruptedAdditions } from '../../home/addition-record.js'
-import { reservedBlocks, apiUrl, runtimeKinds, type StoreKind } from '../../home/cluster-state.js'
+import { apiUrl, runtimeKinds, type StoreKind } from '../../home/cluster-state.js'
 import { clusterPaths } from '../../home/paths.js'
 import { portInUse, type BlockClaim, claimFreeBlock, isPortFree } from '../../home/port-allotment.js'
 import type { StartedProcess } from '../../home/process-table.js'
@@ -49,6 +49,7 @@ import { applySeed } from './copy.js'
 import { discardDirectory } from '../../home/discard.js'
 import { restoreNeedsNewCluster } from '../../saved/plan.js'
 import type { SavedSource } from '../../saved/reader.js'
+import { takenPorts } from '../../taken-ports.js'
 
 export interface UpReport {
   readonly cluster: ProcessCluster
@@ -312,7 +313,9 @@ async function choosePlace(context: LocalContext, options: UpOptions, claims: Bl
   await checkPortMappings(options.layout)
   const isProvided = storeOf(options) === 'embedded' || options.layout?.settings?.upstream
   const etcdRelease = isProvided ? undefined : await provideEtcd(context, options)
-  const claim = await claimFreeBlock(clusterPaths(context.home, options.name).dir, reservedBlocks(context.home))
+  const { name, kubeconfig, saved } = options
+  const taken = takenPorts(context, { name, kubeconfig, canHaveCopies: saved !== undefined })
+  const claim = await claimFreeBlock(clusterPaths(context.home, name).dir, taken.blocks)
   claims.push(claim)
   return { apiPort, portBlock: claim.block, etcdRelease }
 }

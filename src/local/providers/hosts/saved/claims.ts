@@ -17,7 +17,7 @@ import { labels } from '../drivers/containers/inventory.js'
 import { type LabState, readLabState } from '../lab-state.js'
 
 /** The original or another copy, whether it runs or not. They have the saved lab's subnet. */
-interface Relative {
+export interface Relative {
   /** Such as `cluster "dev"`. */
   readonly name: string
   mounts(source: string): boolean
@@ -35,7 +35,7 @@ export async function checkClaims(
   const saved = manifest.cluster as SavedLab
   const sources = writableSources(saved, () => true)
   if (sources.length === 0) return
-  const relatives = [...relativesInHome(context, saved), ...(await relativesInEngine(new Engine(kind, context.clock), saved))]
+  const relatives = await relativesOf(context, kind, saved)
   const rejected = (reason: string, remedy: string): QuorateError =>
     new QuorateError('NotSupported', escapeLine(`cannot restore to cluster "${name}": ${reason}`), { remedy: `${remedy} ${copyRemedy}` })
   const withClaims = sourcesWithClaims(manifest)
@@ -59,6 +59,10 @@ export async function checkClaims(
       )
     progress.done(`Warning: the claims use the files that the saved cluster has left in ${source}, and will change them`)
   }
+}
+
+export async function relativesOf(context: LocalContext, kind: EngineKind, saved: SavedLab): Promise<Relative[]> {
+  return [...relativesInHome(context, saved), ...(await relativesInEngine(new Engine(kind, context.clock), saved))]
 }
 
 function relativesInHome({ home }: LocalContext, { subnet }: SavedLab): Relative[] {

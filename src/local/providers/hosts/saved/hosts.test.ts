@@ -16,19 +16,24 @@ it('does not set up a restored host again', async () => {
   expect(await savedHosts({ ...lab, init: false }, {})).toStrictEqual([host])
 })
 
-it('keeps the settings and the free ports, and lets the engine replace a port that is in use', async () => {
+it.each([
+  { isCopy: true, isBusy: true, outcome: 'another port' },
+  { isCopy: true, owner: 'stopped', outcome: 'another port' },
+  { isCopy: true, outcome: 'its port' },
+  { isCopy: false, owner: 'unrelated', outcome: 'its port' },
+  { isCopy: false, isBusy: true, outcome: 'PortBusy' },
+])('gives a port mapping $outcome with %j', async ({ isCopy, isBusy, owner, outcome }) => {
   const server = createServer().listen(0, '127.0.0.1')
   onTestFinished(() => void server.close())
   await once(server, 'listening')
-  const taken = { address: '127.0.0.1', hostPort: server.address().port, nodePort: 80 }
-  const free = { ...taken, protocol: 'sctp' }
-  const progress = { done: vi.fn() }
-  const [{ settings }] = await savedHosts(
-    { ...lab, nodes: [{ ...host, settings: { labels: { a: 'b' }, ports: [taken, free] } }] },
-    progress,
+  const mapping = { address: '127.0.0.1', hostPort: server.address().port, nodePort: 80, ...(!isBusy && { protocol: 'sctp' }) }
+  const choice = { progress: { done: vi.fn() }, taken: { ownerOf: () => owner }, isCopy: async () => isCopy }
+  const hosts = savedHosts({ ...lab, nodes: [{ ...host, settings: { labels: { a: 'b' }, ports: [mapping] } }] }, choice)
+  const hostPort = outcome === 'its port' ? mapping.hostPort : 0
+  expect(await hosts.then(([{ settings }]) => settings).catch(({ code }) => code)).toEqual(
+    outcome === 'PortBusy' ? outcome : { labels: { a: 'b' }, ports: [{ ...mapping, hostPort }] },
   )
-  expect(settings).toEqual({ labels: { a: 'b' }, ports: [{ ...taken, hostPort: 0 }, free] })
-  expect(progress.done).toHaveBeenCalledOnce()
+  expect(choice.progress.done).toHaveBeenCalledTimes(outcome === 'another port' ? 1 : 0)
 })
 
 it.each([
