@@ -27,6 +27,8 @@ export interface UpOptions {
   readonly saved?: SavedSource | undefined
   /** Lets that file do the things that saved/trust.ts lists, and name a node image. */
   readonly trust?: true | undefined
+  /** Accepts the shortcomings that best-effort.ts would reject. */
+  readonly bestEffort?: true | undefined
   /** Whether the request comes from kind's command or configuration file. */
   readonly hasKindFile?: boolean
   /** Fails instead of creating the cluster, which another command may have deleted. */

@@ -16,6 +16,7 @@ export interface OptionValues extends DistributionFlags {
   readonly from?: readonly string[]
   readonly restore?: string
   readonly trust?: true
+  readonly bestEffort?: true
   readonly controlPlanes?: number
   readonly workers?: number
   readonly zones?: string[]
@@ -74,6 +75,14 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
     help: [groups.kind, "With --restore, allow the file's node image, mounts, non-loopback addresses, and settings that can run programs"],
     needs: ['savedCluster'],
     field: 'trust',
+  },
+  bestEffort: {
+    flag: '--best-effort',
+    help: [
+      groups.kind,
+      'Only warn if a copy lacks objects or may share files with its original, or if --runtime cri cannot enforce limits',
+    ],
+    field: 'bestEffort',
   },
   controlPlanes: {
     flag: '--control-planes',
