@@ -148,17 +148,13 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
   })
 
   describe('in a network that Quorate creates', () => {
-    let warnings: string[]
-
-    beforeAll(async () => {
-      warnings = await create({ name: 'ha', nodes: [{}, {}, {}], networking: { apiServerAddress: '192.0.2.77' } })
-    })
+    beforeAll(() => create({ name: 'ha', nodes: [{}, {}, {}] }))
 
     afterAll(() => sh('quorate-kind delete cluster --name ha'))
 
-    it("uses the loopback address instead of an apiServerAddress that the engine's machine lacks", async () => {
-      expect(warnings).toEqual([expect.stringContaining('the engine cannot listen on 192.0.2.77')])
-      expect(await sh('kubectl config view --minify')).toContain('server: https://127.0.0.1:')
+    it("rejects an apiServerAddress that the engine's machine lacks", async () => {
+      const creating = create({ name: 'elsewhere', networking: { apiServerAddress: '192.0.2.77' } })
+      await expect(creating).rejects.toThrow('the engine cannot listen on 192.0.2.77')
     })
 
     it('gives a node the address that the engine reports', async () => {
