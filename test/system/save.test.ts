@@ -1,7 +1,8 @@
 /** `quorate save` and `up --restore` for simulated clusters, and the steps of the GitHub action that use them. */
 import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
+import { freePort } from '../../src/base/testdata/free-ports.js'
 import { runSteps } from '../support/action.js'
 import { clusterForTest } from '../support/cluster-for-test.js'
 import { packageDir } from '../support/hosts/control-plane.js'
@@ -25,6 +26,23 @@ test('restores a file of format 1, but not over a cluster or with --from', limit
   await copy.kubectl('scale', 'deployment/web', '--replicas=3')
   await expect(copy.quorate('up', 'copy', `--restore=${file}`)).rejects.toThrow('it already exists')
   expect(await copy.kubectl('get', 'deployment/web', '--output=jsonpath={.spec.replicas}')).toBe('3')
+})
+
+test("keeps a copy off its stopped original's port, which a replacement gets", limit, async () => {
+  const dev = clusterForTest('dev')
+  const file = join(dev.home, 'saved.tar.gz')
+  const port = await freePort()
+  const restore = async (name: string) => JSON.parse(await dev.quorate('up', name, `--restore=${file}`, '-o', 'json')).server
+  onTestFinished(async () => void (await dev.quorate('delete', 'copy')))
+  await dev.quorate('up', 'dev', ...oneNode, `--api-port=${port}`)
+  await dev.quorate('save', 'dev', file)
+  await dev.quorate('down', 'dev')
+
+  expect(await restore('copy')).not.toBe(`https://127.0.0.1:${port}`)
+  await expect(dev.kubectl('--context=quorate-dev', 'get', 'nodes')).rejects.toThrow('refused')
+
+  for (const name of ['copy', 'dev']) await dev.quorate('delete', name)
+  expect(await restore('dev')).toBe(`https://127.0.0.1:${port}`)
 })
 
 test('saves the last writes of a killed store, and needs --trust for a changed manifest', limit, async () => {

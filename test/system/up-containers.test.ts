@@ -88,7 +88,8 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       // A login session sets these variables to directories that the node does not have.
       const session = ['env', `XDG_RUNTIME_DIR=${files}`, `TMPDIR=${files}`]
       const prefix = [...user.prefix, ...session, 'sh', '-c', 'shift; exec "$0" "$@"', nodeBinary]
-      cluster = await upClusterAs({ ...user, prefix }, name, `--config=${files}/kind.json`, '--runtime=cri', ...registries)
+      // Without a login session, an unprivileged user's node cannot enforce limits.
+      cluster = await upClusterAs({ ...user, prefix }, name, `--config=${files}/kind.json`, '--runtime=cri', '--best-effort', ...registries)
       const archive = join(cluster.home, 'busybox.tar')
       writeFileSync(archive, withMissingPlatforms(busyboxImage(image)))
       expect(await cluster.quorate('load', archive)).toBe(`Loaded ${image}.\n`)

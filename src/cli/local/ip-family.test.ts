@@ -4,7 +4,7 @@ import { chooseIpFamily } from './ip-family.js'
 const dual = { networking: { ipFamily: 'dual' } }
 
 it('takes the family from the flag, the file or the existing cluster', () => {
-  const expected = { settings: { ipFamily: 'dual' }, config: dual, ignored: [] }
+  const expected = { settings: { ipFamily: 'dual' }, config: dual }
   expect(chooseIpFamily('dual', {}, undefined)).toEqual(expected)
   expect(chooseIpFamily(undefined, dual, undefined)).toEqual(expected)
   expect(chooseIpFamily(undefined, {}, { ipFamily: 'dual' })).toEqual(expected)
@@ -18,17 +18,6 @@ it('rejects a flag that contradicts the file', () => {
   expect(() => chooseIpFamily('ipv6', dual, undefined)).toThrow('--ip-family ipv6 conflicts with networking.ipFamily')
 })
 
-it('starts an IPv4 cluster that an earlier release created from a dual-stack file, with a warning', () => {
-  expect(chooseIpFamily(undefined, dual, {})).toEqual({
-    settings: {},
-    config: { networking: { ipFamily: 'ipv4' } },
-    ignored: [expect.objectContaining({ field: 'networking.ipFamily' })],
-  })
-})
-
-it('falls back to IPv4 only if nothing but the file asks for IPv6', () => {
-  const reason = 'the kernel has no IPv6'
-  expect(chooseIpFamily(undefined, dual, undefined, reason).ignored).toEqual([{ field: 'networking.ipFamily', reason }])
-  expect(chooseIpFamily('dual', dual, undefined, reason).settings).toEqual({ ipFamily: 'dual' })
-  expect(chooseIpFamily(undefined, dual, { ipFamily: 'dual' }, reason).settings).toEqual({ ipFamily: 'dual' })
+it('keeps the family of a file that differs from the existing cluster, so that the difference is reported', () => {
+  expect(chooseIpFamily(undefined, dual, {}).settings).toEqual({ ipFamily: 'dual' })
 })

@@ -4,7 +4,6 @@ import { type ClusterIpFamily, clusterIpFamilies } from '../../api/ip-families.j
 import { QuorateError } from '../../base/errors.js'
 import type { Capabilities } from '../../local/capabilities.js'
 import type { KindConfig } from '../../local/config/kind/config-file.js'
-import type { IgnoredField } from '../../local/config/kind/review.js'
 import type { ClusterSettings } from '../../local/config/layout/settings.js'
 
 export interface IpFamilyChoice {
@@ -12,41 +11,21 @@ export interface IpFamilyChoice {
   readonly settings: Pick<ClusterSettings, 'ipFamily'>
   /** The configuration with the chosen family. */
   readonly config: KindConfig
-  readonly ignored: readonly IgnoredField[]
 }
 
-/**
- * `stored` is undefined for a new cluster, and `obstacle` is the result of `ipv6Obstacle`. An invalid family stays in the configuration,
- * whose review reports it.
- */
-export function chooseIpFamily(
-  flag: ClusterIpFamily | undefined,
-  config: KindConfig,
-  stored: ClusterSettings | undefined,
-  obstacle?: string,
-): IpFamilyChoice {
+/** `stored` is undefined for a new cluster. An invalid family stays in the configuration, whose review reports it. */
+export function chooseIpFamily(flag: ClusterIpFamily | undefined, config: KindConfig, stored: ClusterSettings | undefined): IpFamilyChoice {
   const inFile = config.networking?.ipFamily || undefined
   if (flag && inFile && flag !== inFile)
     throw new QuorateError('BadUsage', `--ip-family ${flag} conflicts with networking.ipFamily in --config`, {
       remedy: 'Change the file, or omit --ip-family.',
     })
-  // Earlier releases ignored the field, so a file that has it must still start a cluster wherever they did.
-  const ofNew = flag === undefined && (inFile === 'dual' || inFile === 'ipv6') ? obstacle : undefined
-  const ofStored = stored?.ipFamily === undefined && (inFile ?? 'ipv4') !== 'ipv4' ? 'the cluster was created with only IPv4' : undefined
-  const reason = stored ? ofStored : ofNew
-  const text = reason ? 'ipv4' : (flag ?? inFile ?? stored?.ipFamily ?? 'ipv4')
+  const text = flag ?? inFile ?? stored?.ipFamily ?? 'ipv4'
   const ipFamily = clusterIpFamilies.find((each) => each === text)
   return {
     settings: ipFamily && ipFamily !== 'ipv4' ? { ipFamily } : {},
     config: { ...config, networking: { ...config.networking, ipFamily: text } },
-    ignored: reason ? [{ field: 'networking.ipFamily', reason }] : [],
   }
-}
-
-/** Returns why a runtime cannot have IPv6 on this machine, or undefined if it can. */
-export function ipv6Obstacle(capabilities: Capabilities): string | undefined {
-  if (!capabilities.ipv6) return 'this runtime supports only IPv4. Use another one, such as --runtime cri'
-  return lacksKernelIpv6(capabilities) ? "this machine's kernel has no IPv6, so the cluster uses only IPv4" : undefined
 }
 
 /** Simulated addresses need nothing from the machine, but containers need IPv6 in its kernel. Other checks require Linux. */

@@ -3,6 +3,7 @@ import { Command } from 'commander'
 import { afterEach, expect, test, vi } from 'vitest'
 import { hostsProvider } from '../../local/providers/hosts/provider.js'
 import { addPower } from './power.js'
+import { powerZone } from './zone-power.js'
 
 afterEach(() => {
   vi.restoreAllMocks()
@@ -30,4 +31,18 @@ test.each([
   expect(act.mock.calls).toEqual([['own']])
   expect(JSON.parse(log.mock.calls[0]?.[0]).nodes).toEqual(['own'])
   expect(process.exitCode ?? 0).toBe(code)
+})
+
+test.each([
+  [{ pid: 1 }, 1, 'did not respond in time'],
+  [{ pid: 1 }, 0, ''],
+  [{ pid: 1, paused: true }, 1, ''],
+  [{}, 1, ''],
+])('without a response, with the load balancer %j and %i API servers, fails with "%s"', async (lb, healthy, message) => {
+  const tolerance = { apiServers: { healthy, needed: 1 }, store: { healthy: 1, needed: 1 } }
+  const status = async () => ({ apiAnswers: false, nodes: [{ name: 'own', zone: 'a' }], tolerance, processes: [{ name: 'lb', ...lb }] })
+  vi.spyOn(hostsProvider, 'owns').mockReturnValue(true)
+  vi.spyOn(hostsProvider, 'open').mockReturnValue({ status, powerKwokNodes: async () => [] } as never)
+  const outcome = powerZone({ home: join(import.meta.dirname, 'missing') }, 'dev', 'kill', 'a')
+  expect(await outcome.then(() => '', String)).toMatch(message || /^$/)
 })

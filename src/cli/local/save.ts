@@ -23,15 +23,16 @@ export function addSave(program: Command): void {
     .summary('Save a local cluster to a file')
     .description('Save a simulated cluster, or a lab in Docker or Podman, to a file for `quorate up --restore`')
     .argument('[file]', 'File to write, such as prepared.tar.gz')
+    .option('--best-effort', 'Only warn if a volume has files in memory, which are not saved')
     .addOption(outputOption())
     .addHelpText('after', details)
     .action(async () => {
       const { name, file } = operands(command)
-      const { output } = command.opts<{ output?: 'json' }>()
+      const { output, bestEffort } = command.opts<{ output?: 'json'; bestEffort?: true }>()
       const { saveCluster } = await import('../../local/saved/save.js')
       const context = localContext()
       const out = output === 'json' ? process.stderr : process.stdout
-      const report = await withInterruption(context.clock, out, (work) => saveCluster(context, name, file, work))
+      const report = await withInterruption(context.clock, out, (work) => saveCluster(context, name, file, { ...work, bestEffort }))
       if (output !== 'json') console.log(summary(name, file, report))
       console.error(
         "The file has the cluster's keys and Secrets. Only you can read it, and anyone who gets a copy can administer the cluster.",

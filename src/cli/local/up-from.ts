@@ -14,6 +14,7 @@ import { readCopy } from '../read-copy.js'
 import type { UpFlags } from './up-flags.js'
 import { type UpRequest, upRequest } from './up-request.js'
 import { QuorateError } from '../../base/errors.js'
+import { reportGaps } from '../../local/copy-gaps.js'
 import { isSavedCluster } from '../../local/saved/entries.js'
 
 export async function copyRequest(context: LocalContext, given: string | undefined, flags: UpFlags, work: Work): Promise<UpRequest> {
@@ -29,7 +30,7 @@ export async function copyRequest(context: LocalContext, given: string | undefin
   const { hasNodes, ipFamily, controllers } = settingsOf(seed)
   checkNeeds(flags, { newNodes: !hasNodes || Boolean(flags.workers) })
   work.progress.done(escapeLine(`Read ${counted(copy.objects.length + copy.manifests.length, 'object')} from ${copy.source}`))
-  for (const { message } of seed.gaps) work.progress.done(escapeLine(`Warning: ${message}`))
+  reportGaps(seed.gaps, ({ omitted = [] }) => omitted.length > 0, { ...work, bestEffort: flags.bestEffort })
   if (startsOver && (await removeAbandonedCopy(context, name))) work.progress.done('Deleted the incomplete copy of an earlier command')
   const workers = flags.workers ?? (hasNodes ? 0 : undefined)
   // The explicit runtime and distribution override the defaults from environment variables.

@@ -79,10 +79,8 @@ it('still reports a changed or invalid file', async () => {
   await expect(repeat([apiServer({ certSANs: 9 })], settings)).rejects.toThrow('must list DNS names')
 })
 
-it.each(['dual', 'ipv6'])('gives --runtime process IPv4 for a file with ipFamily %s, but rejects the flag', async (ipFamily) => {
-  const { options, ignored } = await request({ networking: { ipFamily, podSubnet: 'fd01::/56' } }, { runtime: 'process' })
-  expect(options.layout?.settings).toEqual(subnets)
-  expect(ignored.map(({ field }) => field)).toEqual(['networking.ipFamily', 'networking.podSubnet (fd01::/56)'])
+it.each(['dual', 'ipv6'])('rejects the IP family %s with --runtime process', async (ipFamily) => {
+  await expect(request({ networking: { ipFamily } }, { runtime: 'process' })).rejects.toThrow('is not available with --runtime process')
   await expect(request({}, { runtime: 'process', ipFamily })).rejects.toThrow('is not available with --runtime process')
 })
 

@@ -21,7 +21,7 @@ import { releaseDifferences, requestedRelease, unusedVariables } from '../../loc
 import { type ObtainOptions, resolveRelease } from '../../local/upstream/obtain.js'
 import type { UpstreamBinary, UpstreamRelease } from '../../local/upstream/release.js'
 import { chooseDriver } from './driver-choice.js'
-import { checkKernelIpv6, chooseIpFamily, type IpFamilyChoice, ipv6Obstacle } from './ip-family.js'
+import { checkKernelIpv6, chooseIpFamily, type IpFamilyChoice } from './ip-family.js'
 import type { UpFlags } from './up-flags.js'
 import { type KindFile, planFile } from './up-kind-file.js'
 import { chooseLabRelease, type ReleaseChoice } from './up-release.js'
@@ -122,7 +122,8 @@ function checkUnchanged(flags: UpFlags, { name, existing, stored }: Target, imag
 }
 
 function chooseFamily(flags: UpFlags, { existing, stored, hasEngine, runtime }: Target, file: KindFile | undefined): IpFamilyChoice {
-  const family = chooseIpFamily(flags.ipFamily, file?.config ?? {}, existing && stored, ipv6Obstacle(capabilitiesOf[runtime]))
+  const family = chooseIpFamily(flags.ipFamily, file?.config ?? {}, existing && stored)
+  checkNeeds(family.settings, { ipv6: capabilitiesOf[runtime].ipv6 })
   if (!hasEngine) checkKernelIpv6(family.settings, capabilitiesOf[runtime])
   return family
 }
@@ -166,13 +167,12 @@ function providerOptions(flags: UpFlags, { name, driver }: Target, { upstream, e
   }
 }
 
-async function ignoredFields(flags: UpFlags, target: Target, { upstream, family, plan }: Choices): Promise<IgnoredField[]> {
+async function ignoredFields(flags: UpFlags, target: Target, { upstream, plan }: Choices): Promise<IgnoredField[]> {
   const { existing, stored, runtime } = target
   const imageReason = flags.image && imageWarning(flags.image, upstream?.version)
   return [
     ...(imageReason ? [{ field: '--image', reason: imageReason }] : []),
     ...(existing ? ignoredVariables(flags, target) : []),
-    ...family.ignored,
     ...(plan?.ignored ?? (await ignoredStoredSettings(stored, existing?.nodes ?? [], runtime))),
   ]
 }

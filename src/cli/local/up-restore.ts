@@ -26,7 +26,16 @@ import { isInBlock, isPortFree } from '../../local/home/port-allotment.js'
 import { type TakenPorts, takenPorts } from '../../local/taken-ports.js'
 
 /** The file decides all others. */
-const allowedOptions: readonly OptionName[] = ['restore', 'trust', 'driver', 'apiPort', 'kubeconfig', 'nodeImage', 'kubernetesDir']
+const allowedOptions: readonly OptionName[] = [
+  'restore',
+  'trust',
+  'bestEffort',
+  'driver',
+  'apiPort',
+  'kubeconfig',
+  'nodeImage',
+  'kubernetesDir',
+]
 
 export async function restoreFromFile(context: LocalContext, name: string, file: string, flags: UpFlags, work: Work): Promise<UpOutcome> {
   checkFlags(flags)

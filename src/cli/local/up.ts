@@ -1,10 +1,10 @@
 import { Argument, type Command } from 'commander'
 import { pathArgument, sh } from '../../base/shell-word.js'
 import { escapeLine } from '../../base/terminal-text.js'
+import { warning, warningLine } from '../../base/warning.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { upCluster } from '../../local/clusters.js'
 import { createMountSource } from '../../local/config/kind/mounts.js'
-import type { IgnoredField } from '../../local/config/kind/review.js'
 import { defaultClusterName, type LocalContext } from '../../local/context.js'
 import { apiUrl, contextName } from '../../local/home/cluster-state.js'
 import type { UpOutcome } from '../../local/providers/provider.js'
@@ -113,23 +113,18 @@ async function createOrStart(
   }
   const outcome = await upCluster(context, { ...requested, ...work })
   work.progress.end()
-  const dropped = reportApiAddress(requested.layout?.settings?.apiAddress, outcome.cluster.state.settings?.apiAddress)
-  return { ...outcome, text: outcomeText(outcome, flags), ignored: [...ignored, ...dropped], applied }
+  warnIfExposed(outcome.cluster.state.settings?.apiAddress)
+  return { ...outcome, text: outcomeText(outcome, flags), ignored, applied }
 }
 
 function outcomeText({ cluster, hasKubeconfig, note }: UpOutcome, flags: UpFlags): string {
   return (hasKubeconfig ? `${readyText(cluster.state.name, flags)}\n` : '') + note
 }
 
-/** Warns if the API is exposed, or if it does not use the requested address. In the second case, it returns the ignored field. */
-function reportApiAddress(requested: string | undefined, used: string | undefined): IgnoredField[] {
+function warnIfExposed(address: string | undefined): void {
+  if (!address || address === '::1' || address.startsWith('127.')) return
   const field = 'networking.apiServerAddress'
-  if (used && used !== '::1' && !used.startsWith('127.'))
-    console.error(`Warning: ${field} publishes the API on ${used}, where other machines may reach it.`)
-  if (!requested || used) return []
-  const ignored = [{ field, reason: `the engine cannot listen on ${requested}, so the API uses 127.0.0.1` }]
-  warnIgnored(ignored)
-  return ignored
+  console.error(warningLine(warning(`${field} publishes the API on ${address}, where other machines may reach it.`, { chosenWith: field })))
 }
 
 function outcomeJson({ cluster: { state, paths }, created, started, renewed, nodes, ignored, applied }: Outcome): string {

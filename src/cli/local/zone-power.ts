@@ -1,9 +1,12 @@
 /** Applies `kill`, `stop`, `start`, `pause` or `resume` to all nodes of a zone. */
+import { isAvailable } from '../../availability/tolerance.js'
 import { QuorateError } from '../../base/errors.js'
+import { slowMachineHint } from '../../base/timeout-scale.js'
 import type { PowerVerb } from '../../local/cluster.js'
 import { openCluster } from '../../local/clusters.js'
 import { commandOn, type LocalContext } from '../../local/context.js'
 import type { NodeStatus } from '../../local/status/probes.js'
+import type { ClusterStatus } from '../../local/status/status.js'
 
 /** Skips the nodes that are already in the requested state, which some operations would reject. */
 const appliesTo: Readonly<Record<PowerVerb, (node: NodeStatus) => boolean>> = {
@@ -25,7 +28,12 @@ export interface ZoneOutcome {
 
 export async function powerZone(context: LocalContext, name: string, verb: PowerVerb, zone: string): Promise<ZoneOutcome> {
   const cluster = openCluster(context, name)
-  const { nodes, otherNodes = [], apiAnswers } = await cluster.status()
+  const status = await cluster.status()
+  const { nodes, otherNodes = [], apiAnswers } = status
+  if (!apiAnswers && cluster.powerKwokNodes && shouldRespond(status))
+    throw new QuorateError('Unreachable', `cannot list the nodes of zone ${JSON.stringify(zone)}: the API did not respond in time`, {
+      remedy: `Try again. ${slowMachineHint}`,
+    })
   const zones = [...new Set(nodes.flatMap((node) => node.zone ?? []))].toSorted()
   if (!zones.includes(zone))
     throw new QuorateError('TargetUnknown', `cluster "${name}" has no node in zone ${JSON.stringify(zone)}`, {
@@ -49,4 +57,9 @@ export async function powerZone(context: LocalContext, name: string, verb: Power
     nodes: targets,
     warning: mayHaveMissed ? "The API did not respond, so any Nodes with kwok's annotation were skipped." : undefined,
   }
+}
+
+/** Returns false if the user has taken the API down. */
+function shouldRespond({ tolerance, processes }: ClusterStatus): boolean {
+  return isAvailable(tolerance) && processes.some(({ name, pid, paused }) => name === 'lb' && pid !== undefined && !paused)
 }

@@ -1,6 +1,7 @@
 /** Keeps the copies of a cluster's context in users' kubeconfigs up to date. */
 import { messageOf } from '../../base/errors.js'
 import { readTextFileIfPresent } from '../../base/node/text-file.js'
+import { type Warning, warning } from '../../base/warning.js'
 import { entryNamed, parseKubeconfig } from '../../client/kubeconfig/config.js'
 import { selectContext } from './kubeconfig-merge.js'
 import { type ClusterFiles, writeContext } from './user-kubeconfig.js'
@@ -10,7 +11,7 @@ import { contextName } from '../home/cluster-state.js'
 export interface RefreshedContexts {
   readonly refreshed: string[]
   /** One for each file that could not be updated. */
-  readonly warnings: string[]
+  readonly warnings: Warning[]
 }
 
 /**
@@ -35,7 +36,10 @@ export async function refreshMergedContexts(
       result.refreshed.push(file)
     } catch (error) {
       const merge = `quorate kubeconfig ${name} --kubeconfig FILE`
-      result.warnings.push(`Could not update the kubeconfig ${file}: ${messageOf(error)}. Fix the file, then run \`${merge}\`.`)
+      const text = `Could not update the kubeconfig ${file}: ${messageOf(error)}. Fix the file, then run \`${merge}\`.`
+      result.warnings.push(
+        warning(text, { changesNoResult: 'the file is from an earlier command, and `up` fails if it cannot write its own' }),
+      )
     }
   }
   return result

@@ -1,7 +1,7 @@
 /** Manages a local cluster's context in the user's kubeconfig. */
 import { resolve } from 'node:path'
 import { readIfPresent } from '../../base/node/files.js'
-import { escapeLine } from '../../base/terminal-text.js'
+import { warning, warningLine } from '../../base/warning.js'
 import { entryNamed, kubeconfigData } from '../../client/kubeconfig/config.js'
 import { loadKubeconfig } from '../../client/kubeconfig/files.js'
 import type { Kubeconfig } from '../../pki/kubeconfig.js'
@@ -50,10 +50,10 @@ export function findKindConflict(context: LocalContext, cluster: string, given: 
 /** Returns the warning for a result of `findKindConflict`. */
 export function kindConflictWarning(cluster: string, file: string): string {
   const kind = kindContextName(cluster)
-  return (
-    `Warning: ${kind} in ${escapeLine(file)} belongs to another cluster, and was left unchanged. Use the context ${contextName(cluster)}, or ` +
+  const text =
+    `${kind} in ${file} belongs to another cluster, and was left unchanged. Use the context ${contextName(cluster)}, or ` +
     `remove the cluster, user and context named ${kind} and run \`quorate kind export kubeconfig --name ${cluster}\`.`
-  )
+  return warningLine(warning(text, { changesNoResult: 'the current context leads to the new cluster' }))
 }
 
 /**

@@ -32,3 +32,9 @@ for dir in target 'target/a disk'; do if touch "$dir/new"; then echo writable; f
 
   expect(execFileSync('unshare', args, { cwd, encoding: 'utf8', stdio: 'pipe' })).toBe(output)
 })
+
+it.skipIf(process.platform !== 'linux')('ends the boot if a visible file system stays writable', () => {
+  const commands = 'mkdir() { :; }; umount() { :; }; findmnt() { echo /; }; mount() { [ "$2" = --rbind ]; }'
+  const script = `${commands}\n${bindFunction}\nbind_path / /target ro`
+  expect(() => execFileSync('sh', ['-euc', script], { stdio: 'pipe' })).toThrow(/^cannot make every file system under \/target read-only/m)
+})

@@ -15,7 +15,12 @@ export const bindFunction = `make_read_only() {
   printf '%s\\n' "$points" | {
     failed=0
     # The printf that is built into dash does not decode the escapes of findmnt.
-    while read -r point; do mount -n -o remount,bind,ro "$(env printf %b "$point")" || failed=1; done
+    while read -r escaped; do
+      point=$(env printf %b "$escaped")
+      # Nothing can write to a file system that another one hides.
+      if [ "\${2:-}" = visible ] && [ ! -e "$point" ]; then continue; fi
+      mount -n -o remount,bind,ro "$point" || failed=1
+    done
     [ $failed = 0 ]
   }
 }
@@ -28,7 +33,10 @@ bind_path() {
   if ! mount -n --bind "$1" "$2"; then
     # A user namespace cannot separate a directory from the mounts under it.
     mount -n --rbind "$1" "$2"
-    make_read_only "$2" || echo "Warning: cannot make every file system under $2 read-only" >&2
+    if ! make_read_only "$2" visible; then
+      echo "cannot make every file system under $2 read-only" >&2
+      exit 1
+    fi
   fi
   mount -n -o remount,bind,ro "$2"
 }`

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { type ContainerMachine, checkContainerNeeds, containerWarnings, missingNeeds } from './container-needs.js'
+import { type ContainerMachine, checkContainerNeeds, containerWarnings, missingNeeds, unenforcedLimits } from './container-needs.js'
 
 const bridgeSetting = '/proc/sys/net/bridge/bridge-nf-call-iptables'
 const whole: ContainerMachine = {
@@ -58,15 +58,19 @@ describe('the requirements for running containers', () => {
 
 it.each<[Partial<ContainerMachine>, RegExp[]]>([
   [{ isRoot: true }, []],
-  [{}, [/limits are not enforced.*cgroup v1.*use cgroup v2/]],
+  [{}, [/^Error: .*limits are not enforced.*cgroup v1.*use cgroup v2/]],
   [{ delegation: () => ({ slice: '/app.slice' }) }, [/enable-linger me$/]],
   [{ delegation: () => ({ slice: '/app.slice' }), read: (path) => (path.endsWith('linger/me') ? '' : undefined) }, []],
-  [{ canOpenTun: () => false }, [/limits are not enforced/, /no outbound network access.*\/dev\/net\/tun/]],
+  [{ canOpenTun: () => false }, [/^Error: .*limits are not enforced/, /no outbound network access.*\/dev\/net\/tun/]],
   [
     { isRoot: true, hasProgram: (name) => name !== 'slirp4netns', read: (path) => (path === '/etc/os-release' ? 'ID=fedora' : undefined) },
-    [/no outbound network access.*dnf install slirp4netns/],
+    [/^pods have no outbound network access.*dnf install slirp4netns/],
   ],
-  [{ isRoot: true, read: (path) => (path.endsWith('cgroup.controllers') ? 'cpuset cpu io pids\n' : undefined) }, [/memory.*cmdline\.txt/]],
-])('warns about the features that pods lack on a machine with %o', (machine, expected) => {
-  expect(containerWarnings({ ...whole, ...machine })).toEqual(expected.map((pattern) => expect.stringMatching(pattern)))
+  [
+    { isRoot: true, read: (path) => (path.endsWith('cgroup.controllers') ? 'cpuset cpu io pids\n' : undefined) },
+    [/^Error: memory.*cmdline\.txt/],
+  ],
+])('reports the features that pods lack on a machine with %o', (machine, expected) => {
+  const errors = unenforcedLimits({ ...whole, ...machine }).map(({ message, remedy }) => `Error: ${message}. ${remedy}`)
+  expect([...errors, ...containerWarnings({ ...whole, ...machine })]).toEqual(expected.map((pattern) => expect.stringMatching(pattern)))
 })

@@ -3,10 +3,12 @@ import { accessSync, constants, existsSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { join } from 'node:path'
 import { memoryControllerRemedy, missingControllers } from '../../base/cgroup-controllers.js'
+import { QuorateError } from '../../base/errors.js'
 import { spawnSync } from '../../base/node/child-process.js'
 import { cniPlugins, installHint, systemFamily } from '../../base/node/install-advice.js'
 import { readIfPresent } from '../../base/node/files.js'
 import { sh } from '../../base/shell-word.js'
+import { type Warning, warning } from '../../base/warning.js'
 import { systemPath } from '../command-host.js'
 import type { Platform } from '../home/platform.js'
 import { type Delegation, probeDelegation } from './container-host/delegation.js'
@@ -78,32 +80,45 @@ export function checkContainerNeeds(machine: ContainerMachine): void {
   rejectNeeds('--runtime cri cannot run containers on this host', missingNeeds(machine), alternatives)
 }
 
-/** Returns a warning for each feature that pods would silently lack on this machine. */
-export function containerWarnings(machine: ContainerMachine): string[] {
-  const warnings: string[] = []
-  if (!machine.isRoot) warnings.push(...delegationWarnings(machine))
+/** Returns an error for each reason why pods could exceed their limits on this machine. */
+export function unenforcedLimits(machine: ContainerMachine): QuorateError[] {
+  const errors: QuorateError[] = []
+  const delegation = machine.isRoot ? undefined : machine.delegation()
+  if (delegation && 'cause' in delegation)
+    errors.push(
+      new QuorateError('RuntimeMissing', `CPU, memory and process limits are not enforced without root, because ${delegation.cause}`, {
+        remedy: `To enforce them, ${delegation.remedy}, or create the cluster as root.`,
+      }),
+    )
   if (missingControllers(machine).includes('memory'))
-    warnings.push(`memory limits do not work, because the memory cgroup controller is disabled. ${memoryControllerRemedy}`)
-  if (!machine.hasProgram('slirp4netns'))
-    warnings.push(
-      `pods have no outbound network access, because slirp4netns is not installed. Install it${installHint(systemFamily(machine.os, machine.read), 'slirp4netns')}.`,
+    errors.push(
+      new QuorateError('RuntimeMissing', 'memory limits do not work, because the memory cgroup controller is disabled', {
+        remedy: memoryControllerRemedy,
+      }),
     )
-  else if (!machine.canOpenTun())
-    warnings.push(
-      'pods have no outbound network access, because you cannot open /dev/net/tun. Ask for read and write access to that device.',
-    )
-  return warnings
+  return errors
 }
 
-function delegationWarnings(machine: ContainerMachine): string[] {
-  const delegation = machine.delegation()
-  if ('cause' in delegation)
-    return [
-      `CPU, memory and process limits are not enforced without root, because ${delegation.cause}. To enforce them, ${delegation.remedy}, or create the cluster as root.`,
-    ]
+export function containerWarnings(machine: ContainerMachine): Warning[] {
+  return [...sessionWarnings(machine), ...egressWarnings(machine)]
+}
+
+function sessionWarnings(machine: ContainerMachine): Warning[] {
   const { name } = machine.user
-  if (machine.read(`/var/lib/systemd/linger/${name}`) !== undefined) return []
-  return [sh`systemd stops the node when your last session ends. To keep it running, run: sudo loginctl enable-linger ${name}`]
+  if (machine.isRoot || machine.read(`/var/lib/systemd/linger/${name}`) !== undefined || 'cause' in machine.delegation()) return []
+  const text = sh`systemd stops the node when your last session ends. To keep it running, run: sudo loginctl enable-linger ${name}`
+  // Rootless engines depend on the session in the same way.
+  return [warning(text, { sameAs: 'kind' })]
+}
+
+/** Kubernetes also runs on nodes without outbound access, where such connections fail. */
+function egressWarnings(machine: ContainerMachine): Warning[] {
+  const because = (cause: string): Warning[] => [
+    warning(`pods have no outbound network access, because ${cause}`, { sameAs: 'Kubernetes' }),
+  ]
+  if (!machine.hasProgram('slirp4netns'))
+    return because(`slirp4netns is not installed. Install it${installHint(systemFamily(machine.os, machine.read), 'slirp4netns')}.`)
+  return machine.canOpenTun() ? [] : because('you cannot open /dev/net/tun. Ask for read and write access to that device.')
 }
 
 /** Adds the system directories to a PATH, because not every user's PATH has them. */

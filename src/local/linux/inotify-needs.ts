@@ -2,6 +2,7 @@
 import type { Clock } from '../../base/clock.js'
 import { counted } from '../../base/counted.js'
 import { QuorateError } from '../../base/errors.js'
+import { warning, warningLine } from '../../base/warning.js'
 import type { Progress } from '../config/options.js'
 import { Engine, type EngineKind } from '../engine/engine.js'
 import type { EngineInfo } from '../engine/info.js'
@@ -49,8 +50,8 @@ export async function checkInotify(
   const runProbe: ProbeRunner = containers
     ? (argv) => new Engine(containers.engine, clock).run(['run', '--rm', '--network=none', '--user=0', containers.image, ...argv])
     : (argv) => run(argv, clock)
-  const warning = await reviewInotify(lab, { name, cgroupV2, run: runProbe })
-  if (warning) progress.done(`Warning: ${warning}`)
+  const shortage = await reviewInotify(lab, { name, cgroupV2, run: runProbe })
+  if (shortage) progress.done(warningLine(warning(shortage, { sameAs: 'kind' })))
 }
 
 /** Returns the warning of `checkInotify`, or throws its error. */

@@ -14,8 +14,11 @@ const volume = (spec: object, annotations = {}) => ({
   metadata: { name: 'pv', annotations },
   spec: { accessModes: ['ReadWriteOnce'], ...spec },
 })
-const namesIn = (pods: object[], volumes: object[] = []) =>
-  lossesOf(mounting('/tmp/mounted'), pods, volumes).map((loss) => loss.split(': ')[1])
+
+function namesIn(pods: object[], volumes: object[] = []): string[] {
+  const { paths, warnings } = lossesOf(mounting('/tmp/mounted'), pods, volumes)
+  return [...paths.map(({ path, owner }) => `${path} of ${owner}`), ...warnings.map((each) => each.split(': ')[1])]
+}
 
 describe('the losses of a lab', () => {
   const ownedBy = (kind: string) => ({ metadata: { ownerReferences: [{ kind: 'Other' }, { kind }] } })

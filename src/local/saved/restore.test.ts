@@ -1,8 +1,10 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it, vi } from 'vitest'
+import { writeFileAtomically } from '../../base/node/files.js'
 import { parseKubeconfig } from '../../client/kubeconfig/config.js'
 import { loadBalancerCidr } from '../config/layout/components.js'
+import { clusterPaths } from '../home/paths.js'
 import { hostsProvider } from '../providers/hosts/provider.js'
 import { restoreCluster } from './restore.js'
 import { fakeCluster, lease, node } from './testdata/fake-cluster.js'
@@ -84,6 +86,17 @@ describe('the wait', () => {
     expect([messages, client.resource.mock.calls]).toEqual([expected.map((text) => expect.stringContaining(text)), []])
   })
 
+  it.each([
+    [{}, true],
+    [{ init: false }, false],
+    [{ portBlock: 20_300 }, false],
+    [{ loadBalancerCidr: '127.0.0.1/32' }, false],
+  ])('without an API fails if the addresses lead to the original: %j', async (change, fails) => {
+    const { restore, context } = restoring({ portBlock: 20_200, loadBalancerCidr: '127.9.0.0/16', ...change }, {})
+    writeFileAtomically(clusterPaths(context.home, 'original').state, '{"portBlock": 20200}')
+    expect(await restore().then(() => '', String)).toMatch(fails ? 'lead to cluster "original"' : /^$/)
+  })
+
   it('can be interrupted', async () => {
     const { restore, interruption, objects, context } = restoring()
     objects.nodes = [node('cp-1', false)]
@@ -129,10 +142,10 @@ describe('the context kind-NAME', () => {
   })
 
   it('of a real kind cluster stays', async () => {
-    const { restore, kubeconfig, messages } = restoring(ofKind, {})
+    const { restore, kubeconfig } = restoring(ofKind, {})
     const text = 'users: [{name: kind-dev, user: {token: only-copy}}]'
     writeFileSync(kubeconfig, text)
-    await restore()
-    expect([readFileSync(kubeconfig, 'utf8'), messages[0]]).toEqual([text, expect.stringContaining('belongs to another cluster')])
+    await expect(restore()).rejects.toThrow('belongs to another cluster')
+    expect([readFileSync(kubeconfig, 'utf8'), hostsProvider.up.mock.calls]).toEqual([text, []])
   })
 })

@@ -1,12 +1,14 @@
 /** `quorate up --restore` creates a cluster from a file. The provider starts it as it starts any stopped cluster. */
 import { QuorateError } from '../../base/errors.js'
-import { findKindConflict, kindConflictWarning, writeContextWithLock } from '../api/user-kubeconfig.js'
+import { findKindConflict, writeContextWithLock } from '../api/user-kubeconfig.js'
+import { failUnlessBestEffort } from '../best-effort.js'
 import type { LocalCluster } from '../cluster.js'
 import { openCluster, upCluster } from '../clusters.js'
 import { kindContextName } from '../config/kind/context-entries.js'
 import { loadBalancerCidr } from '../config/layout/components.js'
 import type { ProviderOptions } from '../config/options.js'
 import type { LocalContext } from '../context.js'
+import { reservedPorts } from '../home/cluster-state.js'
 import type { UpOutcome } from '../providers/provider.js'
 import type { RangeMove } from './load-balancers.js'
 import { activeNodes, hasKindNodes, type SavedCluster } from './manifest.js'
@@ -19,10 +21,13 @@ export async function restoreCluster(
 ): Promise<UpOutcome> {
   const { name, waitMs, progress, signal } = options
   const { cluster: saved, health, kindContext } = options.saved.manifest
+  const isKind = kindContext || hasKindNodes(saved.nodes)
+  if (isKind) checkKindContext(context, options)
+  checkLoadBalancers(context, options)
   const startedAtMs = context.clock.now()
   const outcome = await upCluster(context, options)
   const cluster = openCluster(context, name)
-  if (outcome.hasKubeconfig && (kindContext || hasKindNodes(saved.nodes))) await addKindContext(context, cluster, options)
+  if (outcome.hasKubeconfig && isKind) await addKindContext(context, cluster, options)
   const move = rangeMove(saved, cluster)
   await switchServices(cluster, saved, 'start')
   try {
@@ -33,8 +38,7 @@ export async function restoreCluster(
       if (waitMs > 0) progress.done('The saved workloads are ready again')
     } else {
       progress.done('Not waiting for any workload, because the API did not respond when the cluster was saved')
-      if (move)
-        progress.done(`Warning: existing LoadBalancer Services keep their addresses in ${move.from}, which can lead to another cluster`)
+      if (move) progress.done(`Any LoadBalancer Services keep their addresses in ${move.from}`)
     }
   } catch (error) {
     if (signal.aborted) throw new QuorateError('Interrupted', `interrupted: cluster "${name}" is running, but may not be Ready yet`)
@@ -47,9 +51,33 @@ export async function restoreCluster(
   return outcome
 }
 
+/** The user's scripts would otherwise reach the other cluster. */
+function checkKindContext(context: LocalContext, { name, kubeconfig }: ProviderOptions): void {
+  const file = findKindConflict(context, name, kubeconfig)
+  if (file !== undefined)
+    throw new QuorateError(
+      'BadUsage',
+      `cannot restore to cluster "${name}": ${kindContextName(name)} in ${file} belongs to another cluster`,
+      {
+        remedy: 'Choose another name, or delete that cluster first.',
+      },
+    )
+}
+
+/** Only the API can move the addresses of a lab's LoadBalancer Services. */
+function checkLoadBalancers(context: LocalContext, options: ProviderOptions & { readonly saved: SavedSource }): void {
+  const { cluster: saved, health } = options.saved.manifest
+  if (saved.kind !== 'lab' || !saved.init || saved.wasStopped || health || !saved.loadBalancerCidr.endsWith('/16')) return
+  const owner = reservedPorts(context.home).find(({ portBlock }) => portBlock === saved.portBlock)?.cluster
+  if (owner === undefined) return
+  const message = `the API did not respond during the save, so any LoadBalancer Services keep addresses that lead to cluster "${owner}"`
+  failUnlessBestEffort(
+    options,
+    new QuorateError('NotSupported', message, { remedy: 'Restore the file after you have deleted that cluster.' }),
+  )
+}
+
 async function addKindContext(context: LocalContext, cluster: LocalCluster, { kubeconfig, progress }: ProviderOptions): Promise<void> {
-  const conflict = findKindConflict(context, cluster.name, kubeconfig)
-  if (conflict !== undefined) return progress.done(kindConflictWarning(cluster.name, conflict))
   await writeContextWithLock(context, cluster, kubeconfig, { asKind: true })
   progress.done(`Added the context ${kindContextName(cluster.name)}, and switched to it`)
 }

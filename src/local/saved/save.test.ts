@@ -51,6 +51,17 @@ it('writes a file that only the user can read, and warns of nothing', async () =
   expect(work.progress.working).toHaveBeenCalledWith('Saving the data (0 MiB)')
 })
 
+it.each([
+  ['/tmp/db/rows\n', undefined, /^QuorateError: .*\/tmp\/db of PersistentVolume db/],
+  ['/tmp/db/rows\n', true, /^Warning: .*\/tmp\/db of PersistentVolume db/],
+  ['', undefined, /^$/],
+])('with the files %j in a volume in memory and --best-effort=%s, reports %s', async (stdout, bestEffort, expected) => {
+  const persistentvolumes = [{ metadata: { name: 'db' }, spec: { hostPath: { path: '/tmp/db' } } }]
+  const { context, file, work, exec, messages } = saving({}, { persistentvolumes })
+  exec.mockResolvedValue({ code: 0, stdout })
+  expect(await saveCluster(context, 'dev', file, { ...work, bestEffort }).then(() => messages.join(), String)).toMatch(expected)
+})
+
 it('warns of mounts, mounted claims and pods that will not come back', async () => {
   const persistentvolumes = [{ metadata: {}, spec: { accessModes: ['ReadWriteOnce'], hostPath: { path: '/data/db' } } }]
   const { save, messages } = saving(mounting('/data'), { persistentvolumes, pods: [pod('once', { spec: { restartPolicy: 'Never' } })] })

@@ -3,13 +3,16 @@ import { packageVersion } from '../../api/version.js'
 import { timestamp } from '../../base/clock.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { pollUntil } from '../../base/poll.js'
+import { warning, warningLine } from '../../base/warning.js'
+import { type Effort, failUnlessBestEffort } from '../best-effort.js'
 import type { LocalCluster } from '../cluster.js'
 import { openCluster } from '../clusters.js'
 import { kindEntriesOwner } from '../config/kind/context-entries.js'
 import type { Work } from '../config/options.js'
 import { type LocalContext, withClusterLock } from '../context.js'
 import { sourcesWithClaims } from './claim-mounts.js'
-import { formatVersion, invalidField, type Manifest, manifestBytesMax, manifestText } from './manifest.js'
+import { listOf, type PathInMemory } from './losses.js'
+import { formatVersion, invalidField, type Manifest, manifestBytesMax, manifestText, type SavedCluster } from './manifest.js'
 import { cannotSave } from './plan.js'
 import { apiResponds, type Survey, survey } from './survey.js'
 import { neededTrust } from './trust.js'
@@ -26,7 +29,7 @@ export interface SaveReport {
 const recoveryTimeoutMs = 120_000
 const pollMs = 250
 
-export async function saveCluster(context: LocalContext, name: string, path: string, work: Work): Promise<SaveReport> {
+export async function saveCluster(context: LocalContext, name: string, path: string, work: Work & Effort): Promise<SaveReport> {
   await checkTarget(path)
   try {
     return await withClusterLock(context, name, () => save(context, openCluster(context, name), path, work))
@@ -36,13 +39,13 @@ export async function saveCluster(context: LocalContext, name: string, path: str
   }
 }
 
-async function save(context: LocalContext, cluster: LocalCluster, path: string, work: Work): Promise<SaveReport> {
+async function save(context: LocalContext, cluster: LocalCluster, path: string, work: Work & Effort): Promise<SaveReport> {
   const { progress, signal } = work
   progress.working('Checking the cluster')
   const plan = await cluster.planSave(work)
   for (const { name, settings } of plan.cluster.nodes)
     for (const { source, target } of settings?.mounts ?? []) progress.done(`Not saving ${source}, which is mounted at ${target} on ${name}`)
-  const { losses = [], ...surveyed } = await surveyOf(cluster, plan.cluster, work)
+  const { losses, ...surveyed } = await surveyOf(cluster, plan.cluster, work)
   const hasKindContext = cluster.state.mergedInto.some((file) => kindEntriesOwner(file, cluster.name) === 'quorate')
   const manifest: Manifest = {
     format: formatVersion,
@@ -54,10 +57,17 @@ async function save(context: LocalContext, cluster: LocalCluster, path: string, 
     ...surveyed,
   }
   checkRestorable(cluster.name, manifest)
-  for (const loss of losses) progress.done(`Warning: ${loss}`)
+  await checkMemory(cluster, plan.cluster, losses?.paths ?? [], work)
+  for (const each of losses?.warnings ?? []) progress.done(warningLine(each))
   const withClaims = sourcesWithClaims(manifest)
   for (const source of withClaims)
-    progress.done(`Warning: the claims in ${source} are not saved, so the file can replace cluster "${cluster.name}" but not copy it`)
+    progress.done(
+      warningLine(
+        warning(`the claims in ${source} are not saved, so the file can replace cluster "${cluster.name}" but not copy it`, {
+          chosenWith: 'extraMounts',
+        }),
+      ),
+    )
   const onProgress = (bytes: number): void => progress.working(`Saving the data (${Math.round(bytes / 2 ** 20)} MiB)`)
   const written = await plan.withParts(async (parts, needs = []) => ({
     sizeBytes: await writeSavedCluster(path, manifest, parts, { signal, onProgress }),
@@ -65,6 +75,22 @@ async function save(context: LocalContext, cluster: LocalCluster, path: string, 
   }))
   if (manifest.health) await untilApiIsBack(context, cluster, work)
   return { manifest, ...written, canCopy: withClaims.length === 0 }
+}
+
+/** Throws QuorateError if a volume has files that the saved disks would lack. */
+async function checkMemory(cluster: LocalCluster, { nodes }: SavedCluster, paths: readonly PathInMemory[], effort: Effort): Promise<void> {
+  const lost: string[] = []
+  for (const { path, owner, node } of paths)
+    for (const { name, power } of nodes) {
+      if ((node ?? name) !== name || power === 'off') continue
+      // A paused host cannot show that the directory is empty.
+      const hasFiles =
+        power === 'paused' || (await cluster.node(name).exec(['find', '-H', path, '-type', 'f', '-print', '-quit'])).stdout !== ''
+      if (hasFiles) lost.push(`${path} of ${owner}`)
+    }
+  if (lost.length === 0) return
+  const message = `these volumes are in memory, so their files would not come back: ${listOf(lost)}`
+  failUnlessBestEffort(effort, new QuorateError('NotSupported', message, { remedy: 'Move them to a directory under /var.' }))
 }
 
 /** The user must not find out during a restore that the file is useless. */
@@ -90,7 +116,13 @@ async function surveyOf(cluster: LocalCluster, saved: Manifest['cluster'], { pro
   // In a lab that was created with --no-init, the user may have just run `init`.
   const hasKubeconfig = await cluster.files().then(Boolean, () => false)
   if (!hasKubeconfig || !(await apiResponds(cluster))) {
-    progress.done('Warning: the API does not respond, so a restore will not wait for any workload')
+    progress.done(
+      warningLine(
+        warning('the API does not respond, so a restore will not wait for any workload', {
+          changesNoResult: 'the file has the whole store and all disks',
+        }),
+      ),
+    )
     return {}
   }
   return survey(cluster, saved, signal).catch((cause: unknown) => {
@@ -106,5 +138,11 @@ async function untilApiIsBack({ clock }: LocalContext, cluster: LocalCluster, { 
   progress.working('Waiting for the API')
   const polling = { clock, timeoutMs: recoveryTimeoutMs, intervalMs: pollMs, signal }
   if (!(await pollUntil(polling, () => apiResponds(cluster)).catch(() => false)))
-    progress.done(`Warning: the API does not respond yet. Run \`quorate status ${cluster.name}\` to check it.`)
+    progress.done(
+      warningLine(
+        warning(`the API does not respond yet. Run \`quorate status ${cluster.name}\` to check it.`, {
+          changesNoResult: 'the file is complete',
+        }),
+      ),
+    )
 }

@@ -7,7 +7,7 @@ import { listAll } from '../../client/list-all.js'
 import { resources } from '../../client/resources.js'
 import type { LocalCluster } from '../cluster.js'
 import { sourcesOfVolumes } from './claim-mounts.js'
-import { lossesOf } from './losses.js'
+import { type Losses, lossesOf } from './losses.js'
 import { activeNodes, type Health, type SavedCluster } from './manifest.js'
 import { reachedFrom, targetsByNode } from './probes.js'
 import { countByWorkload, lastingPods, type PodFacts } from './workloads.js'
@@ -36,7 +36,7 @@ export interface Survey {
   readonly health: Health
   /** Only a lab has this field and the next one. A simulated cluster has no volumes, and its pods continue in a copy. */
   readonly claimMounts?: readonly string[]
-  readonly losses?: readonly string[]
+  readonly losses?: Losses
 }
 
 export async function survey(cluster: LocalCluster, saved: SavedCluster, interrupted: AbortSignal): Promise<Survey> {

@@ -2,6 +2,7 @@
 import type { Socket } from 'node:net'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { retried, warning } from '../../base/warning.js'
 import { type Address, addressText } from '../../client/https/address.js'
 import { join, type Relay, serveConnections } from '../relay.js'
 import type { Forward } from './forwards.js'
@@ -56,7 +57,10 @@ export class Forwarder {
       if (known?.address) continue
       const entry = await this.#open(forward)
       if (entry.error && entry.error !== known?.error)
-        this.#options.logger.warn('Failed to listen on a forwarded port', { address: addressText(forward.listen), error: entry.error })
+        this.#options.logger.warn(warning('Failed to listen on a forwarded port', retried), {
+          address: addressText(forward.listen),
+          error: entry.error,
+        })
       this.#entries.set(key, entry)
     }
   }

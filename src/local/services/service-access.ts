@@ -15,6 +15,7 @@ import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { resources } from '../../client/resources.js'
 import { connectThrough, connectTo } from '../linux/container-host/tunnel.js'
 import { serveControl } from '../../base/node/control-socket.js'
+import { retried, warning } from '../../base/warning.js'
 import { Forwarder } from './forwarder.js'
 import { clusterForwards, type Forward, loopback, viaNodePort, viaPodPort } from './forwards.js'
 
@@ -73,7 +74,7 @@ export async function startServiceAccess(
         cluster = watchCluster(config, deps, () => void update())
       }
     } catch (error) {
-      logger.warn('Failed to watch Services', { error: messageOf(error) })
+      logger.warn(warning('Failed to watch Services', retried), { error: messageOf(error) })
     }
     if (forwarder.statuses().some(({ address }) => !address)) void update()
   }

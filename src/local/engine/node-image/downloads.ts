@@ -6,6 +6,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { renameSync } from '../../../base/node/busy-files.js'
 import { fileDigest } from '../../../base/node/file-digest.js'
+import { warning, warningLine } from '../../../base/warning.js'
 import type { Work } from '../../config/options.js'
 import type { LocalContext } from '../../context.js'
 import { withDownloadLock } from '../../upstream/cache.js'
@@ -34,7 +35,13 @@ export async function downloadPins(context: LocalContext, pins: readonly Pin[], 
     for (const result of await Promise.allSettled(pins.map(download))) {
       if (result.status === 'fulfilled') continue
       if (!(result.reason instanceof SourceError)) throw result.reason
-      progress.done(`Warning: ${result.reason.message}`)
+      progress.done(
+        warningLine(
+          warning(`${result.reason.message}`, {
+            changesNoResult: 'the build takes the program from a mirror or fails, and `up` reports its version',
+          }),
+        ),
+      )
     }
   })
   return files

@@ -4,6 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { warning, warningLine } from '../../../base/warning.js'
 import type { Engine } from '../engine.js'
 import { type BuildOptions, lastLines } from './build.js'
 import { runPull } from './prebuilt.js'
@@ -19,7 +20,13 @@ export async function pullPublished(engine: Engine, root: string, stage: Stage, 
   if (published === undefined) return false
   const result = await runPull(engine, published, options)
   if (result.code !== 0) {
-    progress.done(`Warning: the pull failed, so Quorate builds the image instead: ${lastLines(result).trim().replace(/\s+/g, ' ')}`)
+    progress.done(
+      warningLine(
+        warning(`the pull failed, so Quorate builds the image instead: ${lastLines(result).trim().replace(/\s+/g, ' ')}`, {
+          changesNoResult: 'the build has the same sources as the published image',
+        }),
+      ),
+    )
     return false
   }
   await engine.must(['tag', published, stage.reference], { signal })

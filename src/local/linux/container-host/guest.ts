@@ -9,6 +9,7 @@ import { writeFileAtomically } from '../../../base/node/files.js'
 import { running } from '../../../component-base/components/component.js'
 import { startKubeletComponent } from '../../../components/kubelet/main.js'
 import { serveControl } from '../../../base/node/control-socket.js'
+import { warning } from '../../../base/warning.js'
 import { type ContainerHostConfig, socketDirectory, socketNames } from './config.js'
 import { startContainerd } from './containerd.js'
 import { relay } from '../../relay.js'
@@ -35,7 +36,10 @@ export function startGuest(config: ContainerHostConfig, deps: ComponentDeps): Ru
     ])
     for (const { path, content } of config.hostsFiles) {
       // /etc is new at each boot, so an existing file comes from `extraMounts`.
-      if (existsSync(path)) deps.logger.warn('Using the mounted registry configuration instead of generating one', { path })
+      if (existsSync(path))
+        deps.logger.warn(warning('Using the mounted registry configuration instead of generating one', { chosenWith: 'extraMounts' }), {
+          path,
+        })
       else writeFileAtomically(path, content)
     }
     const containerd = await startContainerd({

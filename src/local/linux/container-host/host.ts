@@ -159,7 +159,7 @@ function startEgress(pid: number, { logger }: ComponentDeps): void {
   child.stderr.setEncoding('utf8').on('data', (text: string) => (words = (words + text).slice(-1_000)))
   child.stdout.resume()
   child.once('exit', (code) => {
-    if (code === 127) logger.warn('Pods have no outbound network access because slirp4netns is not installed')
-    else if (code) logger.warn('Pods have no outbound network access because slirp4netns exited', { code, stderr: words.trim() })
+    if (code === 127) logger.error('Pods have no outbound network access because slirp4netns is not installed')
+    else if (code) logger.error('Pods have no outbound network access because slirp4netns exited', { code, stderr: words.trim() })
   })
 }

@@ -10,6 +10,7 @@ import { rmSync } from 'node:fs'
 import type { Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
+import { retried, warning } from '../../../base/warning.js'
 import { type Address, addressOf } from '../../../client/https/address.js'
 import { connectByProxy } from '../../../client/https/dial.js'
 import { proxyFromEnvironment } from '../../../client/https/proxy-settings.js'
@@ -55,7 +56,7 @@ export async function serveHttpsProxy(options: HttpsProxyOptions): Promise<Relay
   server.on('connect', (request, client: Socket, head: Buffer) => {
     client.on('error', () => client.destroy())
     tunnel(request.url ?? '', client, head, options).catch((error: unknown) => {
-      logger.warn('Failed to connect to an image registry', { address: request.url ?? '', error: messageOf(error) })
+      logger.warn(warning('Failed to connect to an image registry', retried), { address: request.url ?? '', error: messageOf(error) })
       // containerd reports the reason phrase, so the cause appears in the pod's events.
       client.end(`HTTP/1.1 502 Bad Gateway: ${messageOf(error).replace(/[^ -~]/g, ' ')}\r\n\r\n`)
     })

@@ -1,4 +1,5 @@
 /** Puts the gateway in front of the API when a lab whose only control plane node has published it gets a second one. */
+import { warningLine } from '../../../base/warning.js'
 import { refreshMergedContexts } from '../../api/merged-contexts.js'
 import type { Progress } from '../../config/options.js'
 import { apiUrl } from '../../home/cluster-state.js'
@@ -19,6 +20,6 @@ export async function moveApiToGateway(lab: Lab, progress: Progress): Promise<vo
   await ensureGateway(lab)
   await requireKubeconfig(lab)
   const { warnings } = await refreshMergedContexts(lab.context, lab, (text) => text.includes(former))
-  for (const warning of warnings) progress.done(`Warning: ${warning}`)
+  for (const each of warnings) progress.done(warningLine(each))
   progress.done(`Moved the API to ${apiUrl(lab.state)}, which leads to any control plane node. ${former} leads only to the first.`)
 }

@@ -67,7 +67,7 @@ export async function createLab(context: LocalContext, options: ProviderOptions)
   }
   try {
     const containers = driver === 'namespaces' ? undefined : await planContainers(context, driver, state, options)
-    const planned = containers ? await withUsableApiAddress(context, { ...state, containers }) : state
+    const planned = containers ? await withUsableApiAddress(context, { ...state, containers }, options) : state
     const lab = new Lab(context, planned, { isNew: true })
     if (!defersInotifyCheck(lab.state)) await checkInotify(context.clock, lab.state, options)
     if (saved) markCopyIncomplete(context, name)

@@ -1,4 +1,5 @@
 /** Records and reports the programs of a lab's node image that are not the pinned ones. */
+import { warning, warningLine } from '../../../base/warning.js'
 import type { Work } from '../../config/options.js'
 import {
   fallbackProblem,
@@ -26,7 +27,9 @@ export async function warnOfFallbacks({ context, state }: Lab, { progress }: Wor
   const lab = openLab(context, state.name)
   if (lab.state.containers && !lab.state.containers.imageFallbacks) await recordFallbacks(lab)
   const fallbacks = imageFallbacks(lab.state)
-  if (fallbacks) progress.done(`Warning: ${fallbackProblem(fallbacks)}. ${fallbackRemedy(fallbacks)}`)
+  // The pins are Quorate's, not the user's. Kubernetes also runs on these versions, and fails the pods that need later ones.
+  if (fallbacks)
+    progress.done(warningLine(warning(`${fallbackProblem(fallbacks)}. ${fallbackRemedy(fallbacks)}`, { sameAs: 'Kubernetes' })))
 }
 
 /** If the file cannot be read, the next `up` tries again. */

@@ -9,6 +9,7 @@ import { messageOf, QuorateError } from '../../../base/errors.js'
 import { joinHostPort } from '../../../base/host-port.js'
 import { readIfPresent, remove, writeFileAtomically } from '../../../base/node/files.js'
 import { retry } from '../../../base/poll.js'
+import { retried, warning, warningLine } from '../../../base/warning.js'
 import type { Progress } from '../../config/options.js'
 import { nothingToRecover } from '../provider.js'
 import { allSettled } from './all-settled.js'
@@ -105,7 +106,12 @@ export async function rejoinPending(lab: Lab, progress: Progress): Promise<reado
     const voters = await voterUrls(lab, survivor)
     if (!voters) {
       progress.done(
-        `Warning: ${host.name} cannot rejoin etcd yet, because ${survivor.name} has no quorum. If a recovery was interrupted, run \`${lab.command('etcd recover')}\` again`,
+        warningLine(
+          warning(
+            `${host.name} cannot rejoin etcd yet, because ${survivor.name} has no quorum. If a recovery was interrupted, run \`${lab.command('etcd recover')}\` again`,
+            retried,
+          ),
+        ),
       )
       break
     }

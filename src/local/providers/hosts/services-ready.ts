@@ -1,11 +1,8 @@
-/**
- * Waits until Services and the cluster's DNS work again in an existing lab. The user may have broken them on purpose, so the wait is
- * limited and ends with a warning.
- */
+/** Waits until Services and the cluster's DNS work again in an existing lab. */
 import { isReady } from '../../../api/conditions.js'
 import { ignoreNotFound } from '../../../api/status.js'
 import type { Pod, Service } from '../../../api/types/core-v1.js'
-import { messageOf } from '../../../base/errors.js'
+import { messageOf, QuorateError } from '../../../base/errors.js'
 import { poll } from '../../../base/poll.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import { resources } from '../../../client/resources.js'
@@ -14,7 +11,6 @@ import { connectToLab } from './kubeconfig.js'
 import type { Lab } from './lab.js'
 import type { ReadyOptions } from './ready.js'
 
-const limitMs = 120_000
 const pollMs = 500
 const requestTimeoutMs = 3_000
 const labelSelector = 'k8s-app in (kube-dns,kube-proxy,quorate-network)'
@@ -31,10 +27,16 @@ export async function untilServicesWork(lab: Lab, { nodes, waitMs, progress, sig
     if (found.length > 0) progress.working(`Waiting for ${found.join(', ')}`)
     return found
   }
-  const polling = { clock: lab.context.clock, timeoutMs: Math.min(waitMs, limitMs), intervalMs: pollMs, signal }
+  const polling = { clock: lab.context.clock, timeoutMs: waitMs, intervalMs: pollMs, signal }
   const missing = await poll(polling, check, (found) => found.length === 0)
   if (missing.length > 0)
-    progress.done(`Warning: Services or DNS may not work: timed out waiting for ${missing.join(', ')}. Run \`${lab.command('doctor')}\`.`)
+    throw new QuorateError(
+      'NotReady',
+      `Services or DNS do not work in cluster "${lab.state.name}": timed out waiting for ${missing.join(', ')}`,
+      {
+        remedy: `The cluster is running. Run \`${lab.command('doctor')}\` to find the cause. To start a lab that you broke on purpose, pass --wait 0.`,
+      },
+    )
 }
 
 /** Each boot mounts a new file at this path. */

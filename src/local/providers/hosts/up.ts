@@ -2,6 +2,7 @@
 import { resolve } from 'node:path'
 import { QuorateError } from '../../../base/errors.js'
 import { scaled } from '../../../base/timeout-scale.js'
+import { warning, warningLine } from '../../../base/warning.js'
 import { addOnObjects, createObjects } from '../../api/objects.js'
 import { writeContext } from '../../api/user-kubeconfig.js'
 import { layoutDifferences, clusterDiffers, flagDifferences } from '../../config/layout/differences.js'
@@ -118,7 +119,7 @@ async function warnOfInotify({ context, state }: Lab, options: ProviderOptions):
   if (!defersInotifyCheck(state)) return
   await checkInotify(context.clock, state, options).catch((error: unknown) => {
     if (error instanceof QuorateError && error.code === 'RuntimeMissing')
-      options.progress.done(`Warning: ${error.message}. ${error.remedy}`)
+      options.progress.done(warningLine(warning(`${error.message}. ${error.remedy}`, { changesNoResult: 'the command fails anyway' })))
   })
 }
 
@@ -141,7 +142,7 @@ async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport
   await moveApiToGateway(lab, progress)
   const started = early.flatMap(({ name }) => (booted.includes(name) ? name : []))
   progress.done(started.length === 0 ? 'All hosts are already running' : `Started hosts: ${started.join(', ')}`)
-  for (const host of early) for (const warning of await mountWarnings(lab, host)) progress.done(`Warning: ${warning}`)
+  for (const host of early) for (const each of await mountWarnings(lab, host)) progress.done(warningLine(each))
   signal.throwIfAborted()
   if (!lab.isNew) await updateEtcdProbes(lab, booted)
   await rejoinPending(lab, progress)

@@ -1,6 +1,7 @@
 /** Keeps the commands that Quorate runs on a lab's hosts away from the files that the user has mounted there. */
 import { localPathDirectories, volumesDirectory } from '../../../api/provisioned-volumes.js'
 import { QuorateError } from '../../../base/errors.js'
+import { type Warning, warning } from '../../../base/warning.js'
 import { mountProviding, mountTouching } from '../../config/layout/mount-paths.js'
 import { externalEtcdPaths, resetPaths, type SetupRole, setupPaths } from '../../config/layout/node-files.js'
 import { hostsFiles } from '../../config/layout/registries.js'
@@ -58,19 +59,26 @@ export async function checkSetup(lab: Lab, host: Host, role: SetupRole): Promise
 }
 
 /** Returns a sentence for each mount of a running host that keeps a setting from taking effect. */
-export async function mountWarnings(lab: Lab, host: Host): Promise<string[]> {
+export async function mountWarnings(lab: Lab, host: Host): Promise<Warning[]> {
   const { mounts = [] } = lab.entry(host.name).settings ?? {}
-  const warnings: string[] = []
+  const warnings: Warning[] = []
   const claims = mounts.find(({ target }) => localPathDirectories.includes(target))
   if (claims && (await host.exec(['mountpoint', '-q', volumesDirectory])).code !== 0)
     warnings.push(
-      `the volumes of ${host.name} are not in ${claims.source}, so deleting the node destroys them. ` +
-        'A restart of the node moves them, if that directory has room and no volumes of the same names.',
+      warning(
+        `the volumes of ${host.name} are not in ${claims.source}, so deleting the node destroys them. ` +
+          'A restart of the node moves them, if that directory has room and no volumes of the same names.',
+        { changesNoResult: 'the pods still have their volumes, and the next boot repeats the move' },
+      ),
     )
   for (const { path, content } of hostsFiles(lab.state.settings, gatewayAddresses(lab.state).ip)) {
     const mount = mountProviding(path, mounts)
     if (mount && (await host.exec(['cat', '--', path])).stdout !== content)
-      warnings.push(`the mount of ${mount.source} on ${host.name} overrides the cluster's registry settings in ${path}.`)
+      warnings.push(
+        warning(`the mount of ${mount.source} on ${host.name} overrides the cluster's registry settings in ${path}.`, {
+          chosenWith: 'extraMounts',
+        }),
+      )
   }
   return warnings
 }

@@ -4,8 +4,8 @@ import type { Client } from '../../../client/client.js'
 import type { Seed } from '../../../copy/seed/seed.js'
 import type { UpOptions } from '../../config/options.js'
 import type { LocalContext } from '../../context.js'
+import { reportGaps } from '../../copy-gaps.js'
 import type { ClusterPaths } from '../../home/paths.js'
-import { escapeLine } from '../../../base/terminal-text.js'
 
 /** Writes the objects to the embedded store of a cluster that has never run. */
 export async function fillStore({ clock }: LocalContext, paths: ClusterPaths, objects: readonly UnknownObject[]): Promise<void> {
@@ -20,11 +20,14 @@ export async function fillStore({ clock }: LocalContext, paths: ClusterPaths, ob
 }
 
 /** Applies the seed's manifests, reports the rejected ones, and closes the client. */
-export async function applySeed(client: Client, { manifests }: Seed, { progress, signal }: UpOptions): Promise<void> {
+export async function applySeed(client: Client, { manifests }: Seed, options: UpOptions): Promise<void> {
+  const { builtinResources } = await import('../../../api/registry.js')
   const { applyManifests } = await import('../../../copy/seed/apply.js')
-  if (manifests.length > 0) progress.working('Applying the manifests')
+  if (manifests.length > 0) options.progress.working('Applying the manifests')
   try {
-    for (const { message } of await applyManifests(client, manifests, signal)) progress.done(escapeLine(`Warning: ${message}`))
+    // A copy has neither the CRDs of its source nor their operators, so it does without custom resources.
+    const builtinKinds = new Set(builtinResources().map(({ kind }) => kind))
+    reportGaps(await applyManifests(client, manifests, options.signal), ({ kind }) => builtinKinds.has(kind), options)
   } finally {
     await client.close()
   }

@@ -3,6 +3,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { readIfPresent, writeFileAtomically } from '../../../base/node/files.js'
 import { readTextFileIfPresent } from '../../../base/node/text-file.js'
+import { warningLine } from '../../../base/warning.js'
 import { fieldValues, replaceField } from '../../api/kubeconfig-fields.js'
 import type { LocalContext } from '../../context.js'
 import { writeState, apiUrl } from '../../home/cluster-state.js'
@@ -107,7 +108,7 @@ export async function finishMove(context: LocalContext, cluster: ProcessCluster)
   const { warnings } = await refreshMergedContexts(context, cluster, (text) => fieldValues(text, 'certificate-authority-data').includes(ca))
   writeState(cluster.paths, state)
   const message = `Ports ${movedFrom}-${movedFrom + blockSize - 1} are not all free, so the cluster moved to other ports. The API is now at ${apiUrl(state)}`
-  return { cluster: { ...cluster, state }, messages: [message, ...warnings] }
+  return { cluster: { ...cluster, state }, messages: [message, ...warnings.map(warningLine)] }
 }
 
 /** A manifest has ports inside of flags, and a file that the user has broken must work once it is fixed, so both are edited as text. */

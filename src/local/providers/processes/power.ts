@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import { QuorateError } from '../../../base/errors.js'
 import { scaled } from '../../../base/timeout-scale.js'
+import { warningLine } from '../../../base/warning.js'
 import { commandOn, type LocalContext, withClusterLock } from '../../context.js'
 import { writeState } from '../../home/cluster-state.js'
 import { killed, killedPod, notRunning, resumedByStart } from '../power-outcomes.js'
@@ -95,7 +96,7 @@ async function renewForStart(cluster: ProcessCluster, process: string, nowMs: nu
       .filter(({ isReplaced }) => isReplaced)
       .map(({ path }) => `The certificate in ${path} is expired or expiring, and Quorate did not issue it. ${up} to renew it.`),
     ...(due.length > own.length ? [`Other certificates are expired or expiring. ${up} to renew them.`] : []),
-    ...warnings,
+    ...warnings.map(warningLine),
   ]
 }
 

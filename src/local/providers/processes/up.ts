@@ -2,9 +2,11 @@
 import { existsSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { progressLimit } from '../../../base/progress-limit.js'
+import { type Warning, warning, warningLine } from '../../../base/warning.js'
 import type { Seed } from '../../../copy/seed/seed.js'
 import { selectContext } from '../../api/kubeconfig-merge.js'
 import { type WrittenContext, writeContext } from '../../api/user-kubeconfig.js'
+import { failUnlessBestEffort } from '../../best-effort.js'
 import { layoutDifferences, clusterDiffers, copyNeedsNewCluster, flagDifferences } from '../../config/layout/differences.js'
 import { checkPortMappings } from '../../config/layout/port-mappings.js'
 import { type UpOptions, type Progress, checkControlPlaneCount } from '../../config/options.js'
@@ -15,7 +17,7 @@ import { clusterPaths } from '../../home/paths.js'
 import { portInUse, type BlockClaim, claimFreeBlock, isPortFree } from '../../home/port-allotment.js'
 import type { StartedProcess } from '../../home/process-table.js'
 import { copyIncomplete, markCopyComplete, markCopyIncomplete, rejectIncompleteCopy } from '../../incomplete-copy.js'
-import { checkContainerNeeds, containerWarnings, thisContainerMachine } from '../../linux/container-needs.js'
+import { checkContainerNeeds, containerWarnings, thisContainerMachine, unenforcedLimits } from '../../linux/container-needs.js'
 import { obtainEtcd } from '../../upstream/etcd.js'
 import { killOutdatedBalancer } from './balancer-backends.js'
 import { giveAdminRsaKey, restrictKubeletClients } from './certificates/outdated.js'
@@ -87,7 +89,7 @@ interface Prepared {
   readonly hasMoved: boolean
   readonly renewed: readonly string[]
   /** The warnings about certificates and kubeconfigs that were already printed. */
-  readonly warnings: readonly string[]
+  readonly warnings: readonly Warning[]
 }
 
 interface Launched extends Prepared {
@@ -107,7 +109,10 @@ async function prepare(context: LocalContext, options: UpOptions, claims: BlockC
   if ((existing ? existing.state.realNode?.runtime : options.runtime) === 'cri') {
     const machine = thisContainerMachine(context.platform)
     checkContainerNeeds(machine)
-    for (const warning of containerWarnings(machine)) progress.done(`Warning: ${warning}`)
+    // The limits were checked when the cluster was created, and it must still start.
+    const effort = existing ? { progress, bestEffort: true as const } : options
+    for (const error of unenforcedLimits(machine)) failUnlessBestEffort(effort, error)
+    for (const each of containerWarnings(machine)) progress.done(warningLine(each))
   }
   if (!existing) {
     const ownsDirectory = !existsSync(clusterPaths(context.home, options.name).dir)
@@ -124,7 +129,7 @@ async function prepare(context: LocalContext, options: UpOptions, claims: BlockC
   for (const message of messages) progress.done(message)
   const { renewed, stopped, warnings } = await renewCertificates(context, cluster)
   if (renewed.length > 0) progress.done(renewalMessage(renewed.length) + (stopped.length > 0 ? `; restarting ${stopped.join(', ')}` : ''))
-  for (const warning of warnings) progress.done(`Warning: ${warning}`)
+  for (const each of warnings) progress.done(warningLine(each))
   restrictKubeletClients(cluster, context.clock.now())
   return { cluster, created: false, ownsDirectory: false, hasMoved: messages.length > 0, renewed, warnings }
 }
@@ -139,6 +144,7 @@ async function prepareRestored(context: LocalContext, options: UpOptions, saved:
     const cluster = await restoreFiles(context, saved, { ...options, ...place })
     const { renewed, warnings } = await renewCertificates(context, cluster)
     if (renewed.length > 0) options.progress.done(renewalMessage(renewed.length))
+    for (const each of warnings) options.progress.done(warningLine(each))
     markCopyComplete(context, options.name)
     return { cluster, created: true, ownsDirectory: true, hasMoved: true, renewed, warnings }
   } catch (error) {
@@ -171,7 +177,7 @@ async function launch(context: LocalContext, prepared: Prepared, options: UpOpti
   try {
     await startMissing(context, cluster, (process) => started.push(process))
     const warnings = await giveAdminRsaKey(context, cluster)
-    for (const warning of warnings) if (!prepared.warnings.includes(warning)) progress.done(`Warning: ${warning}`)
+    for (const each of warnings) if (!prepared.warnings.includes(each)) progress.done(warningLine(each))
     launched.written = await writeContext(context, cluster, options.kubeconfig)
     signal.throwIfAborted()
   } catch (error) {
@@ -259,6 +265,7 @@ async function finishCopy(context: LocalContext, launched: Launched, seed: Seed,
     await applySeed(connectAsSuperAdmin(context, launched.cluster), seed, options)
     signal.throwIfAborted()
   } catch (error) {
+    if (!signal.aborted && error instanceof QuorateError && error.code === 'BadSource') throw error
     if (!signal.aborted) throw copyIncomplete(name, `cannot apply the manifests: ${messageOf(error)}`)
     await withClusterLock(context, name, async () => {
       checkNotTakenOver(launched)
@@ -362,6 +369,10 @@ async function undo(context: LocalContext, { cluster, ownsDirectory, started, wr
     if (ownsDirectory) await deleteFiles(context, cluster)
     if (written) await selectContext(written.file, written.before, context.clock)
   } catch (error) {
-    progress.done(`Warning: could not clean up cluster "${cluster.state.name}": ${messageOf(error)}`)
+    progress.done(
+      warningLine(
+        warning(`could not clean up cluster "${cluster.state.name}": ${messageOf(error)}`, { changesNoResult: 'the command fails anyway' }),
+      ),
+    )
   }
 }

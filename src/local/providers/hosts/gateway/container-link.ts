@@ -3,6 +3,7 @@ import type { Duplex } from 'node:stream'
 import type { ComponentDeps } from '../../../../base/component.js'
 import { messageOf } from '../../../../base/errors.js'
 import { runProgram } from '../../../../base/node/run-program.js'
+import { retried, warning } from '../../../../base/warning.js'
 import { commandStream } from '../../../engine/command-stream.js'
 import { connectThrough } from '../../../linux/container-host/tunnel.js'
 import { join, type Relay, serveConnections } from '../../../relay.js'
@@ -60,7 +61,7 @@ export function containerStarter(
       () => logger.info("Started the gateway's container for a Service"),
       (error: unknown) => {
         starting = undefined
-        logger.warn("Failed to start the gateway's container", { error: messageOf(error) })
+        logger.warn(warning("Failed to start the gateway's container", retried), { error: messageOf(error) })
       },
     )
     return starting

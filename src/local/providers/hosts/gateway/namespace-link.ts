@@ -47,13 +47,13 @@ export async function linkToNamespace(
 }
 
 function startEgress(fabricPid: number, address: string, logger: Logger): BoundChild | undefined {
-  const warn = (reason: string): void => logger.warn('The hosts can pull images, but have no other outbound network access', { reason })
+  const report = (reason: string): void => logger.error('The hosts can pull images, but have no other outbound network access', { reason })
   const rules = spawnSync('nsenter', ['--target', String(fabricPid), '--net', 'nft', '--file', '-'], {
     input: egressRules(address),
     encoding: 'utf8',
   })
   if (rules.status !== 0) {
-    warn(rules.error?.message ?? rules.stderr.trim())
+    report(rules.error?.message ?? rules.stderr.trim())
     return undefined
   }
   const child = spawnBound('slirp4netns', ['--configure', '--disable-host-loopback', String(fabricPid), 'tap0'])
@@ -63,7 +63,7 @@ function startEgress(fabricPid: number, address: string, logger: Logger): BoundC
   })
   child.stdout.resume()
   child.once('exit', (code) => {
-    if (code) warn(stderr.trim())
+    if (code) report(stderr.trim())
   })
   return child
 }

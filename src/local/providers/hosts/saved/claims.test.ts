@@ -11,6 +11,7 @@ afterEach(() => void vi.restoreAllMocks())
 const info = JSON.stringify({ OSType: 'linux', Architecture: 'amd64', CgroupVersion: '2' })
 
 interface Situation {
+  readonly bestEffort?: true
   readonly name?: string
   readonly source?: string
   readonly target?: string
@@ -53,7 +54,11 @@ async function outcome(situation: Situation): Promise<string> {
   const manifest = { ...manifestOf({ ...lab, nodes: [{ ...lab.nodes[0], settings: settingsFor(source) }] }), ...fields }
   if (manifest.claimMounts) manifest.claimMounts = manifest.claimMounts.map((path) => join(root, path))
   const warnings: string[] = []
-  return checkClaims({ home }, 'docker', manifest, { name, progress: { done: (text) => warnings.push(text) } }).then(
+  return checkClaims({ home }, 'docker', manifest, {
+    name,
+    bestEffort: situation.bestEffort,
+    progress: { done: (text) => warnings.push(text) },
+  }).then(
     () => warnings.join(),
     (error) => `${error.code}: ${error.message}`,
   )
@@ -84,8 +89,9 @@ describe('a lab whose claims are in a mount', () => {
     expect(await outcome(situation)).toBe('')
   })
 
-  it('is restored with a warning if the original is deleted, and a file from 0.5.0 lacks its name', async () => {
-    expect(await outcome({ name: 'copy', fields: {} })).toMatch(/^Warning: the claims/)
+  it('needs --best-effort if the original is deleted, and a file from 0.5.0 lacks its name', async () => {
+    expect(await outcome({ name: 'copy', fields: {} })).toMatch(/^NotSupported: the claims/)
+    expect(await outcome({ name: 'copy', fields: {}, bestEffort: true })).toMatch(/^Warning: the claims/)
   })
 
   it('is restored on a machine whose directory is empty', async () => {
@@ -107,8 +113,8 @@ describe('a lab with an ordinary mount', () => {
     expect(await outcome({ ...ordinary, inHome: original })).toBe('')
   })
 
-  it('gets a warning only if its volumes are unknown, and another lab writes there', async () => {
-    expect(await outcome({ ...ordinary, fields: {}, inHome: original })).toMatch(/^Warning: cluster "other" also mounts/)
+  it('is rejected only if its volumes are unknown, and another lab writes there', async () => {
+    expect(await outcome({ ...ordinary, fields: {}, inHome: original })).toMatch(/^NotSupported: cluster "other" also mounts/)
     expect(await outcome({ ...ordinary, fields: {} })).toBe('')
   })
 

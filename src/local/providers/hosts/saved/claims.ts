@@ -5,6 +5,7 @@
 import { readdirSync } from 'node:fs'
 import { QuorateError } from '../../../../base/errors.js'
 import { escapeLine } from '../../../../base/terminal-text.js'
+import { type Effort, failUnlessBestEffort } from '../../../best-effort.js'
 import type { ProviderOptions } from '../../../config/options.js'
 import type { LocalContext } from '../../../context.js'
 import { Engine, type EngineKind } from '../../../engine/engine.js'
@@ -30,8 +31,9 @@ export async function checkClaims(
   context: LocalContext,
   kind: EngineKind,
   manifest: Manifest,
-  { name, progress }: Pick<ProviderOptions, 'name' | 'progress'>,
+  options: Pick<ProviderOptions, 'name'> & Effort,
 ): Promise<void> {
+  const { name } = options
   const saved = manifest.cluster as SavedLab
   const sources = writableSources(saved, () => true)
   if (sources.length === 0) return
@@ -43,7 +45,16 @@ export async function checkClaims(
     const user = relatives.find((relative) => relative.mounts(source))?.name
     if (!withClaims.includes(source)) {
       if (user && !manifest.claimMounts)
-        progress.done(`Warning: ${user} also mounts ${source}. If a PersistentVolume is in it, both write to the same files`)
+        failUnlessBestEffort(
+          options,
+          new QuorateError(
+            'NotSupported',
+            escapeLine(`${user} also mounts ${source}. If a PersistentVolume is in it, both write to the same files`),
+            {
+              remedy: 'Save that cluster again while it runs, so that the file lists its volumes, or delete it.',
+            },
+          ),
+        )
       continue
     }
     if (user)
@@ -57,7 +68,12 @@ export async function checkClaims(
         `it would write to the claims that cluster "${manifest.name}" has left in the mounted ${source}`,
         `To replace that cluster, restore the file under the name ${manifest.name}.`,
       )
-    progress.done(`Warning: the claims use the files that the saved cluster has left in ${source}, and will change them`)
+    failUnlessBestEffort(
+      options,
+      new QuorateError('NotSupported', escapeLine(`the claims would change the files that are in ${source}`), {
+        remedy: 'The file does not name its cluster, so check that they belong to the one that you are replacing.',
+      }),
+    )
   }
 }
 

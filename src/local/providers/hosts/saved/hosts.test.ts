@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { manifestOf, lab, simulation } from '../../../saved/testdata/manifests.js'
-import { loadedReleases, restoredKindNames, savedHosts, savedLab } from './hosts.js'
+import { loadedReleases, savedHosts, savedLab } from './hosts.js'
 
 const host = { name: 'cp-1', role: 'control-plane', index: 1 }
 
@@ -42,15 +42,4 @@ it.each([
   [undefined, undefined],
 ])('keeps the loaded releases with %j', (settings, target) => {
   expect(loadedReleases({ loadedVersions: ['v1.34.0'] }, settings)).toEqual([{ version: 'v1.34.0', target }])
-})
-
-it.each([
-  ['dev-control-plane', [], true, 0],
-  ['old-control-plane', ['old-control-plane'], true, 0],
-  ['old-control-plane', ['dev-control-plane'], undefined, 1],
-  ['cp-1', [], undefined, 0],
-])("gives the node %s kind's names next to the containers %j: %s", (name, existing, expected, warnings) => {
-  const progress = { done: vi.fn() }
-  expect(restoredKindNames({ name: 'dev', hosts: [{ ...host, name }] }, existing, progress)).toBe(expected)
-  expect(progress.done).toHaveBeenCalledTimes(warnings)
 })

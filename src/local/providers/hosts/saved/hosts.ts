@@ -4,10 +4,10 @@ import { tryListening } from '../../../config/layout/port-mappings.js'
 import { type ClusterSettings, type PortMapping, settingsField } from '../../../config/layout/settings.js'
 import type { Progress, UpOptions } from '../../../config/options.js'
 import { portInUse } from '../../../home/port-allotment.js'
-import { hasKindNodes, type SavedLab } from '../../../saved/manifest.js'
+import type { SavedLab } from '../../../saved/manifest.js'
 import type { TakenPorts } from '../../../taken-ports.js'
 import type { UpstreamRelease } from '../../../upstream/release.js'
-import { kindNodeName, type LabHost, type LabState } from '../lab-state.js'
+import type { LabHost } from '../lab-state.js'
 
 export function savedLab({ saved }: Pick<UpOptions, 'saved'>): SavedLab | undefined {
   const cluster = saved?.manifest.cluster
@@ -43,19 +43,6 @@ async function withFreePort(mapping: PortMapping, node: string, { taken, isCopy,
   const text = `port ${hostPort} is in use, so the engine chooses another one for port ${nodePort} of ${node}`
   progress.done(warningLine(warning(text, { changesNoResult: 'the user asked for a copy, and the original keeps its port' })))
   return { ...mapping, hostPort: 0 }
-}
-
-/** Returns whether the containers get kind's names. kind itself, or the original in another home, may have one of them in `existing`. */
-export function restoredKindNames(
-  { name, hosts }: LabState,
-  existing: readonly (string | undefined)[],
-  progress: Progress,
-): true | undefined {
-  if (!hasKindNodes(hosts)) return undefined
-  const taken = hosts.map((host) => kindNodeName(name, host)).find((container) => existing.includes(container))
-  if (taken === undefined) return true
-  progress.done(`Warning: the container ${taken} belongs to another cluster, so this one gets neither kind's names nor its network`)
-  return undefined
 }
 
 export function loadedReleases({ loadedVersions }: SavedLab, settings: ClusterSettings | undefined): UpstreamRelease[] {

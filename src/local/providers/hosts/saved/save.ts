@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import { QuorateError } from '../../../../base/errors.js'
 import { readIfPresent } from '../../../../base/node/files.js'
+import { warning, warningLine } from '../../../../base/warning.js'
 import { loadBalancerCidr } from '../../../config/layout/components.js'
 import { mountProviding } from '../../../config/layout/mount-paths.js'
 import { type ClusterSettings, settingsField } from '../../../config/layout/settings.js'
@@ -83,7 +84,14 @@ async function planHost(lab: Lab, { name, role, index, settings }: LabHost, { pr
   else {
     const copy = await disk.rootCopy()
     if (!copy) throw cannotSave(lab.state.name, `${name} has no copy of its files yet`, `Run \`${lab.command(`start ${name}`)}\` first.`)
-    if (!copy.isComplete) progress.done(`Warning: ${name} is ${power}, so its files outside /var are those of ${copy.savedAt}.`)
+    if (!copy.isComplete)
+      progress.done(
+        warningLine(
+          warning(`${name} is ${power}, so its files outside /var are those of ${copy.savedAt}.`, {
+            chosenWith: 'quorate kill, which loses recent writes as a power failure does',
+          }),
+        ),
+      )
   }
   const [services, omittedLayers, found] = await Promise.all([
     power === 'on' ? switchedServices(host) : {},

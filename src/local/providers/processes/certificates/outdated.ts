@@ -5,6 +5,7 @@
 import type { X509Certificate } from 'node:crypto'
 import { join } from 'node:path'
 import { writeFileAtomically } from '../../../../base/node/files.js'
+import type { Warning } from '../../../../base/warning.js'
 import { generateAdminKeys } from '../../../../pki/admin-key.js'
 import { type KeyPair, privatePem } from '../../../../pki/certificates.js'
 import { kubeletClientUser } from '../../../../pki/cluster-pki.js'
@@ -20,7 +21,7 @@ import { refreshMergedContexts } from '../../../api/merged-contexts.js'
  * Gives the administrator an RSA key, in the merged kubeconfigs too, and returns a warning for each one that cannot be updated. A new
  * cluster also gets its key here, so that its processes start while the key is generated.
  */
-export async function giveAdminRsaKey(context: LocalContext, cluster: ProcessCluster): Promise<string[]> {
+export async function giveAdminRsaKey(context: LocalContext, cluster: ProcessCluster): Promise<Warning[]> {
   const ca = readCa(cluster)
   if (!ca) return []
   const outdatedIn = (text: string): StoredCertificate | undefined =>

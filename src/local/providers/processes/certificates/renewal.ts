@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { dayMs } from '../../../../base/duration.js'
 import { QuorateError } from '../../../../base/errors.js'
 import { readIfPresent, writeFileAtomically } from '../../../../base/node/files.js'
+import { type Warning, warning } from '../../../../base/warning.js'
 import { keyPairError } from '../../../../pki/key-pair.js'
 import { hasShortLifetime, reissue } from '../../../../pki/reissue.js'
 import { commandOn, type LocalContext } from '../../../context.js'
@@ -41,7 +42,7 @@ export interface Renewal {
   readonly renewed: readonly string[]
   /** The processes that were stopped, because they had loaded one of the old certificates. */
   readonly stopped: readonly string[]
-  readonly warnings: readonly string[]
+  readonly warnings: readonly Warning[]
 }
 
 /** Renews everything that is due, in the merged kubeconfigs too. The caller holds the cluster's lock and starts the stopped processes. */
@@ -83,7 +84,7 @@ export function dueCertificates(cluster: ClusterFiles, nowMs: number): DueCertif
 }
 
 /** Throws QuorateError if a CA is not valid now. Returns a warning if one expires within 90 days. */
-export function checkCas(cluster: ClusterFiles, nowMs: number): string[] {
+export function checkCas(cluster: ClusterFiles, nowMs: number): Warning[] {
   const { name, store } = cluster.state
   const cas = readCas(cluster).toSorted((a, b) => endOf(a.certificate) - endOf(b.certificate))
   const early = cas.find(({ certificate }) => nowMs < startOf(certificate))
@@ -95,8 +96,10 @@ export function checkCas(cluster: ClusterFiles, nowMs: number): string[] {
   if (!first || endOf(first.certificate) - nowMs > warnOfCaWithinDays * dayMs) return []
   const end = iso(endOf(first.certificate))
   const recreate = `recreate the cluster with \`quorate delete ${name}\` and \`quorate up ${name}\``
-  if (nowMs < endOf(first.certificate))
-    return [`The CA certificate ${first.path}.crt expires on ${end} and cannot be renewed. Back up your data and ${recreate} before then.`]
+  if (nowMs < endOf(first.certificate)) {
+    const text = `The CA certificate ${first.path}.crt expires on ${end} and cannot be renewed. Back up your data and ${recreate} before then.`
+    return [warning(text, { changesNoResult: 'the CA is still valid' })]
+  }
   const backup =
     store === 'embedded'
       ? `save the data with \`${commandOn(name, 'start store')}\` and \`${commandOn(name, 'etcd snapshot save FILE')}\``

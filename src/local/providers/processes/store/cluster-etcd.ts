@@ -5,6 +5,7 @@ import { kubernetesMinor } from '../../../../api/version.js'
 import { messageOf, QuorateError } from '../../../../base/errors.js'
 import { etcdEnvironment } from '../../../../base/etcd-environment.js'
 import { execFileSync } from '../../../../base/node/child-process.js'
+import { warning, warningLine } from '../../../../base/warning.js'
 import type { EtcdVersion } from '../../../../manifests/etcd.js'
 import type { ClusterSettings } from '../../../config/layout/settings.js'
 import type { LocalContext } from '../../../context.js'
@@ -30,7 +31,13 @@ export async function provideEtcd(context: LocalContext, options: ObtainOptions)
       etcdToRun(context, {})
       return undefined
     } catch (error) {
-      options.progress.done(`Warning: not using the installed etcd: ${messageOf(error)}`)
+      options.progress.done(
+        warningLine(
+          warning(`not using the installed etcd: ${messageOf(error)}`, {
+            changesNoResult: 'the user did not select that etcd, and gets a working one',
+          }),
+        ),
+      )
     }
   }
   const release = etcdVersionFor(`v1.${kubernetesMinor}`)

@@ -6,6 +6,7 @@ import { unpackSnapshot } from '../../../../adm/etcd/programs/unpack.js'
 import { renameSync } from '../../../../base/node/busy-files.js'
 import { makeDirectory, remove, syncDirectory } from '../../../../base/node/files.js'
 import { quorumOf } from '../../../../base/quorum.js'
+import { warning, warningLine } from '../../../../base/warning.js'
 import { restoreDirectory, verifySnapshot } from '../../../../storage/embedded/restore.js'
 import { restoredRevision } from '../../../../storage/etcd/snapshot/restored-revision.js'
 import type { Progress } from '../../../config/options.js'
@@ -110,7 +111,8 @@ export async function restoreMembers(
   const staging = join(cluster.paths.dir, `${stagingPrefix}${process.pid}`)
   const members = membersOf(cluster).map(({ name, peerUrl }) => ({ name, peerUrl, dataDir: join(staging, name) }))
   try {
-    const warn = (message: string): void => progress.done(`Warning: ${message}`)
+    const warn = (message: string): void =>
+      progress.done(warningLine(warning(`${message}`, { changesNoResult: 'the next start tries the data, and the replaced data is kept' })))
     await unpackSnapshot({ programs, snapshot: snapshot.file, revision, members, workDir: staging, clock, warn })
     // The next start makes this check too, after it has downloaded the cluster's etcd again if that is missing.
     if (programs.etcd !== undefined || !cluster.state.etcdRelease)

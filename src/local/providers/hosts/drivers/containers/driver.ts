@@ -7,6 +7,7 @@ import { engineInfo } from '../../../../engine/info.js'
 import { inspectImage } from '../../../../engine/node-image/inspect.js'
 import { nodeImage } from '../../../../engine/node-image/node-image.js'
 import { isListening } from '../../../../../base/node/listening.js'
+import { warning, warningLine } from '../../../../../base/warning.js'
 import { allSettled } from '../../all-settled.js'
 import { type HostDriver, isActive, type StartingGateway, type StoredLab } from '../../driver.js'
 import { checkApiPort, isApiPublishedHere, withApiAddressAdvice } from '../../gateway/api-port.js'
@@ -58,7 +59,13 @@ export class ContainerDriver implements HostDriver {
       if (!copy) continue
       work.progress.done(`Restoring the removed container of ${name} from its volume`)
       if (!copy.isComplete)
-        work.progress.done(`Warning: ${name} did not finish a shutdown, so its files outside /var are those of ${copy.savedAt}.`)
+        work.progress.done(
+          warningLine(
+            warning(`${name} did not finish a shutdown, so its files outside /var are those of ${copy.savedAt}.`, {
+              chosenWith: 'the removal of the container',
+            }),
+          ),
+        )
     }
   }
 

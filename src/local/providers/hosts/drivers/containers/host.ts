@@ -206,8 +206,10 @@ export class ContainerHost extends CommandHost implements Host {
     return { ...volumeArchive(this.#inventory.engine, this.#volume), rootCopy: () => this.#volume.rootCopy(), freeze: () => freeze(this) }
   }
 
-  pause(): Promise<void> {
-    return this.#container.apply('pause')
+  async pause(): Promise<void> {
+    // `save` cannot update the copy of a paused host. A broken host must still pause.
+    await this.saveRoot().catch(() => undefined)
+    await this.#container.apply('pause')
   }
 
   async resume(): Promise<void> {

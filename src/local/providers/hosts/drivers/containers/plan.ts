@@ -12,8 +12,8 @@ import { labels } from './inventory.js'
 import { checkMemory } from './memory.js'
 import { nameTaken, planNetwork, planRestoredNetwork } from './network-plan.js'
 import { QuorateError } from '../../../../../base/errors.js'
-import type { SavedLab } from '../../../../saved/manifest.js'
-import { restoredKindNames, savedLab } from '../../saved/hosts.js'
+import { hasKindNodes, type SavedLab } from '../../../../saved/manifest.js'
+import { savedLab } from '../../saved/hosts.js'
 import { imageForSaved } from './saved-image.js'
 
 export async function planContainers(
@@ -32,7 +32,7 @@ export async function planContainers(
   const existing = containers.map((line) => line.split(' ')[0])
   // Docker prints a label as NAME=VALUE, and Podman as NAME:VALUE.
   const ofOtherLabs = containers.flatMap((line) => line.split(labels.subnet)[1]?.match(/[\d.]+\/24/)?.[0] ?? [])
-  const kindNames = saved ? restoredKindNames(state, existing, progress) : options.kindNames
+  const kindNames = saved ? hasKindNodes(state.hosts) || undefined : options.kindNames
   const names = [...state.hosts.map(({ name }) => name), gatewayProcess].map((part) => containerName(state, { kindNames }, part))
   const taken = names.find((name) => existing.includes(name))
   if (taken) throw nameTaken(engine, 'container', taken)
@@ -43,7 +43,7 @@ export async function planContainers(
   const imageOptions = { architecture: info.architecture, variant, prebuilt: options.nodeImage, offline, progress, signal } as const
   const provide = (prebuilt: string | undefined): Promise<string> => nodeImage(context, engine, { ...imageOptions, prebuilt })
   const { image, prebuiltImage } = saved
-    ? await imageForSaved(engine, saved, { ...imageOptions, trust: options.trust }, provide)
+    ? await imageForSaved(engine, saved, { ...imageOptions, trust: options.trust, bestEffort: options.bestEffort }, provide)
     : { image: await provide(options.nodeImage), prebuiltImage: options.nodeImage }
   return {
     engine: kind,

@@ -22,8 +22,9 @@ async function choose(options: object, Labels?: object) {
 }
 
 it("neither pulls nor stores the file's image without --trust, and says how to get it", async () => {
-  const messages = expect.stringMatching(/Not using the image registry.invalid\/named:1.*--node-image\nUsing another node image/)
-  expect(await choose({})).toEqual({ image: 'new', prebuiltImage: undefined, pulled: [], messages })
+  const messages = expect.stringMatching(/^Warning: .*the image registry.invalid\/named:1.*--node-image\nUsing another node image/)
+  await expect(choose({})).rejects.toThrow('does not pull without your consent')
+  expect(await choose({ bestEffort: true })).toEqual({ image: 'new', prebuiltImage: undefined, pulled: [], messages })
 })
 
 it("pulls the file's image with --trust", async () => {
@@ -37,7 +38,7 @@ it.each([undefined, true])("uses the saved lab's image if the engine has it (tru
 })
 
 it.each([{}, { [imageContract.label]: '0' }])('does not run an image with the saved ID and the labels %j', async (labels) => {
-  expect(await choose({}, labels)).toMatchObject({ image: 'new', pulled: [] })
+  expect(await choose({ bestEffort: true }, labels)).toMatchObject({ image: 'new', pulled: [] })
 })
 
 it('prefers --node-image', async () => {

@@ -1,5 +1,6 @@
 /** Chooses the node image of a restored lab. Only with --trust can the file name an image, because the engine would pull and run it. */
 import { QuorateError } from '../../../../../base/errors.js'
+import { type Effort, failUnlessBestEffort } from '../../../../best-effort.js'
 import type { Engine } from '../../../../engine/engine.js'
 import { inspectImage } from '../../../../engine/node-image/inspect.js'
 import type { NodeImageOptions } from '../../../../engine/node-image/node-image.js'
@@ -14,7 +15,7 @@ const imageIdLength = 64
 export async function imageForSaved(
   engine: Engine,
   saved: Pick<SavedLab, 'imageId' | 'prebuiltImage'>,
-  options: NodeImageOptions & { readonly trust: boolean | undefined },
+  options: NodeImageOptions & Effort & { readonly trust: boolean | undefined },
   provide: (prebuilt: string | undefined) => Promise<string>,
 ): Promise<Pick<ContainerSettings, 'image' | 'prebuiltImage'>> {
   const { prebuilt, trust, progress } = options
@@ -22,7 +23,14 @@ export async function imageForSaved(
   const same = prebuilt === undefined ? await usableImage(engine, saved.imageId, options) : undefined
   if (same) return { image: same, prebuiltImage }
   if (prebuiltImage === undefined && saved.prebuiltImage !== undefined)
-    progress.done(`Not using the image ${saved.prebuiltImage}, which the file names. To use it, pass it to --node-image`)
+    failUnlessBestEffort(
+      options,
+      new QuorateError(
+        'BadUsage',
+        `the saved lab ran the image ${saved.prebuiltImage}, which a restore does not pull without your consent`,
+        { remedy: 'To use it, pass it to --node-image.' },
+      ),
+    )
   const image = await provide(prebuiltImage)
   if (!image.endsWith(saved.imageId.slice(-imageIdLength)))
     progress.done('Using another node image than the saved lab did. The saved files replace those of the image')

@@ -41,7 +41,7 @@ export async function startUpstreamNode(node: NodeIdentity, config: UpstreamNode
     const lease = acquiredLease(line)
     if (lease)
       markLease(lease, node.name, client, clock).catch((error: unknown) =>
-        logger.warn('Failed to add the name of this node to a Lease', { lease: lease.name, error: messageOf(error) }),
+        logger.error('Failed to add the name of this node to a Lease', { lease: lease.name, error: messageOf(error) }),
       )
   }
   const noProxy = [...node.simulatedNetworks, serviceSubnet, metricsHost, '.svc']
