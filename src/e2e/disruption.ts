@@ -1,4 +1,5 @@
 /** The check of `--disruptive`: the API must stay available without one control plane node. The node is always started again. */
+import { counted } from '../base/counted.js'
 import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
 import type { LocalCluster } from '../local/cluster.js'
@@ -71,5 +72,11 @@ function obstacleIn(status: ClusterStatus): string | undefined {
   if (node) return `node ${node.name} is not Ready`
   const component = status.components.find(({ ready }) => !ready)
   if (component) return `${component.name} on ${component.node} is not ready`
-  return status.survives.losses > 0 ? undefined : `the cluster cannot tolerate the loss of a control plane node: ${status.survives.because}`
+  const { apiServers, store } = status.tolerance
+  // The embedded store does not run on a node.
+  const hasMargin = apiServers.tolerated > 0 && (status.store.kind === 'embedded' || store.tolerated > 0)
+  const margin = `${counted(apiServers.healthy, 'API server')} and ${store.healthy} of ${counted(store.total, 'store member')} are healthy`
+  return hasMargin && !status.problem
+    ? undefined
+    : `the cluster cannot tolerate the loss of a control plane node: ${status.problem ?? margin}`
 }

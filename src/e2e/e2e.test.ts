@@ -94,7 +94,13 @@ function disruptionWith({ client, clock }: TestCluster, outageMs: number, acts: 
     connect: () => restClient({ request, stream: () => Promise.reject(new Error('unused')), close: async () => undefined }),
     cluster: {
       controlPlanes: ['cp-1', 'cp-2'],
-      status: async () => ({ nodes: [], components: [], survives: { losses: 1 } }) as unknown as ClusterStatus,
+      status: async () =>
+        ({
+          nodes: [],
+          components: [],
+          store: {},
+          tolerance: { apiServers: { tolerated: 1 }, store: { tolerated: 1 } },
+        }) as unknown as ClusterStatus,
       async kill(node) {
         acts.push(`kill ${node}`)
         if (node === 'cp-1') downUntilMs = clock.now() + outageMs
