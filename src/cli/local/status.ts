@@ -110,7 +110,7 @@ function storeWarnings({ name, store: { split, alarms, members } }: ClusterStatu
   return problems.flatMap((problem) => (problem ? `${escapeLine(problem)} Run \`${commandOn(name, 'doctor')}\` for the next steps.` : []))
 }
 
-function toleranceText({ store, survives, tolerance }: ClusterStatus): string {
+function toleranceText({ store, problem, tolerance }: ClusterStatus): string {
   const row = (part: string, { healthy, total, needed, tolerated }: Margin): string[] => [
     part,
     `${healthy} of ${total}`,
@@ -122,7 +122,7 @@ function toleranceText({ store, survives, tolerance }: ClusterStatus): string {
     row('API servers', tolerance.apiServers),
     row(store.kind === 'embedded' ? 'Embedded store' : 'etcd members', tolerance.store),
   ])
-  if (!isAvailable(tolerance)) return `${margins}\n\nThe control plane is not available: ${survives.because}.`
+  if (!isAvailable(tolerance)) return `${margins}\n\nThe control plane is not available: ${problem}.`
   if (store.alarms.length > 0) return margins
   const points = tolerance.singlePointsOfFailure.map(({ kind, name, effect }) => `  The ${kind} ${escapeLine(name)}: ${effect}.`)
   return `${margins}\n\n${marginText(tolerance, store.kind)}\n\nSingle points of failure:\n${points.join('\n')}`

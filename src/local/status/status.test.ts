@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { alone, listed, responding, silent } from '../../adm/testdata/etcd-reports.js'
 import type { Client } from '../../client/client.js'
-import { leadersOf, queryApi, survival } from './status.js'
+import { leadersOf, problemOf, queryApi } from './status.js'
 import { storeStatusOf } from './store-status.js'
 
 function etcd(...healthy: boolean[]) {
@@ -14,22 +14,17 @@ function etcd(...healthy: boolean[]) {
 }
 const embedded = (healthy: boolean) => storeStatusOf('embedded', [{ node: 'store', url: '', healthy }])
 
-describe('the number of additional failures that a cluster tolerates', () => {
-  it("is the margin over etcd's quorum if there are enough API servers", () => {
-    expect(survival(etcd(true, true, true), 3).losses).toBe(1)
-    expect(survival(etcd(true, true, false), 2)).toMatchObject({
-      losses: 0,
-      because: expect.stringContaining('2 of 3 etcd members healthy'),
-    })
-    expect(survival(etcd(true, true, true, true, true), 5).losses).toBe(2)
-    expect(survival(etcd(true, true, true, true, true), 2).losses).toBe(1)
+describe('the problem of a control plane', () => {
+  it('is absent with a quorum and an API server', () => {
+    expect(problemOf(etcd(true, true, false), 1)).toBeUndefined()
+    expect(problemOf(embedded(true), 1)).toBeUndefined()
   })
 
-  it('is zero without quorum or without an API server, and names the cause', () => {
-    expect(survival(etcd(true, false, false), 3)).toMatchObject({ losses: 0, because: expect.stringContaining('cannot accept writes') })
-    expect(survival(etcd(true, true, true), 0)).toMatchObject({ losses: 0, because: 'no API server is ready' })
-    expect(survival(etcd(false, false, false), 0).because).toContain('0 of 3 members running, 2 needed')
-    expect(survival(embedded(false), 0)).toMatchObject({ losses: 0, because: 'the embedded store is not running' })
+  it('is the lack of a quorum or of an API server', () => {
+    expect(problemOf(etcd(true, false, false), 3)).toContain('cannot accept writes')
+    expect(problemOf(etcd(true, true, true), 0)).toBe('no API server is ready')
+    expect(problemOf(etcd(false, false, false), 0)).toContain('0 of 3 members running, 2 needed')
+    expect(problemOf(embedded(false), 0)).toBe('the embedded store is not running')
   })
 
   it.each([
@@ -41,22 +36,14 @@ describe('the number of additional failures that a cluster tolerates', () => {
       { name: 'etcd', node: 'cp-2', state },
       { name: 'kube-apiserver', node: 'cp-3', state: 'Running' },
     ]
-    expect(survival(store, 0, components).because).toContain(`${count} members running but without a leader, 2 needed`)
+    expect(problemOf(store, 0, components)).toContain(`${count} members running but without a leader, 2 needed`)
   })
 
   it.each([
-    ['1 of 1 etcd member healthy', [silent(1), silent(2), alone(3)]],
     ['split into 2 clusters, one on cp-3 and one on cp-1, cp-2', [responding(1), responding(2), alone(3)]],
     ['the alarm NOSPACE on cp-1', [1, 2, 3].map((host) => responding(host, { alarms: [{ memberId: '1', alarm: 'NOSPACE' }] }))],
-  ])('is zero if etcd reports: %s', (because, reports) => {
-    expect(survival(storeStatusOf('stacked', reports), 3)).toEqual({ losses: 0, because: expect.stringContaining(because) })
-  })
-
-  it('with the embedded store counts API servers, and says that the store is one process', () => {
-    expect(survival(embedded(true), 3)).toMatchObject({
-      losses: 2,
-      because: expect.stringContaining('the embedded store is a single process'),
-    })
+  ])('comes from etcd: %s', (problem, reports) => {
+    expect(problemOf(storeStatusOf('stacked', reports), 3)).toContain(problem)
   })
 })
 

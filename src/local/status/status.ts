@@ -9,7 +9,6 @@ import type { Node } from '../../api/types/core-v1.js'
 import { zoneLabel } from '../../api/well-known.js'
 import { alarmText, runningMembersText, splitText } from '../../adm/etcd/health/text.js'
 import { type Replica, type Tolerance, type ToleranceInput, toleranceOf } from '../../availability/tolerance.js'
-import { counted } from '../../base/counted.js'
 import { scaled } from '../../base/timeout-scale.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
@@ -32,15 +31,9 @@ export interface ClusterStatus {
   /** The node that leads each component, by component name. */
   readonly leaders: Readonly<Record<string, string>>
   readonly store: StoreStatus
-  /** Counts only the losses of control plane nodes and etcd members. `tolerance` has the whole picture. */
-  readonly survives: Survival
   readonly tolerance: Tolerance
-}
-
-/** The number of additional failures that the cluster tolerates, and the reason. */
-export interface Survival {
-  readonly losses: number
-  readonly because: string
+  /** The reason why the control plane does not work properly. It is absent if it does. */
+  readonly problem?: string | undefined
 }
 
 /** Runs all probes concurrently, and combines their results with the API's. */
@@ -73,7 +66,7 @@ export async function survey(
     processes: probes.processes,
     leaders,
     store,
-    survives: survival(store, serving.filter(Boolean).length, components.flat()),
+    problem: problemOf(store, serving.filter(Boolean).length, components.flat()),
     tolerance: toleranceOf({
       apiServers: controlPlanes.map((name, at) => replica(name, serving[at] === true)),
       storeKind: store.kind,
@@ -136,30 +129,19 @@ export function leadersOf(leases: readonly Lease[]): Record<string, string> {
   return leaders
 }
 
-/** Returns the failure tolerance of the store or of the API servers, whichever is lower. */
-export function survival(store: StoreStatus, servers: number, components: readonly HostedComponent[] = []): Survival {
+/** Returns the reason why the store or the API servers do not work properly, or undefined if they do. */
+export function problemOf(store: StoreStatus, servers: number, components: readonly HostedComponent[] = []): string | undefined {
   const { kind, quorum, split, alarms } = store
-  if (split.length > 0) return { losses: 0, because: splitText(split) }
+  if (split.length > 0) return splitText(split)
   const members = votersOf(store)
-  const healthy = members.filter((member) => member.healthy).length
   // The store is checked first, because its failure also makes every API server unready.
-  const margin = healthy - quorum
-  if (margin < 0 && kind === 'embedded') return { losses: 0, because: 'the embedded store is not running' }
-  if (margin < 0) {
+  if (members.filter((member) => member.healthy).length < quorum) {
+    if (kind === 'embedded') return 'the embedded store is not running'
     const running = members.filter((member) => isRunning(member, components)).length
-    return { losses: 0, because: `etcd has lost quorum and cannot accept writes: ${runningMembersText(running, members.length, quorum)}` }
+    return `etcd has lost quorum and cannot accept writes: ${runningMembersText(running, members.length, quorum)}`
   }
-  if (alarms.length > 0) return { losses: 0, because: alarmText(alarms) }
-  if (servers === 0) return { losses: 0, because: 'no API server is ready' }
-  if (kind === 'embedded')
-    return {
-      losses: servers - 1,
-      because: `${counted(servers, 'API server')} ready; the embedded store is a single process that keeps its data across restarts`,
-    }
-  return {
-    losses: Math.min(margin, servers - 1),
-    because: `${healthy} of ${counted(members.length, 'etcd member')} healthy, ${quorum} needed for quorum, ${counted(servers, 'API server')} ready`,
-  }
+  if (alarms.length > 0) return alarmText(alarms)
+  return servers === 0 ? 'no API server is ready' : undefined
 }
 
 /** A member that starts without a quorum does not respond, so its component's state counts too. */

@@ -9,6 +9,7 @@ import { missingForHosts } from '../../support/hosts/hosts.js'
 import { busyboxImage } from '../../support/hosts/images.js'
 import { machineState } from '../../support/hosts/machine-state.js'
 import { must } from '../../support/programs.js'
+import { toleratesOneNode } from '../../support/tolerance.js'
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 300_000 })
 const why = missingForHosts('kubectl', 'nft', 'conntrack', 'etcd', 'etcdctl', 'systemctl', 'curl')
@@ -32,13 +33,13 @@ describe.skipIf(why !== undefined)(`a lab (skipped: ${why ?? 'no'})`, () => {
   afterAll(() => lab?.remove())
 
   it('has three control plane nodes and two workers, all Ready', async () => {
-    const { state, nodes, components, survives } = await status()
+    const { state, nodes, components, tolerance } = await status()
     expect(state).toBe('Running')
     expect(nodes.map(({ name, ready }) => `${name} ${ready}`)).toEqual(
       ['cp-1', 'cp-2', 'cp-3', 'worker-1', 'worker-2'].map((name) => `${name} true`),
     )
     expect(components.filter(({ ready }) => ready)).toHaveLength(12)
-    expect(survives.losses).toBe(1)
+    expect(tolerance).toMatchObject(toleratesOneNode)
   })
 
   it('lets a pod reach a Service on another node by name', async () => {
@@ -88,7 +89,7 @@ describe.skipIf(why !== undefined)(`a lab (skipped: ${why ?? 'no'})`, () => {
     expect(await lab.quorate('heal')).toBe(`Reconnected ${leader}.\n`)
     const readThere = () => ssh(leader, 'kubectl', `--server=https://${leader}:6443`, 'get', 'configmap', 'before', 'during', '-o', 'name')
     expect(await vi.waitFor(readThere, soon)).toBe('configmap/before\nconfigmap/during\n')
-    await vi.waitFor(async () => expect((await status()).survives.losses).toBe(1), soon)
+    await vi.waitFor(async () => expect((await status()).tolerance).toMatchObject(toleratesOneNode), soon)
   })
 
   it('answers DNS queries after the first control plane node loses power', async () => {
@@ -98,7 +99,7 @@ describe.skipIf(why !== undefined)(`a lab (skipped: ${why ?? 'no'})`, () => {
     expect((await lab.tryQuorate('ssh', 'cp-1')).stderr).toContain('cp-1 is not running')
     await vi.waitFor(async () => expect((await fetchWeb()).trim()).toBe('web'), soon)
     await lab.quorate('start', 'cp-1')
-    await vi.waitFor(async () => expect((await status()).survives.losses).toBe(1), soon)
+    await vi.waitFor(async () => expect((await status()).tolerance).toMatchObject(toleratesOneNode), soon)
   })
 
   it('pauses and resumes a host', async () => {
@@ -117,7 +118,7 @@ describe.skipIf(why !== undefined)(`a lab (skipped: ${why ?? 'no'})`, () => {
     await lab.quorate('etcd', 'snapshot', 'save', file, '-c', 'lab')
     await kubectl('delete', 'configmap', 'before')
     await lab.quorate('etcd', 'snapshot', 'restore', file, '-c', 'lab', '--force')
-    await vi.waitFor(async () => expect((await status()).survives.losses).toBe(1), soon)
+    await vi.waitFor(async () => expect((await status()).tolerance).toMatchObject(toleratesOneNode), soon)
     for (const node of ['cp-1', 'cp-2', 'cp-3'])
       expect(await ssh(node, 'kubectl', `--server=https://${node}:6443`, 'get', 'configmap', 'before', '-o', 'name')).toBe(
         'configmap/before\n',

@@ -5,6 +5,7 @@ import { compactControlSocket } from '../../../src/manifests/host-paths.js'
 import { demoImage } from '../../../src/manifests/images.js'
 import { describeLaptop, engineObjects, expectE2e, soon } from '../../support/engine/as-user.js'
 import { baseImage } from '../../support/engine/base-image.js'
+import { toleratesOneNode } from '../../support/tolerance.js'
 
 describeLaptop('docker', 'a compact lab in Docker', (laptop) => {
   const quorate = (...args: string[]) => laptop.user.quorate(...args)
@@ -83,7 +84,7 @@ describeLaptop('docker', 'a compact lab in Docker', (laptop) => {
   it('grows to three control plane nodes, and survives the loss of the first', async () => {
     await quorate('node', 'add')
     await quorate('node', 'add', '--control-plane', '--count=2')
-    await vi.waitFor(async () => expect(await status()).toMatchObject({ state: 'Running', survives: { losses: 1 } }), soon)
+    await vi.waitFor(async () => expect(await status()).toMatchObject({ state: 'Running', tolerance: toleratesOneNode }), soon)
     await quorate('kill', 'cp-1')
     await vi.waitFor(() => kubectl('label', 'namespace', 'default', 'written=yes', '--overwrite', '--request-timeout=5s'), soon)
     await kubectl('cordon', 'cp-1')
@@ -98,7 +99,7 @@ describeLaptop('docker', 'a compact lab in Docker', (laptop) => {
     await laptop.engine.run(['network', 'create', `--subnet=${range.trim()}`, 'other'])
     onTestFinished(async () => void (await laptop.engine.run(['network', 'rm', 'other'])))
     await quorate('up')
-    await vi.waitFor(async () => expect(await status()).toMatchObject({ state: 'Running', survives: { losses: 1 } }), soon)
+    await vi.waitFor(async () => expect(await status()).toMatchObject({ state: 'Running', tolerance: toleratesOneNode }), soon)
   })
 
   it('is deleted completely', async () => {

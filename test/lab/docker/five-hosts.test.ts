@@ -5,6 +5,7 @@ import type { ClusterStatus } from '../../../src/local/status/status.js'
 import { demoImage } from '../../../src/manifests/images.js'
 import { describeLaptop, engineObjects, expectE2e, soon } from '../../support/engine/as-user.js'
 import { startRegistry, type TestRegistry } from '../../support/hosts/registry.js'
+import { toleratesOneNode } from '../../support/tolerance.js'
 
 const notes = `
 apiVersion: apps/v1
@@ -106,7 +107,7 @@ describeLaptop('docker', 'three control planes and two workers in Docker', (lapt
     await vi.waitFor(() => inPod('nslookup -type=a quorate-default-gateway.'), soon)
     await untilHealthy()
     // The doctor can find no failure while one of the three control planes is still starting.
-    await vi.waitFor(async () => expect(await json('status')).toMatchObject({ state: 'Running', survives: { losses: 1 } }), soon)
+    await vi.waitFor(async () => expect(await json('status')).toMatchObject({ state: 'Running', tolerance: toleratesOneNode }), soon)
     expect(await curlWeb()).toBe('built here\n')
     expect(await pull()).toContain('sha256:')
   })

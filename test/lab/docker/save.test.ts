@@ -15,6 +15,7 @@ import { soon } from '../../support/engine/as-user.js'
 import { baseImage } from '../../support/engine/base-image.js'
 import { startEngine, type TestEngine, whyNoEngine } from '../../support/engine/engine.js'
 import { must } from '../../support/programs.js'
+import { toleratesOneNode } from '../../support/tolerance.js'
 import { upstreamEnvironment } from '../../upstream/distribution/releases.js'
 
 const why = whyNoEngine('docker')
@@ -220,7 +221,9 @@ describe.skipIf(why !== undefined)(`a saved lab (skipped: ${why ?? 'no'})`, { ti
     await vi.waitFor(() => copy.kubectl('label', 'namespace/default', 'copy=yes', '--overwrite', '--request-timeout=5s'), soon)
     expect((await copy.kubectl('get', 'configmaps', '--output=name')).split('\n')).toEqual(expect.arrayContaining(before))
     expect(await lab.kubectl('get', 'namespaces', '--selector=copy', '--output=name')).toBe('')
-    await expect.poll(async () => JSON.parse((await lab.tryQuorate('status', 'ha', '-o', 'json')).stdout).survives.losses, soon).toBe(1)
+    await expect
+      .poll(async () => JSON.parse((await lab.tryQuorate('status', 'ha', '-o', 'json')).stdout).tolerance, soon)
+      .toMatchObject(toleratesOneNode)
   })
 
   it('comes back broken, with its mounts only if the user trusts it', async () => {

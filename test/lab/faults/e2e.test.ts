@@ -10,6 +10,7 @@ import { demoImage } from '../../../src/manifests/images.js'
 import { scratchLabel } from '../../../src/test-pods/scratch.js'
 import { command } from '../../support/cluster.js'
 import { run } from '../../support/programs.js'
+import { toleratesOneNode } from '../../support/tolerance.js'
 import type { TestLab } from './lab.js'
 import { describeLab, soon } from './matrix.js'
 
@@ -166,6 +167,6 @@ describeLab('tests with real traffic', ['--control-planes=3', '--workers=1'], (l
     expect(report.outages.map(({ node }) => node)).toEqual(['cp-1', 'cp-2', 'cp-3'])
     // One of the nodes holds the virtual IP, so at least one kill must be noticed.
     expect(report.outages.some(({ writes }) => writes.failedRequests > 0)).toBe(true)
-    expect(JSON.parse(await lab().quorate('status', '-o', 'json'))).toMatchObject({ state: 'Running', survives: { losses: 1 } })
+    expect(JSON.parse(await lab().quorate('status', '-o', 'json'))).toMatchObject({ state: 'Running', tolerance: toleratesOneNode })
   })
 })

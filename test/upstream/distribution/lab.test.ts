@@ -6,6 +6,7 @@ import type { LoadedRelease } from '../../../src/local/cluster.js'
 import type { ClusterStatus } from '../../../src/local/status/status.js'
 import { machineState } from '../../support/hosts/machine-state.js'
 import { must } from '../../support/programs.js'
+import { toleratesOneNode } from '../../support/tolerance.js'
 import { expectE2ePasses, kubeletVersions, labNamed, releaseFlags, soon, type TestLab, timeoutMs, untilSettled, upLab } from './labs.js'
 
 vi.setConfig({ testTimeout: timeoutMs, hookTimeout: timeoutMs })
@@ -31,7 +32,7 @@ describe('an upstream lab with three control plane nodes', () => {
     expect(Object.values(await kubeletVersions(lab))).toEqual(controlPlanes.map(() => expect.stringMatching(/^v1\.33\.\d+$/)))
     expect(await lab.ssh('cp-2', 'kubeadm version -o short')).toMatch(/^v1\.33\.\d+\n$/)
     expect(await lab.ssh('cp-2', 'systemctl cat kubelet')).toContain('/lib/systemd/system/kubelet.service.d/10-kubeadm.conf')
-    expect(await status()).toMatchObject({ state: 'Running', survives: { losses: 1 } })
+    expect(await status()).toMatchObject({ state: 'Running', tolerance: toleratesOneNode })
   })
 
   it('passes quorate e2e', () => expectE2ePasses(lab))
@@ -47,7 +48,7 @@ describe('an upstream lab with three control plane nodes', () => {
     await lab.quorate('kill', holder)
     await vi.waitFor(() => lab.kubectl('annotate', '--overwrite', 'service/web', `lost=${holder}`, '--request-timeout=10s'), soon)
     await lab.quorate('start', holder)
-    await vi.waitFor(async () => expect(await status()).toMatchObject({ state: 'Running', survives: { losses: 1 } }), soon)
+    await vi.waitFor(async () => expect(await status()).toMatchObject({ state: 'Running', tolerance: toleratesOneNode }), soon)
     await untilSettled(lab)
   })
 
@@ -93,7 +94,7 @@ describe('an upstream lab with three control plane nodes', () => {
   })
 
   it('removes a control plane node with its etcd member', async () => {
-    await vi.waitFor(async () => expect(await status()).toMatchObject({ survives: { losses: 1 } }), soon)
+    await vi.waitFor(async () => expect(await status()).toMatchObject({ tolerance: toleratesOneNode }), soon)
     await lab.quorate('node', 'remove', 'cp-3')
     const members: { name: string }[] = JSON.parse(await lab.ssh('cp-1', 'quorate etcd members -o json'))
     expect(members.map(({ name }) => name).sort()).toEqual(['cp-1', 'cp-2'])

@@ -14,6 +14,7 @@ import { reissue } from '../../../src/pki/reissue.js'
 import type { TestCluster } from '../../support/cluster.js'
 import { type PlainUser, plainUser } from '../../support/hosts/plain-user.js'
 import { must } from '../../support/programs.js'
+import { toleratesOneNode } from '../../support/tolerance.js'
 import { defaultMinor, processesUnder, soon, upUpstream } from './local-cluster.js'
 
 const timeout = 600_000
@@ -164,7 +165,7 @@ describe.each(['1.34', '1.37'])('three control planes of v%s', { timeout }, (min
     await cluster.quorate('pause', 'cp-3')
     await deploy(cluster, 'while-paused')
     await cluster.quorate('resume', 'cp-3')
-    await vi.waitFor(async () => expect((await statusOf(cluster)).survives.losses).toBe(1), soon)
+    await vi.waitFor(async () => expect((await statusOf(cluster)).tolerance).toMatchObject(toleratesOneNode), soon)
     await cluster.quorate('stop', 'cp-1')
     expect(processesUnder(nodeRoot('cp-1'))).toEqual([])
   })

@@ -24,8 +24,6 @@ export async function labStatus(context: LocalContext, name: string): Promise<Cl
     server: apiUrl(lab.state),
     context: contextName(name),
     ...surveyed,
-    ...(hasKubeconfig
-      ? {}
-      : { survives: { losses: 0, because: `\`${lab.distribution.installer} init\` has not completed on any running host` } }),
+    ...(hasKubeconfig ? {} : { problem: `\`${lab.distribution.installer} init\` has not completed on any running host` }),
   }
 }

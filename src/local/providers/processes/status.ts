@@ -20,6 +20,6 @@ export async function clusterStatus(context: LocalContext, name: string): Promis
     server: apiUrl(cluster.state),
     context: contextName(name),
     ...surveyed,
-    ...(isPaused(storeProcess) ? { survives: { losses: 0, because: 'the embedded store is paused' } } : {}),
+    ...(isPaused(storeProcess) ? { problem: 'the embedded store is paused' } : {}),
   }
 }
