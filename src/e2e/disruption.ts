@@ -75,8 +75,7 @@ function obstacleIn(status: ClusterStatus): string | undefined {
   const { apiServers, store } = status.tolerance
   // The embedded store does not run on a node.
   const hasMargin = apiServers.tolerated > 0 && (status.store.kind === 'embedded' || store.tolerated > 0)
+  if (hasMargin && !status.problem) return undefined
   const margin = `${counted(apiServers.healthy, 'API server')} and ${store.healthy} of ${counted(store.total, 'store member')} are healthy`
-  return hasMargin && !status.problem
-    ? undefined
-    : `the cluster cannot tolerate the loss of a control plane node: ${status.problem ?? margin}`
+  return `the cluster cannot tolerate the loss of a control plane node: ${status.problem ?? margin}`
 }
