@@ -9,6 +9,7 @@ import { remove, writeFileAtomically } from '../base/node/files.js'
 import { currentContext } from './api/current-context.js'
 import { defaultClusterName, type LocalContext } from './context.js'
 import { listClusterNames } from './home/cluster-state.js'
+import { clustersDirectory } from './home/paths.js'
 
 /** This file exists if the last `up` or `delete` left clusters that it did not concern. */
 function leftOverMark({ home }: LocalContext): string {
@@ -18,8 +19,11 @@ function leftOverMark({ home }: LocalContext): string {
 /** Call it before `up` or `delete` does anything that can fail. */
 export function recordSubject(context: LocalContext, name: string): void {
   const mark = leftOverMark(context)
-  if (listClusterNames(context.home).every((each) => each === name)) remove(mark)
-  else if (!existsSync(mark)) writeFileAtomically(mark, '')
+  // The command itself reports a home that it cannot create.
+  const hasOthers = existsSync(clustersDirectory(context.home)) && listClusterNames(context.home).some((each) => each !== name)
+  if (hasOthers === existsSync(mark)) return
+  if (hasOthers) writeFileAtomically(mark, '')
+  else remove(mark)
 }
 
 /** Returns the cluster of a command that only reads. */

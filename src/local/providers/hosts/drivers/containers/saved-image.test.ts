@@ -22,7 +22,7 @@ async function choose(options: object, Labels?: object) {
 }
 
 it("neither pulls nor stores the file's image without --trust, and says how to get it", async () => {
-  const messages = expect.stringMatching(/^Warning: .*the image registry.invalid\/named:1.*--node-image\nUsing another node image/)
+  const messages = expect.stringMatching(/^Warning: .*the image registry.invalid\/named:1.*--node-image\.\nUsing another node image/)
   await expect(choose({})).rejects.toThrow('does not pull without your consent')
   expect(await choose({ bestEffort: true })).toEqual({ image: 'new', prebuiltImage: undefined, pulled: [], messages })
 })
