@@ -79,7 +79,11 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
   },
   bestEffort: {
     flag: '--best-effort',
-    help: [groups.kind, 'Only warn if the cluster cannot honor a setting of --config'],
+    help: [
+      groups.kind,
+      'Only warn if a setting of --config or the limits of pods cannot be honored, or if a copy lacks objects or may share files with its original',
+    ],
+    field: 'bestEffort',
   },
   controlPlanes: {
     flag: '--control-planes',

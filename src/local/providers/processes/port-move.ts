@@ -3,20 +3,23 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { readIfPresent, writeFileAtomically } from '../../../base/node/files.js'
 import { readTextFileIfPresent } from '../../../base/node/text-file.js'
+import { warningLine } from '../../../base/warning.js'
 import { fieldValues, replaceField } from '../../api/kubeconfig-fields.js'
 import type { LocalContext } from '../../context.js'
-import { reservedBlocks, writeState, apiUrl } from '../../home/cluster-state.js'
+import { writeState, apiUrl } from '../../home/cluster-state.js'
 import {
   becomesFree,
   type BlockClaim,
   blockSize,
   claimBlock,
   claimFreeBlock,
+  isInBlock,
   isPortFree,
   loadBalancerPort,
 } from '../../home/port-allotment.js'
 import { certificateFiles } from './certificates/certificate-files.js'
 import { refreshMergedContexts } from '../../api/merged-contexts.js'
+import { takenPorts } from '../../taken-ports.js'
 import { canMovePorts, portsOf } from './launch.js'
 import type { ProcessCluster } from './process-cluster.js'
 import { processNames } from './process-specs.js'
@@ -44,7 +47,8 @@ export async function securePorts(context: LocalContext, cluster: ProcessCluster
   const held = claim ?? (await becomesFree(() => claimBlock(state.portBlock), context.clock))
   if (held && (await areFree(context, ports))) return { cluster, claim: held }
   await held?.release()
-  const next = await claimFreeBlock(paths.dir, reservedBlocks(context.home))
+  const taken = takenPorts(context, { name: state.name, canHaveCopies: true })
+  const next = await claimFreeBlock(paths.dir, [state.portBlock, ...taken.blocks])
   const moved = movedState(state, next.block, hasOwnApiPort)
   try {
     writeState(paths, moved)
@@ -92,8 +96,7 @@ export async function finishMove(context: LocalContext, cluster: ProcessCluster)
   const ports = new Set(processNames(state).flatMap((name) => portsOf(state, name).map(({ port }) => port)))
   const newPort = (old: string): string => {
     const port = Number(old) + shift
-    const isInBlock = port >= state.portBlock && port < state.portBlock + blockSize
-    return isInBlock && ports.has(port) && Number(old) !== state.apiPort ? String(port) : old
+    return isInBlock(port, state.portBlock) && ports.has(port) && Number(old) !== state.apiPort ? String(port) : old
   }
   for (const file of filesWithPorts(cluster)) {
     const text = readTextFileIfPresent(file) ?? ''
@@ -105,7 +108,7 @@ export async function finishMove(context: LocalContext, cluster: ProcessCluster)
   const { warnings } = await refreshMergedContexts(context, cluster, (text) => fieldValues(text, 'certificate-authority-data').includes(ca))
   writeState(cluster.paths, state)
   const message = `Ports ${movedFrom}-${movedFrom + blockSize - 1} are not all free, so the cluster moved to other ports. The API is now at ${apiUrl(state)}`
-  return { cluster: { ...cluster, state }, messages: [message, ...warnings] }
+  return { cluster: { ...cluster, state }, messages: [message, ...warnings.map(warningLine)] }
 }
 
 /** A manifest has ports inside of flags, and a file that the user has broken must work once it is fixed, so both are edited as text. */

@@ -5,6 +5,7 @@
 import { readdirSync } from 'node:fs'
 import { QuorateError } from '../../../../base/errors.js'
 import { escapeLine } from '../../../../base/terminal-text.js'
+import { type Effort, failUnlessBestEffort } from '../../../best-effort.js'
 import type { ProviderOptions } from '../../../config/options.js'
 import type { LocalContext } from '../../../context.js'
 import { Engine, type EngineKind } from '../../../engine/engine.js'
@@ -17,7 +18,7 @@ import { labels } from '../drivers/containers/inventory.js'
 import { type LabState, readLabState } from '../lab-state.js'
 
 /** The original or another copy, whether it runs or not. They have the saved lab's subnet. */
-interface Relative {
+export interface Relative {
   /** Such as `cluster "dev"`. */
   readonly name: string
   mounts(source: string): boolean
@@ -30,12 +31,13 @@ export async function checkClaims(
   context: LocalContext,
   kind: EngineKind,
   manifest: Manifest,
-  { name, progress }: Pick<ProviderOptions, 'name' | 'progress'>,
+  options: Pick<ProviderOptions, 'name'> & Effort,
 ): Promise<void> {
+  const { name } = options
   const saved = manifest.cluster as SavedLab
   const sources = writableSources(saved, () => true)
   if (sources.length === 0) return
-  const relatives = [...relativesInHome(context, saved), ...(await relativesInEngine(new Engine(kind, context.clock), saved))]
+  const relatives = await relativesOf(context, kind, saved)
   const rejected = (reason: string, remedy: string): QuorateError =>
     new QuorateError('NotSupported', escapeLine(`cannot restore to cluster "${name}": ${reason}`), { remedy: `${remedy} ${copyRemedy}` })
   const withClaims = sourcesWithClaims(manifest)
@@ -43,7 +45,16 @@ export async function checkClaims(
     const user = relatives.find((relative) => relative.mounts(source))?.name
     if (!withClaims.includes(source)) {
       if (user && !manifest.claimMounts)
-        progress.done(`Warning: ${user} also mounts ${source}. If a PersistentVolume is in it, both write to the same files`)
+        failUnlessBestEffort(
+          options,
+          new QuorateError(
+            'NotSupported',
+            escapeLine(`${user} also mounts ${source}. If a PersistentVolume is in it, both write to the same files`),
+            {
+              remedy: 'Save that cluster again while it runs, so that the file lists its volumes, or delete it.',
+            },
+          ),
+        )
       continue
     }
     if (user)
@@ -57,8 +68,17 @@ export async function checkClaims(
         `it would write to the claims that cluster "${manifest.name}" has left in the mounted ${source}`,
         `To replace that cluster, restore the file under the name ${manifest.name}.`,
       )
-    progress.done(`Warning: the claims use the files that the saved cluster has left in ${source}, and will change them`)
+    failUnlessBestEffort(
+      options,
+      new QuorateError('NotSupported', escapeLine(`the claims would change the files that are in ${source}`), {
+        remedy: 'The file does not name its cluster, so check that they belong to the one that you are replacing.',
+      }),
+    )
   }
+}
+
+export async function relativesOf(context: LocalContext, kind: EngineKind, saved: SavedLab): Promise<Relative[]> {
+  return [...relativesInHome(context, saved), ...(await relativesInEngine(new Engine(kind, context.clock), saved))]
 }
 
 function relativesInHome({ home }: LocalContext, { subnet }: SavedLab): Relative[] {
