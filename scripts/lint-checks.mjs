@@ -12,6 +12,7 @@ const checks = {
   format: ['node_modules/@biomejs/biome/bin/biome', 'format', '.'],
   layers: ['scripts/layers.mjs'],
   spreads: ['scripts/spreads.mjs'],
+  warnings: ['scripts/warnings.mjs'],
   words: ['scripts/words.mjs'],
 }
 

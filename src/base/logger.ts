@@ -1,15 +1,17 @@
+import type { Warning } from './warning.js'
+
 /** A Logger writes structured logs: each entry has a constant message and optional fields. Never put a secret in a field. */
-export interface Logger {
+export interface Logger<WarnMessage extends string = Warning> {
   /** Logs a detail that is useful only for debugging. */
   debug(message: string, fields?: LogFields): void
   /** Logs a normal event. */
   info(message: string, fields?: LogFields): void
   /** Logs a problem that the component can work around. */
-  warn(message: string, fields?: LogFields): void
+  warn(message: WarnMessage, fields?: LogFields): void
   /** Logs a failure. */
   error(message: string, fields?: LogFields): void
   /** Returns a logger that adds `fields` to every entry. */
-  child(fields: LogFields): Logger
+  child(fields: LogFields): Logger<WarnMessage>
 }
 
 /** LogFields are the named values of a log entry. */
@@ -32,10 +34,14 @@ export function isLogLevel(text: string): text is LogLevel {
 
 /** Returns a logger that drops entries below `level`. */
 export function loggerFrom(level: LogLevel, logger: Logger): Logger {
-  const passing = (each: LogLevel): Logger[LogLevel] =>
-    logLevels.indexOf(each) < logLevels.indexOf(level) ? () => undefined : (message, fields) => logger[each](message, fields)
-  const [debug, info, warn, error] = [passing('debug'), passing('info'), passing('warn'), passing('error')]
-  return { debug, info, warn, error, child: (fields) => loggerFrom(level, logger.child(fields)) }
+  const sinkOf = (each: LogLevel): Logger => (logLevels.indexOf(each) < logLevels.indexOf(level) ? silentLogger : logger)
+  return {
+    debug: (message, fields) => sinkOf('debug').debug(message, fields),
+    info: (message, fields) => sinkOf('info').info(message, fields),
+    warn: (message, fields) => sinkOf('warn').warn(message, fields),
+    error: (message, fields) => sinkOf('error').error(message, fields),
+    child: (fields) => loggerFrom(level, logger.child(fields)),
+  }
 }
 
 /** Drops every line; for tests that do not look at logs. */

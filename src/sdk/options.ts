@@ -5,13 +5,13 @@ import { subdomainErrors } from '../api/validation/name-errors.js'
 import type { Clock } from '../base/clock.js'
 import { parseDurationMs } from '../base/duration.js'
 import { messageOf } from '../base/errors.js'
-import type { Logger } from '../base/logger.js'
 import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
 import { controllerAliases, controllerNames, selectControllers } from '../controllers/names.js'
 import type { FleetNode } from '../kubelet/fleet/fleet-node.js'
 import { nodeShape } from '../kubelet/fleet/nodes-file.js'
 import { checkShape, suggestion } from './check-shape.js'
+import type { Logger } from './logger.js'
 
 /** A Duration is a number of milliseconds, or a string such as `500ms`, `5m` or `1h30m`. */
 export type Duration = number | string

@@ -4,6 +4,7 @@ import type { Rehearsal } from '../../availability/rehearsal.js'
 import { counted } from '../../base/counted.js'
 import { inputDetails, inputLine } from '../../base/input-account.js'
 import { escapeLine } from '../../base/terminal-text.js'
+import { warning, warningLine } from '../../base/warning.js'
 import { wrapText } from '../../base/wrap-text.js'
 import type { Evaluation } from '../gate/evaluate.js'
 import { someOf } from '../phrases.js'
@@ -57,7 +58,7 @@ export function reportText(evaluation: Evaluation, isComplete: boolean): string 
     ...upgradeNotes(rehearsal).flatMap((note) => [...paragraph(note), '']),
     ...lines,
     ...shownNotes.flatMap((note) => paragraph(note)),
-    ...(isComplete ? warningNotes(rehearsal).map(warningLine) : [restLine(results, [...shown, ...unknown], hiddenNotes)]),
+    ...(isComplete ? warningNotes(rehearsal).map(noteLine) : [restLine(results, [...shown, ...unknown], hiddenNotes)]),
     ...(rehearsal.input ? [inputLine(rehearsal.input), ...(isComplete ? inputDetails(rehearsal.input) : [])].map(escapeLine) : []),
     ...(isComplete ? paragraph(`Assumptions: ${assumptionNotes(rehearsal).join(' ')}`) : []),
   ].join('\n')
@@ -68,8 +69,8 @@ function isToleratedUnknown({ outcome, status }: Finding): boolean {
 }
 
 /** A warning can end in a command, which must stay on one line. */
-function warningLine(note: string): string {
-  return escapeLine(`Warning: ${note}`)
+function noteLine(note: string): string {
+  return warningLine(warning(note, { changesNoResult: 'a gap that could change an outcome is an omission, which fails the run' }))
 }
 
 /** Returns the things besides omissions that could invalidate the verdict. */

@@ -3,6 +3,7 @@ import { groupBy } from '../../api/lists.js'
 import type { Rehearsal } from '../../availability/rehearsal.js'
 import type { AddOn, CheckedNote } from '../../availability/version-check.js'
 import { counted } from '../../base/counted.js'
+import { warning, warningLine, type WarningReason } from '../../base/warning.js'
 import { someOf } from '../phrases.js'
 
 const addOnLabels = { compatible: 'Compatible add-ons', unchecked: 'Unchecked add-ons' } as const
@@ -15,11 +16,13 @@ export function versionSummary({ versions }: Rehearsal): string[] {
   return [`Versions: ${count} found from ${current} to ${target}.`]
 }
 
+const unproven: WarningReason = { changesNoResult: 'it is part of the report, and the source has no evidence that the upgrade fails' }
+
 /** Returns each warning once, after the subjects that have it. */
 export function versionWarnings({ versions }: Rehearsal, namesMax: number): string[] {
   return [...groupBy(versions?.warnings, ({ reason, fix }) => `${reason} ${fix}`)].map(([text, group]) => {
     const subjects = group.map(({ subject }) => subject)
-    return `Warning: ${someOf(subjects, namesMax)}: ${text}`
+    return warningLine(warning(`${someOf(subjects, namesMax)}: ${text}`, unproven))
   })
 }
 
