@@ -32,7 +32,7 @@ const widgetProperties = {
   names: { type: 'array', items: text, 'x-kubernetes-list-type': 'set' },
   parts: { type: 'array', items: part, 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['name'] },
 }
-const parts = (note: string): object => ({ parts: list(20_000, (name) => ({ name, note })) })
+const parts = (note: string): object => ({ parts: list(15_000, (name) => ({ name, note })) })
 const described = { type: 'object', properties: map(100, { ...text, description: 'A sentence about this field. '.repeat(8) }) }
 
 type Write = readonly [name: string, method: string, path: string, type: string, body: object]
@@ -50,7 +50,7 @@ const largeWrites: readonly Write[] = [
 /** One step of these writes, such as parsing or field tracking, can take a quarter of a second, and a step cannot pause. */
 const largestWrites: readonly Write[] = [
   ['apply, 60,000 other keys', 'PATCH', `${configMaps}/applied?fieldManager=a`, applyPatch, configMap('applied', map(60_000, 'a', 'l'))],
-  ['apply, 20,000 list items', 'PATCH', `${widgets}/parts?fieldManager=a`, applyPatch, widget('parts', parts('a'))],
+  ['apply, 15,000 list items', 'PATCH', `${widgets}/parts?fieldManager=a`, applyPatch, widget('parts', parts('a'))],
   ['apply, taking those items', 'PATCH', `${widgets}/parts?fieldManager=b&force=true`, applyPatch, widget('parts', parts('b'))],
   ['create, set of 100,000 items', 'POST', widgets, json, widget('small', { names: list(100_000, String) })],
   ['create, set of 300,000 items', 'POST', widgets, json, widget('large', { names: list(300_000, String) })],

@@ -1,15 +1,15 @@
 /**
  * Recognizes a stand-in: a server on this machine that a developer runs in place of a simulated pod, and that proves it with a certificate
- * from the caBundle of a webhook or an APIService. This only identifies the server. Its callers still verify it by their own rules.
+ * from the caBundle of a webhook or an APIService.
  */
-import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import type { Socket } from 'node:net'
-import { connect, type DetailedPeerCertificate } from 'node:tls'
 import type { KubeObject, TypedResource } from '../../api/object.js'
 import { serviceNameLabel } from '../../api/well-known.js'
 import { scaled } from '../../base/timeout-scale.js'
 import { resources } from '../../client/resources.js'
+import { readBundle } from '../../pki/verify/certificate.js'
+import { connectVerified, type ExpectedServer } from '../../pki/verify/verified-tls.js'
 
 /** Returns all objects of a resource. */
 export type ListAll = <T extends KubeObject>(resource: TypedResource<T>) => Promise<readonly T[]>
@@ -35,8 +35,8 @@ export async function hasStandIn(port: number, list: ListAll, open: () => Promis
     // A configuration often has many webhooks with the same server.
     if (checked.has(`${name} ${caBundle}`)) continue
     checked.add(`${name} ${caBundle}`)
-    const cas = certificatesIn(atob(caBundle))
-    if (cas.length > 0 && isIssuedFor(name, await presentedChain(await open(), name), cas)) return true
+    const pem = atob(caBundle)
+    if (readBundle(pem).length > 0 && (await isVerified(await open(), { name, caBundle: pem }))) return true
   }
   return false
 }
@@ -58,39 +58,15 @@ async function* clientConfigs(list: ListAll): AsyncIterable<ClientConfig> {
   for (const { spec } of await list(resources.customResourceDefinitions)) yield spec.conversion?.webhook?.clientConfig ?? {}
 }
 
-/** Like Go, it skips a block that is not a valid certificate. */
-function certificatesIn(pem: string): X509Certificate[] {
-  return (pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).flatMap((block) => {
-    try {
-      return new X509Certificate(block)
-    } catch {
-      return []
-    }
-  })
-}
-
-/** Returns the server's certificate and then its issuers, or nothing if the handshake fails. Closes the socket. */
-async function presentedChain(socket: Socket, servername: string): Promise<X509Certificate[]> {
-  const tls = connect({ socket, servername, rejectUnauthorized: false }).on('error', () => undefined)
+/** Returns whether the server's certificate is valid for the name under the bundle. Closes the socket. */
+async function isVerified(socket: Socket, server: ExpectedServer): Promise<boolean> {
+  const tls = connectVerified({ socket, server }).on('error', () => undefined)
   try {
     await once(tls, 'secureConnect', { signal: AbortSignal.timeout(scaled(handshakeTimeoutMs)) })
-    // A self-signed certificate is its own issuer.
-    const chain = new Set<DetailedPeerCertificate>()
-    for (let next = tls.getPeerCertificate(true); next && !chain.has(next); next = next.issuerCertificate) chain.add(next)
-    return [...chain].map(({ raw }) => new X509Certificate(raw))
+    return !tls.destroyed
   } catch {
-    return []
+    return false
   } finally {
     tls.destroy()
   }
-}
-
-function isIssuedFor(name: string, chain: readonly X509Certificate[], cas: readonly X509Certificate[]): boolean {
-  if (!chain[0]?.checkHost(name, { subject: 'never' })) return false
-  for (const [at, certificate] of chain.entries()) {
-    if (cas.some((ca) => ca.raw.equals(certificate.raw) || certificate.verify(ca.publicKey))) return true
-    const issuer = chain[at + 1]
-    if (!issuer?.ca || !certificate.verify(issuer.publicKey)) break
-  }
-  return false
 }

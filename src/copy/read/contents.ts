@@ -8,7 +8,7 @@ import type { InputPart } from '../../base/input-account.js'
 import { decodeWithin } from '../../base/node/text-file.js'
 import { isRecord } from '../../base/record.js'
 import type { OmittedPart } from '../copy.js'
-import { omittedEntry, omittedList, policyKinds } from '../omissions.js'
+import { omittedEntry, omittedList } from '../omissions.js'
 import { beforeCut } from './cut-off.js'
 import { objectsIn, type OnInvalid, parseDocuments } from './documents.js'
 import { decodeDump, withoutLogs, withoutMessages } from './dump.js'
@@ -114,8 +114,7 @@ function laterPages({ kind, metadata }: List, source: string): Remainder[] {
 function omittedByError(line: string, source: string): OmittedPart | undefined {
   const [, resource] = /cannot list resource "(\w+)"/.exec(line) ?? []
   if (!resource) return { subject: source }
-  const kind = resourceNamed(resource)?.kind ?? ''
-  return policyKinds.has(kind) ? undefined : omittedList(kind)
+  return omittedList(resourceNamed(resource)?.kind ?? '')
 }
 
 interface Parsed {

@@ -49,14 +49,17 @@ it.each(['nodes', 'pods'])('fails without %s', async (resource) => {
   await expect(readFrom({ [`/api/v1/${resource}`]: [failure(403)] })).rejects.toThrow(`cannot list the ${resource} of prod`)
 })
 
-it('counts forbidden budgets as an omission, and only names forbidden policies', async () => {
+it('counts forbidden budgets and policies as omissions', async () => {
   const { gaps } = await readFrom({
     '/apis/policy/v1/poddisruptionbudgets': [failure(403)],
     '/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies': [failure(403)],
     '/apis/admissionregistration.k8s.io/v1/mutatingadmissionpolicybindings': [failure(403)],
   })
-  expect(gaps.map(({ omitted }) => omitted)).toEqual([[{ subject: 'PodDisruptionBudget objects' }], undefined])
-  expect(gaps[1].message).toContain('mutatingadmissionpolicybindings, validatingadmissionpolicies')
+  expect(gaps.flatMap(({ omitted = [] }) => omitted.map(({ subject }) => subject)).sort()).toEqual([
+    'MutatingAdmissionPolicyBinding objects',
+    'PodDisruptionBudget objects',
+    'ValidatingAdmissionPolicy objects',
+  ])
 })
 
 it('finds the calls of one pod for each controller', async () => {

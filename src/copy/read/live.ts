@@ -9,7 +9,7 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import { type Client, ConnectionError, type ListOptions, type ListResult, type ResourceClient } from '../../client/client.js'
 import { listAll } from '../../client/list-all.js'
 import { type ClusterCopy, objectsOfKind } from '../copy.js'
-import { omittedList, policyKinds } from '../omissions.js'
+import { omittedList } from '../omissions.js'
 import { CallFinder } from './calls.js'
 import { asStored } from './decode.js'
 import { copiedResources } from './kinds.js'
@@ -37,7 +37,6 @@ interface Findings {
 }
 
 const inFlightMax = 4
-const forbiddenPolicies = 'Admission policies may reject pods that the copy accepts, because listing these resources is forbidden'
 const permissionRemedy = 'Ask for the permission to list them in all namespaces.'
 
 /** Returns the copy. Throws QuorateError SourceUnreadable if the connection fails, or if nodes or pods cannot be listed. */
@@ -93,9 +92,7 @@ async function readKind(source: LiveSource, info: ResourceInfo, { ledger, calls,
         throw new QuorateError('SourceUnreadable', `cannot list the ${resource} of ${source.name}: ${messageOf(cause)}`, { remedy, cause })
       if (code === 404) continue
       const reason = code === 403 ? `listing ${resource} is forbidden` : messageOf(cause)
-      // Policies are optional, because the ClusterRole of earlier releases does not cover them.
-      if (code === 403 && policyKinds.has(kind)) ledger.gaps.add(kind, forbiddenPolicies, resource, remedy)
-      else ledger.gaps.add(kind, `The copy has no ${kind} objects`, reason, remedy, omittedList(kind))
+      ledger.gaps.add(kind, `The copy has no ${kind} objects`, reason, remedy, omittedList(kind))
       return []
     }
   }

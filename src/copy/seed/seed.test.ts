@@ -37,6 +37,13 @@ test('a StatefulSet in a rollout gets two different revisions', () => {
   expect(current?.data).not.toEqual(update?.data)
 })
 
+test('unreadable policies are an omission only of a copy that enforces policies', () => {
+  const gaps = ['ValidatingAdmissionPolicy', 'Deployment'].map((kind) => ({ kind, message: 'forbidden', omitted: [{ subject: kind }] }))
+  const copy = { source: 'test', takenAtMs: exportedAtMs, objects: [], manifests: [], gaps }
+  expect(seedOf(copy).gaps.flatMap(({ omitted = [] }) => omitted)).toEqual([{ subject: 'Deployment' }])
+  expect(seedOf(copy, { keepsPolicyBindings: true }).gaps).toEqual(gaps)
+})
+
 test('admission policies are enforced only on request', () => {
   const objects = [stored('admissionregistration.k8s.io/v1/ValidatingAdmissionPolicyBinding', { name: 'a' })]
   const copy = { source: 'test', takenAtMs: exportedAtMs, objects, manifests: [], gaps: [] }

@@ -48,7 +48,9 @@ export function selectObjects(copy: ClusterCopy, keepsPolicies: boolean): Cluste
   const noCrd = 'The source has no stored CRD for this kind. To load such objects, export their CRD too.'
   const objects = select(copy.objects, (object) => (prefixes.has(typeOf(object)) ? objectionTo(object) : noCrd))
   const manifests = select(copy.manifests, objectionTo)
-  return { ...copy, objects, manifests, gaps: [...copy.gaps, ...gaps.list()] }
+  // A copy that enforces no policies loses nothing if it could not read them.
+  const sourceGaps = copy.gaps.map((gap) => (policyKinds.has(gap.kind) && !keepsPolicies ? { ...gap, omitted: undefined } : gap))
+  return { ...copy, objects, manifests, gaps: [...sourceGaps, ...gaps.list()] }
 }
 
 function isOfControlPlane(object: UnknownObject): boolean {

@@ -70,7 +70,7 @@ function isToleratedUnknown({ outcome, status }: Finding): boolean {
 
 /** A warning can end in a command, which must stay on one line. */
 function noteLine(note: string): string {
-  return warningLine(warning(note, { changesNoResult: 'a gap that could change an outcome is an omission, which fails the run' }))
+  return warningLine(warning(note, { chosenWith: '--from, whose files define the cluster. A part that cannot be read is an omission' }))
 }
 
 /** Returns the things besides omissions that could invalidate the verdict. */
@@ -79,7 +79,7 @@ function caveatLines(evaluation: Evaluation, unknown: readonly Finding[], limit:
   const shown = caveats.slice(0, limit(caveatsMax))
   const hidden = caveats.length - shown.length
   const lines = [
-    ...shown.map(warningLine),
+    ...shown.map(noteLine),
     ...(hidden > 0 ? [`Pass --all to see ${counted(hidden, 'more warning')} that could change the verdict.`] : []),
     ...unknownNeedNotes(evaluation, limit(remainingNamesMax)).flatMap((note) => paragraph(note)),
     ...namedLines(unknown),
