@@ -138,7 +138,7 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
     flag: '--permissive',
     help: [
       groups.pods,
-      'Let charts install on simulated pods: skip their webhooks, and start them although a Secret or ConfigMap is missing. Also allows unsupported settings of --config',
+      'Let charts install on simulated pods: skip their webhooks, pass their tests, and start them although a Secret or ConfigMap is missing. Also allows unsupported settings of --config',
     ],
     needs: ['simulatedPods', 'ownApiServer'],
     setting: 'permissive',
