@@ -39,7 +39,7 @@ test.each<[string, Partial<Container>, Partial<PodSpec>?]>([
   ['missing value for DIR', { ...mount('$(DIR)'), envFrom: [{ secretRef: { name: 'absent', optional: true } }] }],
   ['Failed to create pod sandbox: container init was OOM-killed', limit('512')],
   ['Failed to create pod sandbox: container init was OOM-killed', {}, limit('512m')],
-  ['Error: container init was OOM-killed', limit('1Mi'), { containers: [other] }],
+  ['Error: container init was OOM-killed', limit('2Mi'), { containers: [other] }],
   ['Cwd must be an absolute path', { workingDir: 'app' }],
   ['executable file not found', { command: [''] }],
   ['container absent not found', { env: [{ name: 'CPU', valueFrom: cpuOf('absent') }] }],

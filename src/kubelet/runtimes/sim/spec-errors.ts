@@ -14,7 +14,7 @@ import { RuntimeError } from '../../runtime.js'
 import { hostnameError } from './hostname.js'
 
 /** runc needs a few MiB to start any process. The exact amount depends on the node, so only limits up to this one fail. */
-const hopelessMemoryBytes = 2 ** 20
+const hopelessMemoryBytes = 2 * 2 ** 20
 const outOfMemory = 'container init was OOM-killed (memory limit too low?)'
 
 const isHopeless = (limitBytes: number): boolean => limitBytes > 0 && limitBytes <= hopelessMemoryBytes
