@@ -90,6 +90,7 @@ test('the overview and the help of up begin with the three kinds of cluster, and
     'from',
     'restore',
     'trust',
+    'best-effort',
     'control-planes',
     'workers',
     'zones',

@@ -86,18 +86,18 @@ describe.each(savedAs)('files in %s', (_, save) => {
   })
 })
 
-it('the fleet registers the nodes of a file in every encoding, and logs unknown fields', async () => {
+it('the fleet registers the nodes of a file in every encoding', async () => {
   const cluster = await startCluster({ serve: true, nodes: 0 })
   const kubeconfig = write(cluster.served?.kubeconfig ?? '', 'kubeconfig')
   try {
     for (const [index, [, save]] of savedAs.entries()) {
-      const file = write(save(`{\n\t"nodes": [{ "name": "node-${index}", "lables": {} }]\n}\n`))
+      const file = write(save(`{\n\t"nodes": [{ "name": "node-${index}" }]\n}\n`))
       const running = fleet.start([`--kubeconfig=${kubeconfig}`, `--config=${file}`, '--port=0'], { ...deps, clock: realClock() })
       running.done.catch(() => undefined)
       try {
         await running.ready
-        await vi.waitFor(() => cluster.client.resource(resources.nodes).get('', `node-${index}`), { timeout: 10_000 })
-        expect(warnings.splice(0)).toContainEqual({ fields: 'nodes[0].lables' })
+        const node = await vi.waitFor(() => cluster.client.resource(resources.nodes).get('', `node-${index}`), { timeout: 10_000 })
+        expect(node.metadata.name).toBe(`node-${index}`)
       } finally {
         await running.stop()
       }

@@ -177,9 +177,9 @@ describe('settings without effect', () => {
         controllerManager: { extraArgs: args({ 'logging-format': 'xml' }) },
         scheduler: { extraArgs: args({ config: '/scheduler.yaml' }) },
       }) +
-      kubelet({ localStorageCapacityIsolation: false, featureGates: { KMSv1: true } }) +
+      kubelet({ cpuManagerPolicy: 'static', featureGates: { KMSv1: true } }) +
       proxy({ typo: 1, ipvs: { strictARP: true }, featureGates: { Typo: true } })
-    await expect(validate(text)).rejects.toThrow(/cannot honor.*localStorageCapacityIsolation/s)
+    await expect(validate(text)).rejects.toThrow(/cannot honor.*cpuManagerPolicy/s)
     const { warnings } = await validate(text + init({ nodeRegistration: { ignorePreflightErrors: ['ComponentSettings'] } }))
     expect(new Set(warnings.map((line) => line.replace(/ is not honored: .*/, '')))).toEqual(
       new Set([
@@ -189,7 +189,7 @@ describe('settings without effect', () => {
         'ClusterConfiguration: controllerManager.extraArgs: --logging-format',
         'ClusterConfiguration: scheduler.extraArgs: typo in /scheduler.yaml',
         'ClusterConfiguration: scheduler.extraArgs: profiles[0].plugins.bind in /scheduler.yaml',
-        'KubeletConfiguration: localStorageCapacityIsolation',
+        'KubeletConfiguration: cpuManagerPolicy',
         'KubeletConfiguration: featureGates.KMSv1',
         'KubeProxyConfiguration: typo',
         'KubeProxyConfiguration: ipvs.strictARP',

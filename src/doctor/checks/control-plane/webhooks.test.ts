@@ -20,10 +20,11 @@ const authority = async (nowMs: number) => Buffer.from((await createCa('ca', { n
 beforeAll(async () => {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   patient = await startPatient()
-  const nowMs = patient.clock.now()
-  const ca = await createCa('ca', { nowMs, days: 360 })
+  // The doctor uses the virtual clock, and TLS the real one.
+  const validity = { nowMs: Math.min(patient.clock.now(), Date.now()), days: 36_500 }
+  const ca = await createCa('ca', validity)
   caBundle = btoa(ca.cert)
-  server.setSecureContext(await createLeaf(ca, { commonName: 'server', usages: ['server'], dnsNames: ['server.default.svc'], nowMs }))
+  server.setSecureContext(await createLeaf(ca, { commonName: 'server', usages: ['server'], dnsNames: ['server.default.svc'], ...validity }))
   // Nothing is called: the rules are about a resource that the tests do not touch.
   await patient.client.resource(resources.pods).create(podOf('server'))
   for (const name of ['server', 'empty']) await patient.client.resource(resources.services).create(serviceOf(name))
