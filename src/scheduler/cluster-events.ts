@@ -141,14 +141,20 @@ function listenToNodes(informer: Informer<Node>, { cache, queue, updates }: Sink
   })
 }
 
-/** Heartbeats, conditions and annotations change nothing for the plugins. */
+/** Heartbeats are no change. Conditions and annotations matter only to extenders. */
 function changesOf(node: Node, old: Node): NodeUpdate[] {
   const changes: NodeUpdate[] = []
   if (!sameJson(node.status?.allocatable, old.status?.allocatable)) changes.push('NodeUpdateNodeAllocatable')
   if (labelsChanged(node, old)) changes.push('NodeUpdateNodeLabel')
   if (taintsChanged(node, old) || (old.spec?.unschedulable && !node.spec?.unschedulable)) changes.push('NodeUpdateNodeTaint')
+  if (!sameJson(conditionStatuses(node), conditionStatuses(old))) changes.push('NodeUpdateNodeCondition')
+  if (!sameJson(node.metadata.annotations, old.metadata.annotations)) changes.push('NodeUpdateNodeAnnotation')
   if (!sameJson(node.status?.declaredFeatures, old.status?.declaredFeatures)) changes.push('NodeUpdateNodeDeclaredFeature')
   return changes
+}
+
+function conditionStatuses({ status }: Node): Record<string, string> {
+  return Object.fromEntries((status?.conditions ?? []).map((condition) => [condition.type, condition.status]))
 }
 
 /** As upstream, a change of namespace labels requeues no pods. It takes effect at their next attempt. */

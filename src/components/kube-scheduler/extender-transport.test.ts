@@ -31,6 +31,15 @@ test('a call ends at its timeout, at the size limit and when the scheduler stops
   await expect(post(await serve(() => ending.abort()), {}, ending)).rejects.toThrow('EOF')
 })
 
+test('a call follows redirects, and only 307 and 308 keep its body', async () => {
+  const echo = await serve((request, response) => request.pipe(response))
+  const redirecting = (status: number, location: string) => serve((_, response) => response.writeHead(status, { location }).end())
+  expect(await post(await redirecting(308, echo))).toEqual({ status: 200, body: '{}' })
+  expect(await post(await redirecting(302, echo))).toEqual({ status: 200, body: '' })
+  expect(await post(await redirecting(300, echo))).toEqual({ status: 300, body: '' })
+  await expect(post(await redirecting(307, '/again'))).rejects.toThrow('stopped after 10 redirects')
+})
+
 test('TLS verifies the server unless that is turned off, and presents the client certificate', async () => {
   const nowMs = Date.now()
   const ca = await createCa('extenders', { nowMs })

@@ -12,7 +12,7 @@ import type { HostedDeps } from '../../client/hosted.js'
 import { readFlagPath } from '../../component-base/flags/flag-files.js'
 import { warning } from '../../base/warning.js'
 import { ConfigError } from '../../scheduler/config/config.js'
-import { type ExtenderConfig, timeoutMsOf, usesTls } from '../../scheduler/config/extenders.js'
+import { type ExtenderConfig, timeoutMsOf } from '../../scheduler/config/extenders.js'
 import type { Post } from '../../scheduler/extenders/extender.js'
 
 type Deps = Pick<HostedDeps, 'clock' | 'logger' | 'resolvePath'>
@@ -21,44 +21,93 @@ const idleMs = 30_000
 /** A response can repeat the nodes of its request, so it may be this much larger than twice the request. */
 const extraBytesMax = 10 * 2 ** 20
 
+/** Go's HTTP client gives up after this many requests. */
+const requestsMax = 10
+const redirectsToGet = new Set([301, 302, 303])
+const redirectsWithBody = new Set([307, 308])
+
+interface Call {
+  readonly url: URL
+  /** Is undefined for a GET. */
+  readonly body: string | undefined
+  readonly agent: HttpAgent
+  readonly bytesMax: number
+  readonly signal: AbortSignal
+}
+
 /** Throws ConfigError for unusable TLS settings. Aborting `signal` ends all calls and closes the connections. */
 export function extenderTransport(config: ExtenderConfig, deps: Deps, signal: AbortSignal): Post {
-  const { hostname, port } = new URL(config.urlPrefix ?? '')
-  const isTls = usesTls(config)
-  const target = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || (isTls ? 443 : 80)) }
-  const pooling = { keepAlive: true, timeout: idleMs }
-  const agent = isTls ? new HttpsAgent({ ...pooling, ...tlsOptionsOf(config, target.host, deps) }) : new HttpAgent(pooling)
-  signal.addEventListener('abort', () => agent.destroy(), { once: true })
-  return (url, body) =>
-    new Promise((resolve, reject) => {
-      signal.throwIfAborted()
-      const length = Buffer.byteLength(body)
-      const headers = { 'content-type': 'application/json', 'content-length': length }
-      const request = (isTls ? httpsRequest : httpRequest)(url, { method: 'POST', agent, headers })
-      const fail = (why: string): void => {
-        cancel()
-        reject(new Error(`Post "${url}": ${why}`))
-        request.destroy()
+  const newAgent = (url: URL): HttpAgent => {
+    const pooling = { keepAlive: true, timeout: idleMs }
+    return url.protocol === 'https:'
+      ? new HttpsAgent({ ...pooling, ...tlsOptionsOf(config, targetOf(url).host, deps) })
+      : new HttpAgent(pooling)
+  }
+  const own = new URL(config.urlPrefix ?? '')
+  const agents = new Map([[own.origin, newAgent(own)]])
+  const agentOf = (url: URL): HttpAgent => {
+    const agent = agents.get(url.origin) ?? newAgent(url)
+    agents.set(url.origin, agent)
+    return agent
+  }
+  const close = (): void => {
+    for (const agent of agents.values()) agent.destroy()
+  }
+  signal.addEventListener('abort', close, { once: true })
+  return async (firstUrl, firstBody) => {
+    const deadline = new AbortController()
+    const cancel = deps.clock.timer(timeoutMsOf(config), () => deadline.abort())
+    const bytesMax = extraBytesMax + 2 * Buffer.byteLength(firstBody)
+    let url = new URL(firstUrl)
+    let body: string | undefined = firstBody
+    try {
+      for (let count = 0; count < requestsMax; count++) {
+        signal.throwIfAborted()
+        const { location, ...response } = await send({ url, body, agent: agentOf(url), bytesMax, signal: deadline.signal })
+        if (!location || !(redirectsToGet.has(response.status) || redirectsWithBody.has(response.status))) return response
+        url = new URL(location, url)
+        if (redirectsToGet.has(response.status)) body = undefined
       }
-      const cancel = deps.clock.timer(timeoutMsOf(config), () => fail('context deadline exceeded'))
-      request.on('error', (error) => fail(dialText(error, target)))
-      request.on('response', (response) => {
-        const bytesMax = extraBytesMax + 2 * length
-        const parts: Buffer[] = []
-        let bytes = 0
-        response.on('data', (part: Buffer) => {
-          bytes += part.length
-          if (bytes > bytesMax) fail(`the response is larger than ${bytesMax} bytes`)
-          else parts.push(part)
-        })
-        response.on('error', (error) => fail(dialText(error, target)))
-        response.on('end', () => {
-          cancel()
-          resolve({ status: response.statusCode ?? 0, body: Buffer.concat(parts).toString('utf8') })
-        })
+      throw new Error(`stopped after ${requestsMax} redirects`)
+    } catch (error) {
+      throw new Error(`Post "${firstUrl}": ${deadline.signal.aborted ? 'context deadline exceeded' : messageOf(error)}`, { cause: error })
+    } finally {
+      cancel()
+    }
+  }
+}
+
+function targetOf({ protocol, hostname, port }: URL): { readonly host: string; readonly port: number } {
+  return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || (protocol === 'https:' ? 443 : 80)) }
+}
+
+function send({ url, body, agent, bytesMax, signal }: Call): Promise<{ status: number; body: string; location: string | undefined }> {
+  return new Promise((resolve, reject) => {
+    const post = body !== undefined && {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) },
+    }
+    const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, { ...post, agent, signal })
+    const fail = (why: string): void => {
+      reject(new Error(why))
+      request.destroy()
+    }
+    request.on('error', (error) => fail(dialText(error, targetOf(url))))
+    request.on('response', (response) => {
+      const parts: Buffer[] = []
+      let bytes = 0
+      response.on('data', (part: Buffer) => {
+        bytes += part.length
+        if (bytes > bytesMax) fail(`the response is larger than ${bytesMax} bytes`)
+        else parts.push(part)
       })
-      request.end(body)
+      response.on('error', (error) => fail(dialText(error, targetOf(url))))
+      response.on('end', () =>
+        resolve({ status: response.statusCode ?? 0, body: Buffer.concat(parts).toString('utf8'), location: response.headers.location }),
+      )
     })
+    request.end(body)
+  })
 }
 
 function tlsOptionsOf({ urlPrefix, enableHTTPS, tlsConfig }: ExtenderConfig, host: string, { logger, resolvePath }: Deps): AgentOptions {

@@ -40,12 +40,13 @@ export class Extender {
   async filter(pod: Pod, nodes: readonly Node[]): Promise<Filtered> {
     const result = filterResponse(await this.#send(this.config.filterVerb, this.#argsOf(pod, nodes)))
     if (result.error) throw new Error(result.error)
-    const passed = (this.config.nodeCacheCapable && result.nodeNames) || result.nodes
+    const names = this.config.nodeCacheCapable ? result.nodeNames : undefined
     const offered = new Set(nodes.map(({ metadata }) => metadata.name))
-    const unknown = passed.find((name) => !offered.has(name))
+    // As in Kubernetes, a response with whole Nodes can also have others than the request.
+    const unknown = names?.find((name) => !offered.has(name))
     if (unknown !== undefined)
       throw new Error(`extender "${this.name}" claims a filtered node "${unknown}" which is not found in the input node list`)
-    return { passed: new Set(passed), failed: result.failed, unresolvable: result.unresolvable }
+    return { passed: new Set(names ?? result.nodes), failed: result.failed, unresolvable: result.unresolvable }
   }
 
   async prioritize(pod: Pod, nodes: readonly Node[]): Promise<ReturnType<typeof prioritizeResponse>> {

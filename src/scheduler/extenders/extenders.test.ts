@@ -71,6 +71,26 @@ test('a rejected pod reports the reasons, and is retried for an event that came 
   expect(scheduler?.events[0]).toContain('0/2 nodes are available: 1 busy, 1 no license.')
 })
 
+test.each([
+  ['annotation', { metadata: { annotations: { devices: '1' } } }],
+  ['condition', { status: { conditions: [{ type: 'DevicesReady', status: 'True' }] } }],
+])("a rejected pod is retried when a node's %s changes", async (_, body) => {
+  const { client, create, rejected, boundTo } = await start([{ filterVerb: 'filter' }], {
+    filter: ({ Nodes }) => ({ Nodes: { items: Nodes.items.filter((each) => /devices/i.test(JSON.stringify(each))) } }),
+  })
+  await create('p')
+  await rejected('p', 'Unschedulable', '0/2 nodes')
+  await client.resource(resources.nodes).patch('', 'b', { type: 'merge', body }, { subresource: 'status' })
+  await boundTo('p', 'b')
+})
+
+test('a filter that returns whole Nodes can choose one that it was not offered', async () => {
+  const only = (name: string) => () => ({ Nodes: { items: [{ metadata: { name } }] } })
+  const { create, boundTo } = await start([{ filterVerb: 'first' }, { filterVerb: 'second' }], { first: only('a'), second: only('b') })
+  await create('p')
+  await boundTo('p', 'b')
+})
+
 test('a rejection by an extender preempts nothing, and an edit of the pod leads to a new attempt', async () => {
   const { client, create, rejected, boundTo } = await start([filter], {
     filter: ({ Pod }) => (Pod.metadata.labels?.licensed ? { NodeNames: ['a'] } : { FailedNodes: { a: 'busy', b: 'busy' } }),

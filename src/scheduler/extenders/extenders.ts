@@ -67,7 +67,7 @@ export class Extenders {
           if (lasting !== undefined) found.statuses[slot] = unresolvable(byExtender, lasting)
           else if (reason !== undefined) found.statuses[slot] = unschedulable(byExtender, reason)
         }
-        slots = slots.filter((slot) => result.passed.has(names[slot] as string))
+        slots = Int32Array.from(result.passed, (name) => this.#slotOf(name))
       } catch (error) {
         if (!this.#isIgnored(extender, pod, error)) return { kind: 'error', message: messageOf(error) }
       }
@@ -116,8 +116,7 @@ export class Extenders {
     const nodes = this.#nodes
     const chosen = await extender.preempt(pod, new Map(candidates.map((each) => [nodes.names[each.slot] as string, each])))
     return [...chosen].flatMap(([node, { uids, violations }]) => {
-      const slot = nodes.slotOf(node)
-      if (slot === undefined || !nodes.nodes[slot]) throw new Error(`nodeinfo not found for node name "${node}"`)
+      const slot = this.#slotOf(node)
       const victims = [...new Set(uids)].map((uid) => {
         const victim = nodes.pods[slot]?.find((each) => each.uid === uid)
         if (victim) return victim
@@ -149,6 +148,12 @@ export class Extenders {
 
   #with(verb: Verb, { pod }: PodInfo): readonly Extender[] {
     return this.#all.filter((each) => each.config[verb] && each.isInterested(pod))
+  }
+
+  #slotOf(node: string): number {
+    const slot = this.#nodes.slotOf(node)
+    if (slot === undefined || !this.#nodes.nodes[slot]) throw new Error(`nodeinfo not found for node name "${node}"`)
+    return slot
   }
 
   #nodesIn(slots: Int32Array): readonly Node[] {
