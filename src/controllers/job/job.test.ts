@@ -101,11 +101,21 @@ describe('job-controller', () => {
     await job.pass(2_000)
     expect(await job.running()).toHaveLength(2)
     await job.play('failed', 1)
+    await job.pass(1_000)
     expect(await job.conditions()).toEqual(['FailureTarget BackoffLimitExceeded', 'Failed BackoffLimitExceeded'])
     expect(await job.running()).toEqual([])
     const status = await job.status()
     expect(status.active).toBeUndefined()
     expect(status.failed).toBe(3)
+  })
+
+  it('keeps all pods that fail within a second', async () => {
+    const job = await start({ completions: 2, parallelism: 2, backoffLimit: 0 })
+    await job.play('failed', 1)
+    await job.pass(900)
+    await job.play('failed', 1)
+    expect(await job.conditions()).toEqual(['FailureTarget BackoffLimitExceeded', 'Failed BackoffLimitExceeded'])
+    expect((await job.pods()).map(({ status }) => status?.phase)).toEqual(['Failed', 'Failed'])
   })
 
   it('during backoff, reports no active pods, or skips the status update if pods are ready', async () => {
@@ -158,6 +168,7 @@ describe('job-controller', () => {
       successPolicy: { rules: [{ succeededIndexes: '0' }] },
     })
     await job.play('succeeded', 1, ['0'])
+    await job.pass(1_000)
     expect(await job.conditions()).toEqual(['SuccessCriteriaMet SuccessPolicy', 'Complete SuccessPolicy'])
     expect(await job.running()).toEqual([])
     const status = await job.status()

@@ -146,6 +146,10 @@ class JobSync {
     let status: JobStatus = job.status ?? {}
     let outcome = jobOutcomeOf(job, assessment, nowMs)
     if (outcome) {
+      // A Job that ends deletes its active pods. As in Kubernetes, pods that terminate together all keep their status and logs.
+      const isEndedByPod = assessment.newlyFailed.length + assessment.newlySucceeded.length > 0
+      const delayMs = isEndedByPod && assessment.active.length > 0 ? this.#state.batchDelayMs(this.#key) : 0
+      if (delayMs > 0) return { requeueAfterMs: delayMs }
       // The Job cannot finish while expectations are pending or a pod deletion has failed.
       if (!(await this.#deleteActivePods(assessment, progress)) || !settled) outcome = undefined
     } else {

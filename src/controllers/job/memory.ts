@@ -6,16 +6,22 @@ import { Expectations } from '../common/expectations.js'
 import { Pace } from '../common/pace.js'
 import { type Failures, noFailures } from './backoff.js'
 
+/** Kubernetes batches the events of a Job's pods for this long. */
+const batchMs = 1_000
+
 export class JobControllerState {
   readonly expectations: Expectations
   readonly pace: Pace
   /** The UIDs of counted pods whose finalizer removal has not reached the cache yet. */
   readonly released = new Set<string>()
+  readonly #clock: Clock
+  readonly #batchEndsMs = new Map<string, number>()
   readonly #failures = new Map<string, Failures>()
   readonly #written = new Map<string, Job>()
   readonly #selectors = new WeakMap<Job, Selector>()
 
   constructor(clock: Clock) {
+    this.#clock = clock
     this.expectations = new Expectations(clock)
     this.pace = new Pace(clock)
   }
@@ -33,6 +39,14 @@ export class JobControllerState {
   setFailures(key: string, failures: Failures): void {
     if (failures.count === 0) this.#failures.delete(key)
     else this.#failures.set(key, failures)
+  }
+
+  /** Returns how long a Job still waits for more pods to terminate. The first call starts the wait. */
+  batchDelayMs(key: string): number {
+    const nowMs = this.#clock.monotonic()
+    const endsMs = this.#batchEndsMs.get(key) ?? nowMs + batchMs
+    this.#batchEndsMs.set(key, endsMs)
+    return Math.max(0, endsMs - nowMs)
   }
 
   wrote(key: string, job: Job): void {
@@ -54,6 +68,7 @@ export class JobControllerState {
   forget(key: string): void {
     this.expectations.forget(key)
     this.pace.forget(key)
+    this.#batchEndsMs.delete(key)
     this.#failures.delete(key)
     this.#written.delete(key)
   }
