@@ -12,6 +12,8 @@ export interface ServerAccess {
   lister<T extends KubeObject>(resource: GroupVersionResource): ServerLister<T>
   /** Loopback client as user system:apiserver (group system:masters). */
   readonly client: Client
+  /** The hostname from which calls to a cluster IP would be routed. If it is undefined, any endpoint of the Service can get them. */
+  readonly routingHost?: string | undefined
 }
 
 export interface ServerLister<T extends KubeObject> extends Lister<T> {

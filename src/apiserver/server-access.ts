@@ -6,10 +6,11 @@ import { objectOf } from './cacher/cell.js'
 import type { Resources } from './resources.js'
 
 /** Creates the ServerAccess. A lister resolves its resource on first use, so it can be created before the resource is registered. */
-export function serverAccess(resources: Resources, client: () => Client): ServerAccess & { synced(): Promise<void> } {
+export function serverAccess(resources: Resources, client: () => Client, routingHost?: string): ServerAccess & { synced(): Promise<void> } {
   const looked: (() => Promise<void>)[] = []
   let isRunning = false
   return {
+    routingHost,
     /** Resolves when all existing listers have synced. Later listers start syncing when they are created. */
     async synced() {
       isRunning = true

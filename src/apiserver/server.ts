@@ -114,6 +114,8 @@ export interface ApiServerOptions {
   readonly self: ServerAddress
   readonly reconcileEndpoints?: boolean
   readonly identity?: { readonly name: string; readonly hostname: string }
+  /** See `ServerAccess.routingHost`. */
+  readonly routingHost?: string | undefined
   readonly authenticationInfo?: AuthenticationInfo
   readonly eventTtlSeconds?: number
   /** Is set if the store is etcd, which limits the size of objects itself. Other stores get etcd's default limit. */
@@ -193,7 +195,11 @@ export class ApiServer {
     const serverAddress = joinHostPort(options.self.ip, options.self.port)
     const loopback = requestMetrics(this.metrics, clock)(this.transport(apiserverUser), serverAddress)
     let client: Client | undefined
-    const access = serverAccess(this.resources, () => (client ??= restClient(loopback, { userAgent: 'kube-apiserver' })))
+    const access = serverAccess(
+      this.resources,
+      () => (client ??= restClient(loopback, { userAgent: 'kube-apiserver' })),
+      options.routingHost,
+    )
     this.access = access
     const deps = { access, clock, random }
     const allocators = defaultAllocators(deps, store, options.allocation)

@@ -54,7 +54,7 @@ export const readyEndpoints: UsableEndpoints = (slices) => withEndpoints(slices,
 
 /** Returns a random usable endpoint of the Service. */
 export async function serviceTarget(
-  { access, random }: Pick<ConnectorDeps, 'random'> & { readonly access: Pick<ServerAccess, 'client'> },
+  { access, random }: { readonly access: Pick<ServerAccess, 'client'>; readonly random: Pick<ConnectorDeps['random'], 'next'> },
   namespace: string,
   text: string,
   usable: UsableEndpoints = readyEndpoints,

@@ -2,10 +2,11 @@
  * Finds the address of a webhook or an aggregated API server that is named by its Service. It picks an endpoint as kube-proxy would for the
  * cluster IP, so the API server's host needs no kube-proxy.
  */
-import type { Service } from '../../api/types/core-v1.js'
+import type { Node, Service } from '../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
-import { hasReason, notFound } from '../../api/status.js'
+import { hasReason, ignoreNotFound, notFound } from '../../api/status.js'
 import { resources } from '../../client/resources.js'
+import type { ServerAccess } from '../access.js'
 import type { ConnectorDeps } from './deps.js'
 import { readyEndpoints, serviceTarget, withEndpoints } from './proxy-targets.js'
 
@@ -31,7 +32,24 @@ export async function serviceAddress(
   if (spec?.clusterIP === 'None') throw new Error('cannot route to service with ClusterIP "None"')
   // A UDP port can have the same number.
   const portName = spec?.ports?.find((each) => each.port === port && (each.protocol ?? 'TCP') === 'TCP')?.name
-  return serviceTarget(deps, namespace, `https:${name}:${portName || port}`, (slices) => behindClusterIp(spec?.clusterIP ?? '', slices))
+  const { access } = deps
+  const node = spec?.internalTrafficPolicy === 'Local' ? await ownNode(access) : undefined
+  // The API server is a single client, so session affinity always leads it to the same endpoint.
+  const random = spec?.sessionAffinity === 'ClientIP' && access.routingHost ? { next: () => 0 } : deps.random
+  return serviceTarget({ access, random }, namespace, `https:${name}:${portName || port}`, (slices) =>
+    behindClusterIp(spec?.clusterIP ?? '', node ? onNode(node, slices) : slices),
+  )
+}
+
+/** Returns the name of the Node whose kube-proxy would route the call, or undefined if the host is no Node. */
+async function ownNode({ client, routingHost }: ServerAccess): Promise<string | undefined> {
+  if (!routingHost) return undefined
+  const node = await ignoreNotFound(client.resource<Node>(resources.nodes).get('', routingHost.toLowerCase()))
+  return node?.metadata.name
+}
+
+function onNode(node: string, slices: readonly EndpointSlice[]): readonly EndpointSlice[] {
+  return slices.map((slice) => ({ ...slice, endpoints: (slice.endpoints ?? []).filter(({ nodeName }) => nodeName === node) }))
 }
 
 /** A cluster IP leads only to its own address family. Without a ready endpoint, it leads to the ones that still serve as they terminate. */

@@ -35,11 +35,6 @@ export const flagsWithoutEffect: Readonly<Record<string, FlagRule>> = {
   'contention-profiling': { ...noProfiler, honored: false },
   'controller-start-interval': ownSchedule,
   'delete-collection-workers': ownSchedule,
-  'enable-aggregator-routing': {
-    reason: 'the API server always connects to an endpoint, not to the cluster IP',
-    impact: { changesNoResult: 'both routes lead to the same pods' },
-    honored: true,
-  },
   'etcd-count-metric-poll-period': ownSchedule,
   'etcd-db-metric-poll-interval': ownSchedule,
   'flex-volume-plugin-dir': noFlexVolumes,

@@ -54,7 +54,7 @@ export const table: DocumentedFlags = {
     'allow-privileged',
     'runtime-config',
     'feature-gates',
-    // These have no effect: there is no profiler, and aggregated API servers are always reached through their endpoints.
+    // This has no effect, because there is no profiler.
     'profiling',
     'enable-aggregator-routing',
     'service-cluster-ip-range',

@@ -113,6 +113,7 @@ export function serverOptions(
     self: { ip, port },
     reconcileEndpoints: flags.string('endpoint-reconciler-type') !== 'none',
     identity: { name: `apiserver-${machine}-${port}`, hostname: machine },
+    routingHost: flags.bool('enable-aggregator-routing') ? undefined : machine,
     authenticationInfo: authenticationInfoOf(flags, clientCas),
     eventTtlSeconds: flags.durationMs('event-ttl') / 1000,
     allowPrivileged: flags.bool('allow-privileged'),
