@@ -292,5 +292,5 @@ export function defaultStrategies(
   eventTtlSeconds?: number,
 ): ReadonlyMap<string, Strategy> {
   const services = { allocator: serviceAllocator(addresses, ports), endpoints: access.client.resource<Endpoints>(resources.endpoints) }
-  return buildStrategies({ services, ...(eventTtlSeconds ? { eventTtlSeconds } : {}) })
+  return buildStrategies({ services, client: () => access.client, ...(eventTtlSeconds ? { eventTtlSeconds } : {}) })
 }

@@ -29,6 +29,11 @@ export function wasEmptied(struct: object, member: string): boolean {
   return emptied.get(struct)?.includes(member) === true && isUnsetOrEmpty((struct as Record<string, unknown>)[member])
 }
 
+/** Returns whether Go would find the field not nil, which includes a list or map that was sent empty. */
+export function isNonNil<Struct extends object>(struct: Struct, member: keyof Struct & string): boolean {
+  return (struct[member] ?? null) !== null || wasEmptied(struct, member)
+}
+
 export function holdsEmptied(value: unknown): boolean {
   if (!isKnown || typeof value !== 'object' || value === null) return false
   if (emptied.get(value)?.some((member) => wasEmptied(value, member))) return true

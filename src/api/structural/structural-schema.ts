@@ -41,12 +41,12 @@ export function compileStructural(source: () => JSONSchemaProps, patterns: Patte
   const applyDefaults = lazily(() => compileDefaults(source()))
   // Caching the schema costs little, because the validator retains most of it anyway.
   const held = lazily(source)
-  const validator = lazily(() => compileValidator(held(), patterns))
+  const validator = lazily(() => compileValidator(held(), { patterns }))
   const embedded = lazily(() => compileEmbedded(source()))
   const repair = lazily(() => compileRepair(source()))
   const status = lazily(() => {
     const schema = held().properties?.status
-    return schema && compileValidator(schema, patterns)
+    return schema && compileValidator(schema, { patterns })
   })
   const duplicates = lazily(() => compileUniqueness(source()))
   const rules = lazily(() => compileRules(source(), true))

@@ -47,15 +47,22 @@ function ratcheted(validator: Validator, value: unknown, before: Correlation | u
   return fitting
 }
 
-export function compileValidator(schema: JSONSchemaProps, patterns: PatternCompiler): Validator {
-  const checkType = typeCheck(schema)
+export interface ValidatorOptions {
+  readonly patterns: PatternCompiler
+  /** If true, a format affects the checks of types and ranges even if it is unknown or does not fit the type. */
+  readonly keepsFormats?: boolean
+}
+
+export function compileValidator(schema: JSONSchemaProps, options: ValidatorOptions): Validator {
+  const format = options.keepsFormats ? schema.format || undefined : checkedFormat(schema)
+  const checkType = typeCheck(schema, format)
   const checkEnum = enumCheck(schema)
-  const compound = compoundChecks(schema, patterns)
-  const checkText = textCheck(schema, patterns)
+  const compound = compoundChecks(schema, options)
+  const checkText = textCheck(schema, options.patterns)
   const checkFormat = formatCheck(schema)
-  const checkNumber = numberCheck(schema)
-  const members = memberChecks(schema, patterns)
-  const items = itemChecks(schema, patterns)
+  const checkNumber = numberCheck(schema, format)
+  const members = memberChecks(schema, options)
+  const items = itemChecks(schema, options)
   return (value, before, context) => {
     if (value === undefined) return 0
     const typeFits = checkType ? Number(checkType(value, context)) : 0
@@ -92,9 +99,8 @@ function typeOf(value: unknown): string {
 /** If the schema has a format, upstream's errors name formats instead of types. */
 const goFormats: Readonly<Record<string, string>> = { integer: 'int64', number: 'float64' }
 
-function typeCheck(schema: JSONSchemaProps): ((value: unknown, context: Context) => boolean) | undefined {
+function typeCheck(schema: JSONSchemaProps, format: string | undefined): ((value: unknown, context: Context) => boolean) | undefined {
   const { type, nullable } = schema
-  const format = checkedFormat(schema)
   const wanted = schema['x-kubernetes-int-or-string'] ? ['integer', 'string'] : type ? [type] : []
   if (wanted.length === 0 && !format) return undefined
   const isNumeric = wanted.includes('integer') || wanted.includes('number')
@@ -126,11 +132,11 @@ function enumCheck({ enum: values }: JSONSchemaProps): ((value: unknown, context
   }
 }
 
-function itemChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Validator | undefined {
+function itemChecks(schema: JSONSchemaProps, options: ValidatorOptions): Validator | undefined {
   const { maxItems, minItems } = schema
   const items = itemsOf(schema)
   if (!items && maxItems === undefined && minItems === undefined) return undefined
-  const item = items && compileLazily(items, patterns)
+  const item = items && compileLazily(items, options)
   return (value, before, context) => {
     const list = value as readonly unknown[]
     let fitting = 0
@@ -146,11 +152,11 @@ function itemChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Validat
   }
 }
 
-function memberChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Validator | undefined {
+function memberChecks(schema: JSONSchemaProps, options: ValidatorOptions): Validator | undefined {
   const { required = [], maxProperties, minProperties } = schema
-  const members = new Map(propertiesOf(schema).map(([name, member]) => [name, compileLazily(member, patterns)]))
+  const members = new Map(propertiesOf(schema).map(([name, member]) => [name, compileLazily(member, options)]))
   const additionalSchema = additionalOf(schema)
-  const additional = additionalSchema && compileLazily(additionalSchema, patterns)
+  const additional = additionalSchema && compileLazily(additionalSchema, options)
   const isClosed = schema.additionalProperties === false
   if (members.size === 0 && !additional && !isClosed && required.length === 0 && maxProperties === undefined && minProperties === undefined)
     return undefined
@@ -188,8 +194,8 @@ function closest(outcomes: readonly Outcome[]): Outcome {
   return outcomes.reduce((best, outcome) => (outcome.fitting > best.fitting ? outcome : best))
 }
 
-function compoundChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Validator[] {
-  const compile = (schemas: readonly JSONSchemaProps[] = []) => schemas.map((each) => compileLazily(each, patterns))
+function compoundChecks(schema: JSONSchemaProps, options: ValidatorOptions): Validator[] {
+  const compile = (schemas: readonly JSONSchemaProps[] = []) => schemas.map((each) => compileLazily(each, options))
   const run = (validator: Validator, value: unknown, before: Correlation | undefined, { path }: Context): Outcome => {
     const errors: FieldError[] = []
     return { fitting: validator(value, before, { path, errors }), errors }
@@ -231,10 +237,10 @@ function compoundChecks(schema: JSONSchemaProps, patterns: PatternCompiler): Val
   return checks
 }
 
-function compileLazily(schema: JSONSchemaProps, patterns: PatternCompiler): Validator {
+function compileLazily(schema: JSONSchemaProps, options: ValidatorOptions): Validator {
   let validator: Validator | undefined
   return (value, before, context) => {
-    validator ??= compileValidator(schema, patterns)
+    validator ??= compileValidator(schema, options)
     return validator(value, before, context)
   }
 }

@@ -88,8 +88,8 @@ export function isSameItem(list: ListType, a: unknown, b: unknown): boolean {
   if (!isMap(a) || !isMap(b)) return false
   let count = 0
   for (const { name, default: standard } of list.keys) {
-    // Null is a key of its own, unless it stands for a real default such as a port's protocol.
-    if (!standard && (a[name] === null || b[name] === null)) return false
+    // Null is a key of its own, even if the key has a default.
+    if (a[name] === null || b[name] === null) return false
     const value = a[name] ?? standard
     if (value !== (b[name] ?? standard) || typeof value === 'object') return false
     if (value !== undefined) count++

@@ -246,11 +246,36 @@ describe('field management', () => {
     expect(owners(await merge('b', 'v1', { size_v1: 2 }))).toEqual({ a: ['f:color_v2'], b: ['f:size_v1'] })
   })
 
+  it('rejects every apply until the entries of a removed version are gone', async () => {
+    await apply('a', 'v2', { size_v2: 1 })
+    await changeDefinition({ versions: [versionOf('v1')], conversion: { strategy: 'None', webhook: null } })
+    const removed = 'request to convert CR to an invalid group/version: example.com/v2'
+    await expect(apply('b', 'v1', { color_v1: 'red' })).rejects.toThrow(removed)
+    expect(owners(await merge('b', 'v1', { size_v1: 2 }))).toEqual({ a: ['f:size_v2'] })
+    await expect(apply('a', 'v1', { color_v1: 'red' }, true)).rejects.toThrow(removed)
+    await gadgets('v1').patch('default', 'a', { type: 'merge', body: { metadata: { managedFields: [{}] } } })
+    expect((await apply('b', 'v1', { color_v1: 'red' })).spec).toEqual({ size_v1: 2, color_v1: 'red' })
+  })
+
   it('fails an apply and keeps the entries on an update if the conversion fails', async () => {
     await apply('a', 'v2', { size_v2: 1 })
     isConversionDown = true
     await expect(apply('b', 'v1', { color_v1: 'red' })).rejects.toThrow('conversion is down')
     expect(owners(await merge('b', 'v1', { size_v1: 2 }))).toEqual({ a: ['f:size_v2'] })
+  })
+})
+
+describe('with the strategy None, a write in another version', () => {
+  beforeEach(() => changeDefinition({ conversion: { strategy: 'None', webhook: null } }))
+
+  it.each([
+    ['status', { status: { size: 1 } }],
+    [undefined, { metadata: { labels: { a: 'b' } } }],
+  ])('drops the fields that it cannot see and keeps the generation (%s)', async (subresource, body) => {
+    await create('v1', { size_v1: 1 })
+    await gadgets('v2').patch('default', 'a', { type: 'merge', body }, { subresource })
+    const { spec, metadata } = await gadgets('v1').get('default', 'a')
+    expect([spec, metadata.generation]).toEqual([{}, 1])
   })
 })
 

@@ -56,6 +56,8 @@ function* servedEntriesAfter(
   before: readonly ManagedFieldsEntry[],
   update: Update,
 ): Steps<readonly ManagedFieldsEntry[]> {
+  // As in Kubernetes, the write succeeds, but its fields are not tracked.
+  if (unknownVersionOf(served, before) !== undefined) return update.old?.metadata.managedFields ?? []
   const entries = yield* step(schemaEntries(served, before))
   return yield* entriesAfter(tracking, apiVersionOf(served.info), entries, update)
 }
@@ -147,6 +149,11 @@ function entriesBefore(
 /** A client resets managedFields by sending an empty list or a single empty entry. */
 function isReset(entries: readonly ManagedFieldsEntry[]): boolean {
   return entries.length === 0 || (entries.length === 1 && Object.keys(entries[0] as object).length === 0)
+}
+
+/** Returns the first API version in a custom resource's entries that its CRD does not define, such as a removed version. */
+export function unknownVersionOf({ stored: { defined } }: ServedResource, entries: readonly ManagedFieldsEntry[]): string | undefined {
+  return defined && entries.find(({ apiVersion = '' }) => !defined.has(apiVersion))?.apiVersion
 }
 
 /** Reconciles a custom resource's entries with its current schema, which may have changed since they were written. */

@@ -49,10 +49,14 @@ describe('the size of an object', () => {
     expect(encoding(sized(1.5 * mib + 1), sized(1.5 * mib))).toThrow(fromEtcd)
   })
 
-  it('is limited only to 8 MiB in a dry run, or if the store has its own limit', () => {
+  it('is limited only to 8 MiB in a dry run', () => {
     expect(encodeWithinLimit({}, { dryRun: true }, sized(2 * mib))).toHaveLength(2 * mib)
-    expect(encodeWithinLimit({ storeLimitsSize: true }, { dryRun: false }, sized(8 * mib))).toHaveLength(8 * mib)
-    expect(() => encodeWithinLimit({ storeLimitsSize: true }, { dryRun: false }, sized(8 * mib + 1))).toThrow('the limit is 8388608')
+    expect(() => encodeWithinLimit({}, { dryRun: true }, sized(8 * mib + 1))).toThrow('the limit is 8388608')
+  })
+
+  it('is limited to the 2 MiB that Kubernetes sends if the store has its own limit', () => {
+    expect(encodeWithinLimit({ storeLimitsSize: true }, { dryRun: false }, sized(2 * mib))).toHaveLength(2 * mib)
+    expect(() => encodeWithinLimit({ storeLimitsSize: true }, { dryRun: false }, sized(2 * mib + 1))).toThrow('larger than max')
   })
 })
 
@@ -89,7 +93,7 @@ describe('a write', () => {
     const resource = { group: '', version: 'v1', resource: 'podtemplates' }
     await (await start({ store, storeLimitsSize: true })).resource<PodTemplate>(resource).create({
       metadata: { name: 'a', namespace: 'default', finalizers: ['example.com/a', 'example.com/b'] },
-      template: { spec: { containers: [{ name: 'c', image: 'c', args: ['x'.repeat(2 * mib)] }] } },
+      template: { spec: { containers: [{ name: 'c', image: 'c', args: ['x'.repeat(1.75 * mib)] }] } },
     })
     const templates = (await start({ store })).resource<PodTemplate>(resource)
     await templates.delete('default', 'a')

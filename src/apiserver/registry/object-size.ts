@@ -46,9 +46,10 @@ export function encodeWithinLimit(
   const value = encodeForStore(object)
   if (value.length <= smallBytes) return value
   // A dry run never reaches etcd.
-  if (!storeLimitsSize && !dryRun) {
+  if (!dryRun) {
+    const limit = storeLimitsSize ? sentBytesMax : etcdBytesMax
     const size = sizeInKubernetes(object, value)
-    if (exceeds(etcdBytesMax, size, () => (old ? sizeInKubernetes(old, encodeForStore(old)) : 0))) throw tooLargeForEtcd(size)
+    if (exceeds(limit, size, () => (old ? sizeInKubernetes(old, encodeForStore(old)) : 0))) throw tooLargeForEtcd(size)
   }
   if (exceeds(jsonBytesMax, value.length, () => (old ? encodeForStore(old).length : 0)))
     throw tooLarge(`the object would be ${value.length} bytes with its defaults and managedFields, and the limit is ${jsonBytesMax}`)

@@ -20,7 +20,7 @@ import { schemaViolations } from '../../api/structured-merge/schema-violations.j
 import type { ManagedFieldsEntry } from '../../api/types/meta-v1.js'
 import { scaleTracking, scaleVersion, type Tracking, trackingOf } from './field-ownership.js'
 import { timestamp } from '../../base/clock.js'
-import { type FieldWriter, schemaEntries, setEntries } from './field-tracking.js'
+import { type FieldWriter, schemaEntries, setEntries, unknownVersionOf } from './field-tracking.js'
 import { acrossVersions, type PacedWrite } from './manager-versions.js'
 import type { ServedResource } from './resource.js'
 import { allAtOnce, step, type Steps } from '../../base/steps.js'
@@ -45,7 +45,10 @@ export function applyConfiguration(request: ApplyRequest, old: UnknownObject | u
 function* applyToServed(tracking: Tracking, request: ApplyRequest, old: UnknownObject | undefined): Steps<UnknownObject> {
   const { served } = request
   if (old && served.info.typeId === 'custom') yield* step(assertTyped(served, old))
-  const entries = yield* step(schemaEntries(served, old?.metadata.managedFields ?? []))
+  const stored = old?.metadata.managedFields ?? []
+  const unknownVersion = unknownVersionOf(served, stored)
+  if (unknownVersion !== undefined) throw unexplained(500, `request to convert CR to an invalid group/version: ${unknownVersion}`)
+  const entries = yield* step(schemaEntries(served, stored))
   return yield* applyTo(tracking, apiVersionOf(served.info), entries, request, old)
 }
 

@@ -1,4 +1,5 @@
 /** Normalizes an object to the form in which it is stored. */
+import { cloneJson } from '../../api/clone-json.js'
 import type { UnknownObject } from '../../api/object.js'
 import { kindCodec } from '../../api/scheme.js'
 import type { ServedResource } from './resource.js'
@@ -10,6 +11,11 @@ export function asStored({ stored }: ServedResource, object: UnknownObject): Unk
   // With one version, only the null status that an apply can leave needs pruning.
   if (stored.defined.size === 1 && object.status !== null) return object
   return stored.normalize?.(object) ?? object
+}
+
+/** With the conversion strategy None, a write sees only the stored fields that its own version has, and therefore drops the others. */
+export function asSeenByWrite({ info, conversion }: ServedResource, object: UnknownObject): UnknownObject {
+  return conversion && info.typeId === 'custom' ? conversion.toStored(conversion.fromStored(cloneJson(object))) : object
 }
 
 export function defaultAgain({ stored }: ServedResource, object: UnknownObject): void {

@@ -3,6 +3,7 @@ import type { KubeObject, UnknownObject } from '../../api/object.js'
 import { sameJson } from '../../api/same-json.js'
 import type { KindRules } from '../../api/validation/kind-rules.js'
 import { kindRules } from '../../api/validation/kinds.js'
+import type { Client } from '../../client/client.js'
 import { apiServiceStrategy } from './apiregistration/api-service.js'
 import { customResourceDefinitionStrategy } from './apiextensions/custom-resource-definition.js'
 import { daemonSetStrategy } from './apps/daemon-set.js'
@@ -13,6 +14,7 @@ import { clusterTrustBundleStrategy } from './certificates/cluster-trust-bundle.
 import { podCertificateRequestStrategy } from './certificates/pod-certificate-request.js'
 import { withoutDisabledFields } from './core/disabled-fields.js'
 import { eventStrategy } from './core/event.js'
+import { withInheritanceCheck } from './core/inherited-image-volumes.js'
 import { limitRangeStrategy } from './core/limit-range.js'
 import { namespaceStrategy } from './core/namespace.js'
 import { nodeStrategy } from './core/node.js'
@@ -102,12 +104,14 @@ const storagePrefixes: Readonly<Record<string, string>> = {
 export interface StrategyDeps {
   /** If this is undefined, Services get no allocated IPs or ports. */
   readonly services?: ServiceDeps
+  /** Returns the API server's own client. If this is undefined, no strategy reads other objects. */
+  readonly client?: () => Client
   /** --event-ttl in seconds. */
   readonly eventTtlSeconds?: number
 }
 
 /** Returns the built-in strategies by "group/resource". A resource without an entry has only the generic behavior. */
-export function buildStrategies({ services, eventTtlSeconds = 3600 }: StrategyDeps = {}): ReadonlyMap<string, Strategy> {
+export function buildStrategies({ services, client, eventTtlSeconds = 3600 }: StrategyDeps = {}): ReadonlyMap<string, Strategy> {
   const ungenerated = new Set(withoutGeneration.flatMap(([group, resources]) => resources.map((resource) => `${group}/${resource}`)))
   const listed = new Set([...ungenerated, ...createdByPut, ...conditional, ...Object.keys(storagePrefixes), ...Object.keys(kindRules)])
   const plain = [...listed].map((key): Strategy => {
@@ -148,7 +152,8 @@ export function buildStrategies({ services, eventTtlSeconds = 3600 }: StrategyDe
     erase(apiServiceStrategy),
     erase(customResourceDefinitionStrategy),
   ]
-  return new Map([...plain, ...own].map((strategy) => [keyOf(strategy), withRules(withoutDisabledFields(strategy))]))
+  const all = [...plain, ...own].map((strategy) => (client ? withInheritanceCheck(strategy, client) : strategy))
+  return new Map(all.map((strategy) => [keyOf(strategy), withRules(withoutDisabledFields(strategy))]))
 }
 
 const keyOf = ({ resource }: Strategy) => `${resource.group}/${resource.resource}`

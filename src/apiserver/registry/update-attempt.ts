@@ -13,7 +13,7 @@ import { droppingManagersIfTooLarge, encodeWithinLimit } from './object-size.js'
 import { commit, failCleanup, hasUnknownOutcome, type Progress, readBack, written } from './persistence.js'
 import { objectKey } from './resource.js'
 import { ignoresMetadata, keepMetadata } from './status-writes.js'
-import { asStored, clearEmptyLists, defaultAgain } from './storage-form.js'
+import { asSeenByWrite, asStored, clearEmptyLists, defaultAgain } from './storage-form.js'
 import type { Allocation, StrategyContext } from './strategy.js'
 import { assertValid } from './validation.js'
 import { admissionRequest, type ObjectStoreDeps, type Stored, strategyContext, type WriteRequest } from './write-context.js'
@@ -88,8 +88,9 @@ function mutate(attempt: Attempt): void | Promise<void> {
   return attempt.admission && deps.admission.mutate(attempt.admission)
 }
 
-function prepare({ deps, request, object, old, admission }: Attempt): void {
+function prepare({ deps, request, object, old: stored, admission }: Attempt): void {
   const { served, subresource, form } = request
+  const old = asSeenByWrite(served, stored)
   if (admission?.object) form?.into(object, admission.object)
   dropDuplicateOwners(object.metadata, request.warnings)
   if (served.info.typeId !== 'custom') keepNullGrpcServices(served.info.kind, object, old)

@@ -1,4 +1,5 @@
 /** ConfigMaps (core/v1). */
+import { wasEmptied } from '../../codec/emptied.js'
 import type { ConfigMap } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
 import type { FieldErrors } from '../field-errors.js'
@@ -33,8 +34,9 @@ export const configMapRules: KindRules<ConfigMap> = {
     if (old.immutable) {
       const detail = 'field is immutable when `immutable` is set'
       if (!map.immutable) errors.forbidden('immutable', detail)
-      for (const member of ['data', 'binaryData'] as const)
-        if (!sameJson(map[member] ?? {}, old[member] ?? {})) errors.forbidden(member, detail)
+      if (!sameJson(map.data ?? {}, old.data ?? {})) errors.forbidden('data', detail)
+      // Kubernetes defaults only `data` to an empty map, so an empty `binaryData` differs from an omitted one.
+      if (!sameJson(map.binaryData ?? {}, old.binaryData ?? {}) || wasEmptied(map, 'binaryData')) errors.forbidden('binaryData', detail)
     }
     validateConfigMap(errors, map)
   },

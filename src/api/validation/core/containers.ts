@@ -1,4 +1,5 @@
 /** Containers of a pod: regular, init and ephemeral ones (core/v1). */
+import { holdsEmptied } from '../../codec/emptied.js'
 import type {
   Container,
   ContainerResizePolicy,
@@ -120,11 +121,11 @@ export function validateEphemeralContainers(errors: FieldErrors, path: string, c
   }
 }
 
-/** `resources` is not a pointer in Go, so it counts as set only if it is not empty. */
+/** `resources` is not a pointer in Go, so it counts as set only if it has a field, even an empty one. */
 function isSet(container: object, member: string): boolean {
   const value = (container as Readonly<Record<string, unknown>>)[member]
   if (value === undefined || value === null) return false
-  return member !== 'resources' || Object.keys(value).length > 0
+  return member !== 'resources' || Object.keys(value).length > 0 || holdsEmptied(value)
 }
 
 /** Rejects whitespace around image names. This applies to pods but not to templates. */

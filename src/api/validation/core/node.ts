@@ -7,7 +7,7 @@ import { mustBeCidr, mustDifferInFamily } from '../names.js'
 import { validateAmount } from '../resources.js'
 import { rangeWarnings } from '../warnings.js'
 import { validateTaints } from './scheduling-rules.js'
-import { validateTaintsAnnotation } from './scheduling-annotations.js'
+import { validateAvoidPodsAnnotation, validateTaintsAnnotation } from './scheduling-annotations.js'
 
 function validateAmounts(errors: FieldErrors, { status = {} }: Node): void {
   for (const kind of ['capacity', 'allocatable'] as const)
@@ -46,6 +46,7 @@ export const nodeRules: KindRules<Node> = {
     // Upstream reports taints under metadata.
     validateTaints(errors, 'metadata.taints', node.spec?.taints)
     validateTaintsAnnotation(errors, node.metadata.annotations)
+    validateAvoidPodsAnnotation(errors, node.metadata.annotations)
     validateAmounts(errors, node)
     validateDeclaredFeatures(errors, node.status?.declaredFeatures)
     validateRanges(errors, node.spec?.podCIDRs)
@@ -57,6 +58,7 @@ export const nodeRules: KindRules<Node> = {
     // On update, upstream also runs its create validation, so some errors appear twice.
     validateTaints(errors, 'metadata.taints', spec.taints)
     validateTaintsAnnotation(errors, node.metadata.annotations, old.metadata.annotations)
+    validateAvoidPodsAnnotation(errors, node.metadata.annotations, old.metadata.annotations)
     validateAmounts(errors, node)
     const [now = [], had = []] = [spec.podCIDRs, before.podCIDRs]
     validateRanges(errors, now)

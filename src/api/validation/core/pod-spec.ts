@@ -1,4 +1,5 @@
 /** Validates the spec of a pod or pod template (core/v1). */
+import { isNonNil, wasEmptied } from '../../codec/emptied.js'
 import { groupBy, repeatedIndexes } from '../../lists.js'
 import { type AnyContainer, allContainers } from '../../pods/containers.js'
 import type { HostAlias, PodDNSConfig, PodResourceClaim, PodSpec } from '../../types/core-v1.js'
@@ -127,7 +128,7 @@ function validatePodResources(errors: FieldErrors, path: string, spec: PodSpec, 
   const { resources } = spec
   if (!resources) return
   if (spec.os?.name === 'windows') return errors.forbidden(path, 'may not be set for a windows pod')
-  if (resources.claims) errors.forbidden(`${path}.claims`, 'claims may not be set for Resources at pod-level')
+  if (isNonNil(resources, 'claims')) errors.forbidden(`${path}.claims`, 'claims may not be set for Resources at pod-level')
   validateRequirements(errors, path, resources, { podLevel: true, claimNames })
   for (const [name, sum] of containerAmounts(spec, 'requests')) {
     // A resource without a pod-level request does not constrain the containers.
@@ -319,6 +320,8 @@ function validatePodOs(errors: FieldErrors, path: string, spec: PodSpec): void {
   const detail = 'cannot be set for a windows pod'
   const own = (spec.securityContext ?? {}) as Readonly<Record<string, unknown>>
   for (const member of notOnWindows) if (own[member] !== undefined) errors.forbidden(`${path}.securityContext.${member}`, detail)
+  // Unlike `sysctls`, this list is forbidden even if it is empty.
+  if (wasEmptied(own, 'supplementalGroups')) errors.forbidden(`${path}.securityContext.supplementalGroups`, detail)
   for (const member of ['hostUsers', 'shareProcessNamespace'] as const)
     if (spec[member] !== undefined) errors.forbidden(`${path}.${member}`, detail)
   for (const member of ['hostPID', 'hostIPC'] as const) if (spec[member]) errors.forbidden(`${path}.${member}`, detail)

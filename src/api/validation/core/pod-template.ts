@@ -43,7 +43,7 @@ export function ratchetOf(old: PodSpec | undefined): PodSpecOptions {
 
 /**
  * A Deployment or CronJob that an earlier release stored can have an image volume without a reference, for a webhook to fill in. It keeps
- * working only if its controller can still copy that template.
+ * working only if its controller can still copy that template. The registry checks the stored controller (inherited-image-volumes.ts).
  */
 export function inheritedFrom(kind: 'Deployment' | 'CronJob', { ownerReferences }: ObjectMeta): PodSpecOptions {
   return ownerReferences?.some((owner) => owner.controller && owner.kind === kind) ? { anyImageReference: true } : {}

@@ -1,7 +1,12 @@
 import { expect, it } from 'vitest'
 import { FieldErrors } from '../field-errors.js'
 import { testValidation } from '../testdata/table.js'
-import { tolerationsAnnotation, validateTaintsAnnotation, validateTolerationsAnnotation } from './scheduling-annotations.js'
+import {
+  tolerationsAnnotation,
+  validateAvoidPodsAnnotation,
+  validateTaintsAnnotation,
+  validateTolerationsAnnotation,
+} from './scheduling-annotations.js'
 
 const taints = 'scheduler.alpha.kubernetes.io/taints'
 const pod = (text: string) => ({
@@ -30,10 +35,24 @@ testValidation('/nodes', [
   ['an unknown effect', node('[{"key": "a", "effect": "Never"}]'), `NotSupported metadata.annotations.${taints}[0].effect`],
 ])
 
+const avoid = 'scheduler.alpha.kubernetes.io/preferAvoidPods'
+const avoiding = (text: string) => ({ metadata: { name: 'a', annotations: { [avoid]: text } } })
+const owned = (controller: boolean) => avoiding(JSON.stringify({ preferAvoidPods: [{ podSignature: { PodController: { controller } } }] }))
+
+testValidation('/nodes', [
+  ['pods of a controller to avoid', owned(true)],
+  ['no pods to avoid', avoiding('{}')],
+  ['pods of another owner to avoid', owned(false), `Invalid metadata.annotations.${avoid}[0].PodSignature.PodController.Controller`],
+  ['pods without a signature', avoiding('{"preferAvoidPods": [{}]}'), `Required metadata.annotations.${avoid}[0].PodSignature`],
+  ['malformed pods to avoid', avoiding('x'), 'Invalid metadata.annotations.AvoidPods'],
+  ['pods to avoid that are no list', avoiding('{"preferAvoidPods": 1}'), 'Invalid metadata.annotations.AvoidPods'],
+])
+
 it('accepts invalid annotations that are already stored', () => {
-  const stored = { [tolerationsAnnotation]: 'x', [taints]: 'x' }
+  const stored = { [tolerationsAnnotation]: 'x', [taints]: 'x', [avoid]: 'x' }
   const errors = new FieldErrors()
   validateTolerationsAnnotation(errors, 'metadata.annotations', stored, stored)
   validateTaintsAnnotation(errors, stored, stored)
+  validateAvoidPodsAnnotation(errors, stored, stored)
   expect(errors.list).toEqual([])
 })

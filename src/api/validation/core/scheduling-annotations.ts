@@ -1,4 +1,4 @@
-/** Validates the obsolete annotations that hold tolerations and taints as JSON. They have no effect, but Kubernetes rejects invalid ones. */
+/** Validates the obsolete annotations that hold scheduling rules as JSON. They have no effect, but Kubernetes rejects invalid ones. */
 import { isRecord } from '../../../base/record.js'
 import { jsonSyntaxError } from '../../codec/json-syntax-error.js'
 import type { Taint, Toleration } from '../../types/core-v1.js'
@@ -7,6 +7,7 @@ import { validateTaints, validateTolerations } from './scheduling-rules.js'
 
 export const tolerationsAnnotation = 'scheduler.alpha.kubernetes.io/tolerations'
 const taintsAnnotation = 'scheduler.alpha.kubernetes.io/taints'
+const avoidPodsAnnotation = 'scheduler.alpha.kubernetes.io/preferAvoidPods'
 
 type Annotations = Readonly<Record<string, string>> | undefined
 
@@ -23,6 +24,30 @@ export function validateTaintsAnnotation(errors: FieldErrors, annotations: Annot
   if (!text || text === before?.[taintsAnnotation]) return
   const path = 'metadata.annotations'
   validateTaints(errors, `${path}.${taintsAnnotation}`, readList<Taint>(errors, path, taintsAnnotation, text))
+}
+
+/** An unchanged value passes, so that a stored Node can still be updated. */
+export function validateAvoidPodsAnnotation(errors: FieldErrors, annotations: Annotations, before?: Annotations): void {
+  const text = annotations?.[avoidPodsAnnotation]
+  if (!text || text === before?.[avoidPodsAnnotation]) return
+  const syntaxError = jsonSyntaxError(text)
+  const avoided: unknown = syntaxError ? undefined : (JSON.parse(text) ?? {})
+  const entries = isRecord(avoided) ? (fieldOf(avoided, 'preferAvoidPods') ?? []) : undefined
+  if (!Array.isArray(entries)) {
+    const detail = syntaxError ?? 'must be a JSON object whose preferAvoidPods is a list'
+    return errors.invalid('metadata.annotations.AvoidPods', avoidPodsAnnotation, detail)
+  }
+  for (const [i, entry] of entries.entries()) {
+    const path = `metadata.annotations.${avoidPodsAnnotation}[${i}].PodSignature`
+    const owner = fieldOf(fieldOf(entry, 'podSignature'), 'podController')
+    if (!isRecord(owner)) errors.required(path)
+    else if (fieldOf(owner, 'controller') !== true) errors.invalid(`${path}.PodController.Controller`, false, 'must point to a controller')
+  }
+}
+
+/** Go's standard JSON decoder ignores the case of field names. */
+function fieldOf(value: unknown, name: string): unknown {
+  return isRecord(value) ? Object.entries(value).findLast(([key]) => key.toLowerCase() === name.toLowerCase())?.[1] : undefined
 }
 
 function readList<Item>(errors: FieldErrors, path: string, key: string, text: string): Item[] | undefined {

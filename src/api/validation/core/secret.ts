@@ -1,4 +1,5 @@
 /** Validates Secrets (core/v1), including the keys that each type requires. */
+import { wasEmptied } from '../../codec/emptied.js'
 import type { Secret } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
 import { serviceAccountNameAnnotation } from '../../well-known.js'
@@ -64,7 +65,8 @@ export const secretRules: KindRules<Secret> = {
     if (old.immutable) {
       const detail = 'field is immutable when `immutable` is set'
       if (!secret.immutable) errors.forbidden('immutable', detail)
-      if (!sameJson(secret.data ?? {}, old.data ?? {})) errors.forbidden('data', detail)
+      // In Kubernetes, empty data differs from the omitted data of a stored Secret.
+      if (!sameJson(secret.data ?? {}, old.data ?? {}) || wasEmptied(secret, 'data')) errors.forbidden('data', detail)
     }
     validateSecret(errors, secret)
   },

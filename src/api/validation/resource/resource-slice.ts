@@ -1,4 +1,5 @@
 /** Validates ResourceSlices (resource.k8s.io/v1). */
+import { isNonNil } from '../../codec/emptied.js'
 import type {
   CapacityRequestPolicy,
   Counter,
@@ -72,7 +73,8 @@ function validateSlice(errors: FieldErrors, { spec }: ResourceSlice, old?: Resou
   const detail = 'exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required'
   if (places === 0) errors.required('spec', detail)
   else if (places > 1) errors.invalid('spec', undefined, `${detail}, but multiple fields are set`)
-  if (sharedCounters && devices) errors.invalid('spec', '', 'only one of `sharedCounters` or `devices` is allowed')
+  if (spec && isNonNil(spec, 'sharedCounters') && isNonNil(spec, 'devices'))
+    errors.invalid('spec', '', 'only one of `sharedCounters` or `devices` is allowed')
   const isRich = devices?.some(({ taints, consumesCounters }) => taints?.length || consumesCounters?.length)
   boundedSet(
     errors,

@@ -77,7 +77,9 @@ function validateValue(schema: Schema, value: unknown, path: string, isRoot: boo
 function validateAgainstSchema(schema: Schema, value: unknown, path: string, isRoot: boolean): FieldError[] {
   // Ignore x-kubernetes-int-or-string here, so that only the plain OpenAPI constraints apply.
   const { default: _, 'x-kubernetes-int-or-string': __, ...rest } = schema
-  const shape = validateWith(compileValidator(rest, patterns), value).map((error) => ({ ...error, path: below(path, error.path) }))
+  // Kubernetes removes unsupported formats from the schema of a custom resource, but not from that of a default.
+  const validator = compileValidator(rest, { patterns, keepsFormats: true })
+  const shape = validateWith(validator, value).map((error) => ({ ...error, path: below(path, error.path) }))
   return shape.length > 0 ? shape : brokenRules(schema, value, path, isRoot)
 }
 

@@ -1,3 +1,4 @@
+import { isNonNil } from '../../../api/codec/emptied.js'
 import { groupBy } from '../../../api/lists.js'
 import { cloneJson } from '../../../api/clone-json.js'
 import type { LabelSelector } from '../../../api/types/meta-v1.js'
@@ -142,9 +143,9 @@ function keepObservedGenerations(status: PodStatus, old: PodStatus = {}): void {
   }
 }
 
-/** A client that does not know these fields drops them, and the pod could then never release its claims. */
+/** A client that does not know these fields drops them, and the pod could then never release its claims. An empty list clears them. */
 function keepClaimStatuses(status: PodStatus, { resourceClaimStatuses, extendedResourceClaimStatus }: PodStatus = {}): void {
-  if (resourceClaimStatuses) status.resourceClaimStatuses ??= cloneJson(resourceClaimStatuses)
+  if (resourceClaimStatuses && !isNonNil(status, 'resourceClaimStatuses')) status.resourceClaimStatuses = cloneJson(resourceClaimStatuses)
   if (extendedResourceClaimStatus) status.extendedResourceClaimStatus ??= cloneJson(extendedResourceClaimStatus)
 }
 

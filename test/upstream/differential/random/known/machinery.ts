@@ -103,13 +103,6 @@ export const inMachinery: readonly KnownDifference[] = [
     reason: 'For a strategic merge patch, Kubernetes omits map keys from the path of an unknown field.',
   },
   {
-    resource: /^differential\.quorate\.dev\//,
-    summary: /^body \w+ \.metadata\.managedFields/,
-    request: /managedFields.*apiVersion":"(?!differential)/,
-    reason:
-      'Kubernetes does not track a write of a custom resource that sends managedFields of another group. Quorate drops those entries.',
-  },
-  {
     resource: /./,
     summary: /^code 400 is 422: /,
     detail: /field label|field selector|unable to parse requirement.*Quorate: "DeleteOptions/,
@@ -152,12 +145,6 @@ export const inMachinery: readonly KnownDifference[] = [
     reason: "Whether a JSON patch finds a condition depends on when the API server's own controller restores it.",
   },
   {
-    resource: /./,
-    summary: /./,
-    request: /apply-patch.*"(ports|parts)":\[[^\]]*"protocol":null/,
-    reason: 'Kubernetes adds an applied port whose protocol is null as a second port. Quorate deliberately merges it with the TCP port.',
-  },
-  {
     resource: withServerStatus,
     summary: /^body differs \.events$/,
     request: /^GET (?!.*sendInitialEvents)/,
@@ -176,13 +163,6 @@ export const inMachinery: readonly KnownDifference[] = [
     detail: /"status\.conditions\[\d+\]/,
     history: resetsServerStatus,
     reason: "The index of a condition depends on when the API server's own controller restores the others.",
-  },
-  {
-    resource: /\/customresourcedefinitions$/,
-    summary: /^(cause \w+|code \d+ is \d+:) FieldValue(Type)?Invalid .*\.default\b/,
-    detail: /must (not )?validate|must be of type/,
-    history: /format":"/,
-    reason: 'In Kubernetes, a format that is unknown or does not fit the type changes the type check of a default. Quorate ignores it.',
   },
   {
     resource: withServerStatus,
