@@ -64,26 +64,21 @@ export function formatCheck(schema: JSONSchemaProps): Check<string> | undefined 
 
 type Numeric = number | bigint
 
-/** The upper bounds are exclusive. */
-const integerRanges = new Map<string | undefined, readonly [min: number, max: number]>([
-  ['int32', [-(2 ** 31), 2 ** 31]],
-  ['uint32', [0, 2 ** 32]],
-  ['uint64', [0, 2 ** 64]],
-])
-
 /** Returns a range check for the schema's type and format, or undefined if they allow every number. */
-function rangeOf({ type }: JSONSchemaProps, format: string | undefined): ((value: Numeric) => boolean) | undefined {
+function rangeOf(schema: JSONSchemaProps): ((value: Numeric) => boolean) | undefined {
+  const { type } = schema
+  const format = checkedFormat(schema)
   if (type === 'integer') {
-    const [min, max] = integerRanges.get(format) ?? [-(2 ** 63), 2 ** 63]
-    return (value) => value >= min && value < max && (typeof value === 'bigint' || Number.isInteger(value))
+    const max = format === 'int32' ? 2 ** 31 : 2 ** 63
+    return (value) => value >= -max && value < max && (typeof value === 'bigint' || Number.isInteger(value))
   }
-  if (type === 'number' && (format === 'float' || format === 'float32')) return (value) => Number.isFinite(Math.fround(Number(value)))
+  if (type === 'number' && format === 'float') return (value) => Number.isFinite(Math.fround(Number(value)))
   return undefined
 }
 
-export function numberCheck(schema: JSONSchemaProps, rangeFormat: string | undefined): Check<Numeric> | undefined {
+export function numberCheck(schema: JSONSchemaProps): Check<Numeric> | undefined {
   const { maximum, minimum, multipleOf, exclusiveMaximum, exclusiveMinimum, type, format } = schema
-  const isInRange = rangeOf(schema, rangeFormat)
+  const isInRange = rangeOf(schema)
   if (!isInRange && maximum === undefined && minimum === undefined && multipleOf === undefined) return undefined
   const inRange = (value: Numeric, what: string, context: Context) => {
     if (!isInRange || isInRange(value)) return true

@@ -49,18 +49,17 @@ function ratcheted(validator: Validator, value: unknown, before: Correlation | u
 
 export interface ValidatorOptions {
   readonly patterns: PatternCompiler
-  /** If true, a format affects the checks of types and ranges even if it is unknown or does not fit the type. */
+  /** If true, a format affects the type check even if it is unknown or does not fit the type. */
   readonly keepsFormats?: boolean
 }
 
 export function compileValidator(schema: JSONSchemaProps, options: ValidatorOptions): Validator {
-  const format = options.keepsFormats ? schema.format || undefined : checkedFormat(schema)
-  const checkType = typeCheck(schema, format)
+  const checkType = typeCheck(schema, options.keepsFormats ? schema.format || undefined : checkedFormat(schema))
   const checkEnum = enumCheck(schema)
   const compound = compoundChecks(schema, options)
   const checkText = textCheck(schema, options.patterns)
   const checkFormat = formatCheck(schema)
-  const checkNumber = numberCheck(schema, format)
+  const checkNumber = numberCheck(schema)
   const members = memberChecks(schema, options)
   const items = itemChecks(schema, options)
   return (value, before, context) => {

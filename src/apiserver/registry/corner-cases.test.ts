@@ -97,17 +97,14 @@ describe("the default in a CRD's schema", () => {
   }
 
   it.each([
-    { type: 'integer', format: 'uint32', default: -1 },
-    { type: 'integer', format: 'uint32', default: 2 ** 32 },
-    { type: 'number', format: 'float32', default: 1e39 },
+    { type: 'boolean', default: 'yes' },
     { 'x-kubernetes-int-or-string': true, format: 'int-or-string', default: 1 },
   ])('is rejected in %j', async (field) => {
     await expect(tryField(field)).rejects.toThrow('must be of type')
   })
 
   it.each([
-    { type: 'integer', format: 'uint32', default: 2 ** 32 - 1 },
-    { type: 'integer', format: 'uint8', default: -1 },
+    { type: 'integer', format: 'uint32', default: -1 },
     { type: 'boolean', format: 'flag', default: 'yes' },
     { 'x-kubernetes-int-or-string': true, format: 'int-or-string', default: '1%' },
     { 'x-kubernetes-int-or-string': true, default: 1 },
