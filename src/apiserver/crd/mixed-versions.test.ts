@@ -277,6 +277,12 @@ describe('with the strategy None, a write in another version', () => {
     const { spec, metadata } = await gadgets('v1').get('default', 'a')
     expect([spec, metadata.generation]).toEqual([{}, 1])
   })
+
+  it('also drops them if it marks the object for deletion', async () => {
+    await gadgets('v1').create({ ...gadget('v1', { size_v1: 1 }), metadata: { name: 'a', namespace: 'default', finalizers: ['a.io/b'] } })
+    await gadgets('v2').delete('default', 'a')
+    expect((await gadgets('v1').get('default', 'a')).spec).toEqual({})
+  })
 })
 
 describe('reads', () => {

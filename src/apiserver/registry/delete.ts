@@ -6,6 +6,7 @@ import { encodeForStore } from '../cacher/cell.js'
 import { assertPreconditions, copyForDeletion, type DeletionOptions, markDeletion, withDeletionRevision } from './deletion.js'
 import { commit, failCleanup, type Progress, readBack, readObject, written } from './persistence.js'
 import { objectKey } from './resource.js'
+import { asSeenByWrite, asStored } from './storage-form.js'
 import { admissionRequest, type ObjectStoreDeps, strategyContext, type WriteRequest } from './write-context.js'
 import { readAfterConflict, readForFirstAttempt } from './retries.js'
 
@@ -79,11 +80,12 @@ async function tryDelete(
   }
   if (sameJson(object, old)) return { object, gone: false }
   const trip = served.stored.webhook && (await served.stored.webhook.roundTrip(object))
-  if (dryRun) return { object: trip?.read ?? object, gone: false }
-  const value = encodeForStore(trip?.stored ?? object)
+  const kept = served.conversion && served.info.typeId === 'custom' ? asStored(served, asSeenByWrite(served, object)) : object
+  if (dryRun) return { object: trip?.read ?? kept, gone: false }
+  const value = encodeForStore(trip?.stored ?? kept)
   const result = await commit(request, { key, expect, value }, progress)
   if (!result.ok) return 'conflict'
-  return { object: written(request, { object, old, value, ...readBack(trip) }, result.revision).object, gone: false }
+  return { object: written(request, { object: kept, old, value, ...readBack(trip) }, result.revision).object, gone: false }
 }
 
 /** Returns true if a terminating object has no finalizers and no grace period left. */
