@@ -1,6 +1,7 @@
 /** The result of `quorate rehearse`, as `-o json` prints it and the dashboard shows it. Times are in seconds since a scenario began. */
 import type { UnknownObject } from '../api/object.js'
 import type { InputAccount } from '../base/input-account.js'
+import type { Warning } from '../base/warning.js'
 import type { VersionCheck } from './version-check.js'
 
 /** From the best to the worst. */
@@ -18,8 +19,8 @@ export interface Rehearsal {
   readonly assumptions: readonly string[]
   /** The objects that the source lacks or that could not be loaded, as sentences. Those of the omissions come first. */
   readonly gaps: readonly string[]
-  /** The gaps that could change the verdict although they are no omissions. The most important comes first. */
-  readonly caveats?: readonly string[] | undefined
+  /** The gaps that are no omissions. */
+  readonly warnings: readonly Warning[]
   /** The parts of the input that were not rehearsed. A rehearsal with an omission does not pass. */
   readonly omissions: readonly Omission[]
   /** The changes that removed a failure on the copy, and caused no new one. */

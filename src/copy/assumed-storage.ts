@@ -23,6 +23,7 @@ const sharedDriver = 'file.sim.quorate.dev'
 const noDefaultClass: Gap = {
   kind: 'StorageClass',
   message: 'The source has no default StorageClass, so new claims that name no class stay Pending. Add one, or set storageClassName.',
+  reason: { sameAs: 'Kubernetes' },
 }
 
 /**

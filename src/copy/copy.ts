@@ -4,6 +4,7 @@
  */
 import { keyOf, type KubeObject, type UnknownObject } from '../api/object.js'
 import type { InputAccount } from '../base/input-account.js'
+import type { WarningReason } from '../base/warning.js'
 import type { VersionFacts } from './version-facts.js'
 
 export interface ClusterCopy {
@@ -40,23 +41,47 @@ export interface ServiceCall {
   readonly service: string
 }
 
-/** A Gap is something that the source lacks, or that could not be read or loaded. */
-export interface Gap {
+/** A Gap is something that the source lacks, or that could not be read or loaded. It has either omissions, or a reason to only warn. */
+export type Gap = GapText & (WithOmissions | Harmless)
+
+interface GapText {
   readonly kind: string
   readonly namespace?: string | undefined
   /** Undefined if the gap concerns all objects of the kind. */
   readonly name?: string | undefined
   /** Full sentences that name the objects, the cause and the next step. */
   readonly message: string
-  /** The parts of the input that are left out although they can decide an outcome, such as "Deployment shop/web" or a file's path. */
-  readonly omitted?: readonly OmittedPart[]
 }
+
+interface WithOmissions {
+  /** The parts of the input that are left out although they can change a result, such as "Deployment shop/web" or a file's path. */
+  readonly omitted: readonly OmittedPart[]
+  readonly reason?: undefined
+}
+
+interface Harmless {
+  readonly omitted?: undefined
+  readonly reason: WarningReason
+}
+
+/** A copy runs as a cluster, or plays the scenarios of a rehearsal. An upgrade is also a drain. */
+export type Use = 'cluster' | 'loss' | 'drain' | 'upgrade'
 
 export interface OmittedPart {
   readonly subject: string
   /** Undefined if the omission can concern any namespace. */
   readonly namespace?: string | undefined
+  /** Undefined if the omission can change the result of every use. */
+  readonly limit?: Limit
 }
+
+export interface Limit {
+  readonly uses: readonly Use[]
+  readonly otherwise: WarningReason
+}
+
+/** An Effect says what the lack of one part means. */
+export type Effect = OmittedPart | WarningReason
 
 /** Returns the objects of a built-in kind. A custom resource can have the same kind, but not the same `apiVersion`. */
 export function objectsOfKind<T>(objects: readonly UnknownObject[], apiVersion: string, kind: string): T[] {

@@ -1,8 +1,10 @@
-/** Decides whether a part of the input that a copy lacks could have changed the outcome of a failure. */
+/** Decides whether a part of the input that a copy lacks could have changed a result. */
 import { keyOf, type KubeObject, parseApiVersion } from '../api/object.js'
 import { isRecord } from '../base/record.js'
-import type { Gap, OmittedPart } from './copy.js'
+import type { WarningReason } from '../base/warning.js'
+import type { Effect, Limit, OmittedPart } from './copy.js'
 import { isHook } from './hooks.js'
+import { isCopiedKind } from './read/kinds.js'
 
 export const policyKinds: ReadonlySet<string> = new Set([
   'MutatingAdmissionPolicy',
@@ -11,24 +13,32 @@ export const policyKinds: ReadonlySet<string> = new Set([
   'ValidatingAdmissionPolicyBinding',
 ])
 
+/** Drivers and controllers write these kinds, which limit where and how a new pod starts. */
+export const supportingKinds: ReadonlySet<string> = new Set(
+  `ControllerRevision CSIDriver CSINode CSIStorageCapacity VolumeAttachment
+  DeviceClass DeviceTaintRule ResourceClaim ResourceClaimTemplate ResourceSlice`.split(/\s+/),
+)
+
 const decidingKinds: ReadonlySet<string> = new Set([
   ...`Pod Deployment ReplicaSet ReplicationController StatefulSet DaemonSet Job CronJob HorizontalPodAutoscaler PodDisruptionBudget
   Node Namespace ResourceQuota LimitRange PriorityClass RuntimeClass PersistentVolume PersistentVolumeClaim StorageClass
   Service MutatingWebhookConfiguration ValidatingWebhookConfiguration`.split(/\s+/),
   ...policyKinds,
+  ...supportingKinds,
 ])
+
+/** The limit of an object that a user can ask a cluster for, but that no scenario needs. */
+export const onlyInCluster: Limit = { uses: ['cluster'], otherwise: { changesNoResult: 'no scenario depends on these objects' } }
+
+export const notCopied: WarningReason = {
+  changesNoResult: 'no component of a copy acts on these kinds, and a request for such an object fails with its own error',
+}
 
 export const isDecidingKind = (kind: string): boolean => decidingKinds.has(kind)
 
 /** Returns the deciding kind that differs from `kind` only in case. */
 export function decidingKindLike(kind: string): string | undefined {
   return [...decidingKinds].find((each) => each !== kind && each.toLowerCase() === kind.toLowerCase())
-}
-
-/** Returns true for a gap that is no omission, although the objects that it concerns could change a verdict. */
-export function isCaveat({ kind, omitted }: Gap): boolean {
-  // A mutating policy is assumed to admit pods, and a file that was not read can hold any kind.
-  return !omitted && !kind.startsWith('MutatingAdmissionPolicy') && (decidingKinds.has(kind) || kind === 'File')
 }
 
 /** Returns true for an object of a built-in kind that can decide an outcome, even if its API version is obsolete or misspelled. */
@@ -49,15 +59,17 @@ export function asOmission(object: KubeObject): OmittedPart {
   }
 }
 
-/** Returns the omission of an object that cannot be loaded or applied, if it matters. */
-export function omittedObject(object: KubeObject): OmittedPart | undefined {
-  return canDecideOutcome(object) ? asOmission(object) : undefined
+/** Returns the effect of an object that cannot be loaded or applied. */
+export function effectOfObject(object: KubeObject): Effect {
+  if (canDecideOutcome(object)) return asOmission(object)
+  return isCopiedKind(object.kind ?? '') ? { ...asOmission(object), limit: onlyInCluster } : notCopied
 }
 
-/** Returns the omission of a list that could not be read, if it matters. */
-export function omittedList(kind: string, namespace?: string): OmittedPart | undefined {
-  if (!decidingKinds.has(kind)) return undefined
-  return { subject: namespace ? `${kind} objects in ${namespace}` : `${kind} objects`, namespace }
+/** Returns the effect of a list that could not be read, in whole or in part. */
+export function effectOfList(kind: string, namespace?: string): Effect {
+  const part = { subject: namespace ? `${kind} objects in ${namespace}` : `${kind} objects`, namespace }
+  if (decidingKinds.has(kind)) return part
+  return isCopiedKind(kind) ? { ...part, limit: onlyInCluster } : notCopied
 }
 
 /** Returns the omission of an entry without a type or a name, unless it is unrelated YAML such as a chart's values. */

@@ -21,7 +21,11 @@ export async function applyAutoscalerLimits(client: Client, manifests: readonly 
     const targets = info && client.resource<PodController>(info)
     const target = targets && (await ignoreNotFound(targets.get(namespace, ref.name)))
     if (!target)
-      gaps.push({ kind, message: `${kind} ${namespace}/${metadata.name} scales ${ref.kind} ${ref.name}, which is not in the copy.` })
+      gaps.push({
+        kind,
+        message: `${kind} ${namespace}/${metadata.name} scales ${ref.kind} ${ref.name}, which is not in the copy.`,
+        reason: { sameAs: 'Kubernetes' },
+      })
     // An autoscaler leaves a workload with no replicas alone.
     else if (target.spec?.replicas) {
       const replicas = Math.min(maxReplicas, Math.max(minReplicas, target.spec.replicas))

@@ -55,8 +55,8 @@ export async function baselineOf(copy: ClusterCopy, changes: readonly UnknownObj
     throw new QuorateError('BadSource', `${copy.source} has no Nodes, so there is nothing to lose or drain`, {
       remedy: 'Add --zones 3 to assume some nodes. Or save yours with "kubectl get nodes -o yaml > nodes.yaml", and add --from nodes.yaml.',
     })
-  const seed = seedOf({ ...copy, manifests: withoutHooks(copy.manifests) }, { keepsPolicyBindings: true })
-  const applied = seedOf({ ...copy, objects: [], manifests: withoutHooks(changes), gaps: [] }, { keepsPolicyBindings: true })
+  const seed = seedOf({ ...copy, manifests: withoutHooks(copy.manifests) }, { keepsAllPolicies: true })
+  const applied = seedOf({ ...copy, objects: [], manifests: withoutHooks(changes), gaps: [] }, { keepsAllPolicies: true })
   const manifests = [...seed.manifests, ...applied.manifests]
   const inventory = new Inventory(essentialsOf(seed.objects.map(withSourceFailure), manifests))
   const first: Start = {

@@ -5,7 +5,7 @@ import type { Container, ContainerStatus, Pod, PodSpec } from '../api/types/core
 import { serviceNameLabel } from '../api/well-known.js'
 import { objectsOfKind } from '../copy/copy.js'
 import { modelPods } from './admission/models.js'
-import { podPolicies } from './admission/policies.js'
+import { podPolicies } from '../copy/policies/policies.js'
 import { servedWebhooks } from './explain/shared-services.js'
 import { shutdownScript } from './shutdown.js'
 

@@ -1,8 +1,9 @@
 /** Reports the input that no scenario could test. Without that, a rehearsal of less would be more likely to pass. */
 import { isReady } from '../api/conditions.js'
 import type { Omission, Rehearsal, ScenarioResult, WorkloadResult } from '../availability/rehearsal.js'
-import type { Gap } from '../copy/copy.js'
-import { isCaveat } from '../copy/omissions.js'
+import { warning } from '../base/warning.js'
+import type { Use } from '../copy/copy.js'
+import { sortGaps } from '../copy/sort-gaps.js'
 import { skippedPolicies } from './admission/skipped-policies.js'
 import type { Baseline } from './baseline.js'
 import { type Inventory, workloadId } from './inventory.js'
@@ -16,29 +17,27 @@ import { unknownsOf } from './unknowns/unknowns.js'
 /** The subject of the omission of a rehearsal that tested nothing. */
 export const allWorkloads = 'all workloads'
 
-/** Without these kinds, the result of any workload can be wrong. Other gaps concern the workloads that refer to the missing objects. */
-const generalKinds = ['Pod', 'PodDisruptionBudget', 'Node', 'ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration']
-
 export function omissionsOf(
   { start, gaps, rollouts }: Baseline,
   scenarios: readonly Scenario[],
   namespaces: readonly string[],
   needs: ReadonlyMap<string, number>,
   results: readonly ScenarioResult[],
-): Pick<Rehearsal, 'gaps' | 'caveats' | 'omissions'> {
+): Pick<Rehearsal, 'gaps' | 'warnings' | 'omissions'> {
   const workloads = [...start.inventory.workloads.values()].filter(({ namespace }) => isInNamespaces(namespace, namespaces))
   const hasDrain = scenarios.some(({ type }) => type === 'drain')
   const policies = skippedPolicies(start.inventory, workloads, hasDrain)
   const unknowns = unknownsOf({ source: start.replacements.source, inventory: start.inventory, workloads, scenarios, results })
+  const ofCopy = sortGaps(gaps, scenarios.flatMap(usesOf))
   const found: Omission[] = [
-    ...gaps.flatMap(({ omitted = [], message }) => omitted.map((part) => ({ ...part, message }))),
+    ...ofCopy.omissions,
     ...rollouts
       .filter(({ isOmitted }) => isOmitted)
       .map(({ workload, reason }) => ({ subject: workload.id, namespace: workload.namespace, message: reason })),
     ...scenarios.flatMap((scenario) => idleDrain(scenario, start.inventory) ?? []),
     ...invalidNeeds(start.inventory, needs),
     ...policies.omissions,
-    ...unknowns.omissions,
+    ...unknowns,
   ]
   const omissions = found.filter(({ namespace }) => isInNamespaces(namespace, namespaces))
   if (!workloads.some(({ ready }) => ready > 0))
@@ -46,20 +45,20 @@ export function omissionsOf(
       subject: allWorkloads,
       message: 'No workload has a ready pod, so none was rehearsed. Check that the source has your workloads and their pods.',
     })
-  const messages = [...omissions.map(({ message }) => message), ...policies.warnings, ...gaps.map(({ message }) => message)]
-  const unfinished = rollouts.filter(({ isOmitted, workload }) => !isOmitted && isInNamespaces(workload.namespace, namespaces))
-  const caveats = [...caveatsAmong(gaps, namespaces), ...unknowns.warnings, ...policies.warnings, ...unfinished.map(({ reason }) => reason)]
-  return {
-    omissions,
-    caveats: [...new Set(caveats)],
-    gaps: [...new Set([...messages, ...unknowns.warnings, ...rollouts.map(({ reason }) => reason)])],
-  }
+  const reported = new Set(omissions.map(({ message }) => message))
+  const warnings = [
+    // The source has the same pods pending, and Kubernetes gives a DaemonSet no pods on these nodes either.
+    ...rollouts.filter(({ isOmitted }) => !isOmitted).map(({ reason }) => warning(reason, { sameAs: 'Kubernetes' })),
+    ...ofCopy.warnings,
+    ...policies.warnings,
+    ...found.filter(({ message }) => !reported.has(message)).map(({ message }) => warning(message, { chosenWith: '--namespace' })),
+  ]
+  return { omissions, warnings: [...new Set(warnings)], gaps: [...new Set([...reported, ...warnings])] }
 }
 
-function caveatsAmong(gaps: readonly Gap[], namespaces: readonly string[]): string[] {
-  const caveats = gaps.filter((gap) => isCaveat(gap) && isInNamespaces(gap.namespace, namespaces))
-  const general = generalKinds.flatMap((kind) => caveats.filter((gap) => gap.kind === kind))
-  return [...general, ...caveats.filter((gap) => !general.includes(gap))].map(({ message }) => message)
+function usesOf({ type, pools }: Scenario): Use[] {
+  if (type === 'lose') return ['loss']
+  return pools ? ['drain', 'upgrade'] : ['drain']
 }
 
 function idleDrain({ name, type, nodes }: Scenario, inventory: Inventory): Omission | undefined {

@@ -11,11 +11,12 @@ import { warning } from '../base/warning.js'
 import { commandTransport, userAgentOf } from '../client/kubeconfig/connect.js'
 import { readUserKubeconfig } from '../client/kubeconfig/read-kubeconfig.js'
 import { restClient } from '../client/rest-client.js'
-import type { ClusterCopy, Gap } from '../copy/copy.js'
+import type { ClusterCopy } from '../copy/copy.js'
 import { readFileCopy } from '../copy/read/files.js'
 import { readLiveCopy } from '../copy/read/live.js'
 import { applyManifests } from '../copy/seed/apply.js'
 import { seedOf } from '../copy/seed/seed.js'
+import { omissionMessages, sortGaps } from '../copy/sort-gaps.js'
 import { kubeconfigFiles } from '../local/api/kubeconfig-merge.js'
 import { thisPlatform } from '../local/home/platform.js'
 import { checkShape } from './check-shape.js'
@@ -32,11 +33,11 @@ export async function startCopy(from: CopySource, options: ClusterOptions): Prom
   const runtime = await startRuntime({ ...options, contents: { ...seed, objects } })
   try {
     const rejected = await applyManifests(runtime.clientAs(masterUser('admin'), 'admin'), seed.manifests)
-    const omissions = [...seed.gaps.filter(({ omitted }) => omitted), ...rejected]
+    const sorted = sortGaps([...seed.gaps, ...rejected], ['cluster'])
+    const omissions = omissionMessages(sorted)
     if (omissions.length > 0 && !options.permissive) throw incompleteCopy(omissions)
-    for (const { message } of omissions) warn(warning(message, { chosenWith: 'permissive' }))
-    // These gaps name what the source does not contain, and what no copy includes by definition.
-    for (const { message, omitted } of seed.gaps) if (!omitted) warn(warning(message, { chosenWith: 'from' }))
+    for (const message of omissions) warn(warning(message, { chosenWith: 'permissive' }))
+    for (const message of sorted.warnings) warn(message)
   } catch (error) {
     await runtime.stop()
     throw error
@@ -44,8 +45,8 @@ export async function startCopy(from: CopySource, options: ClusterOptions): Prom
   return runtime
 }
 
-function incompleteCopy(omissions: readonly Gap[]): Error {
-  const lines = omissions.map(({ message }) => `  ${escapeLine(message)}`)
+function incompleteCopy(omissions: readonly string[]): Error {
+  const lines = omissions.map((message) => `  ${escapeLine(message)}`)
   const advice = 'Correct the source, or pass { permissive: true } to start without those parts.'
   return new Error(['startCluster: the copy would lack parts of its source:', ...lines, advice].join('\n'))
 }

@@ -30,7 +30,7 @@ export async function copyRequest(context: LocalContext, given: string | undefin
   const { hasNodes, ipFamily, controllers } = settingsOf(seed)
   checkNeeds(flags, { newNodes: !hasNodes || Boolean(flags.workers) })
   work.progress.done(escapeLine(`Read ${counted(copy.objects.length + copy.manifests.length, 'object')} from ${copy.source}`))
-  reportGaps(seed.gaps, ({ omitted = [] }) => omitted.length > 0, { ...work, bestEffort: flags.bestEffort })
+  reportGaps(seed.gaps, { ...work, bestEffort: flags.bestEffort })
   if (startsOver && (await removeAbandonedCopy(context, name))) work.progress.done('Deleted the incomplete copy of an earlier command')
   const workers = flags.workers ?? (hasNodes ? 0 : undefined)
   // The explicit runtime and distribution override the defaults from environment variables.

@@ -7,8 +7,8 @@ import { builtinResources } from '../../api/registry.js'
 import type { InputPart } from '../../base/input-account.js'
 import { decodeWithin } from '../../base/node/text-file.js'
 import { isRecord } from '../../base/record.js'
-import type { OmittedPart } from '../copy.js'
-import { omittedEntry, omittedList } from '../omissions.js'
+import type { Effect } from '../copy.js'
+import { effectOfList, isDecidingKind, omittedEntry, onlyInCluster } from '../omissions.js'
 import { beforeCut } from './cut-off.js'
 import { objectsIn, type OnInvalid, parseDocuments } from './documents.js'
 import { decodeDump, withoutLogs, withoutMessages } from './dump.js'
@@ -98,23 +98,24 @@ function fateOfEntry(detail: string, value: unknown, name: string, { isNamed }: 
   const isBuiltIn = isRecord(value) && value.apiVersion && resourceNamed(String(value.kind)) !== undefined
   const matters = diagnosis ? hasServerFields(value) : omission || isNamed || isBuiltIn
   if (!matters) return irrelevant('These entries are not Kubernetes objects')
-  return unread('These entries cannot be loaded', 'Correct or remove them.', { detail, omission })
+  const effect = omission ?? { subject: name, limit: onlyInCluster }
+  return unread('These entries cannot be loaded', 'Correct or remove them.', { detail, effect })
 }
 
 function laterPages({ kind, metadata }: List, source: string): Remainder[] {
   // Rancher's support-bundle-kit writes "null" for an empty token.
   if (!isRecord(metadata) || !metadata.continue || metadata.continue === 'null') return []
-  const canDecide = kind === 'List' || omittedList(kind.replace(/List$/, '')) !== undefined
-  const omission = canDecide ? { subject: `the later pages of ${source}` } : undefined
-  const fate = unread('These files have only one page of a list', 'Export the objects with "kubectl get".', { omission })
+  const itemKind = kind.replace(/List$/, '')
+  const effect = kind === 'List' || isDecidingKind(itemKind) ? { subject: `the later pages of ${source}` } : effectOfList(itemKind)
+  const fate = unread('These files have only one page of a list', 'Export the objects with "kubectl get".', { effect })
   return [{ part: 'list', name: source, fate }]
 }
 
 /** A forbidden list counts as it does in a live cluster. After any other error of kubectl, the file can lack anything. */
-function omittedByError(line: string, source: string): OmittedPart | undefined {
+function effectOfError(line: string, source: string): Effect {
   const [, resource] = /cannot list resource "(\w+)"/.exec(line) ?? []
   if (!resource) return { subject: source }
-  return omittedList(resourceNamed(resource)?.kind ?? '')
+  return effectOfList(resourceNamed(resource)?.kind ?? '')
 }
 
 interface Parsed {
@@ -130,11 +131,11 @@ export function parseFile({ bytes, source, path, role }: ObjectsFile, { diagnosi
   const { memory } = budget
   const remainders: Remainder[] = []
   const onError = (detail: string): void => {
-    const fate = unread(`kubectl reported errors in ${source}`, exportAgain, { detail, omission: omittedByError(detail, source) })
+    const fate = unread(`kubectl reported errors in ${source}`, exportAgain, { detail, effect: effectOfError(detail, source) })
     remainders.push({ part: 'list', name: source, fate })
   }
   const onCut = (place: string): void => {
-    const gap = { detail: `${source} is incomplete: it ends in ${place}`, omission: { subject: `the rest of ${source}` } }
+    const gap = { detail: `${source} is incomplete: it ends in ${place}`, effect: { subject: `the rest of ${source}` } }
     remainders.push({ part: 'list', name: source, fate: unread('These exports were interrupted', exportAgain, gap) })
   }
   let hasLogs = false

@@ -6,7 +6,9 @@ import { kindCodec } from '../../api/scheme.js'
 import { messageOf } from '../../base/errors.js'
 import type { MemoryBudget } from '../../base/input-budget.js'
 import { isRecord } from '../../base/record.js'
-import { omittedObject } from '../omissions.js'
+import type { WarningReason } from '../../base/warning.js'
+import type { Effect } from '../copy.js'
+import { effectOfObject } from '../omissions.js'
 import { builtinOf } from './kinds.js'
 import { type Ledger, unread } from './ledger.js'
 import { convertToStable } from './older-versions.js'
@@ -22,7 +24,7 @@ export function* takeEach(objects: UnknownObject[], memory: MemoryBudget): Gener
 
 /** Returns an exported object decoded and defaulted, in its storage version. Other kinds than the built-in ones stay as they are. */
 export function asStored(object: UnknownObject, ledger: Ledger): UnknownObject | undefined {
-  const { decoded } = decode(object, ledger) ?? {}
+  const { decoded } = decode(object, ledger, 'stored') ?? {}
   const info = builtinOf(object)
   if (!decoded || !info) return decoded
   const codec = kindCodec(info)
@@ -35,7 +37,7 @@ export function asStored(object: UnknownObject, ledger: Ledger): UnknownObject |
 
 /** Returns an object without the fields that a cluster sets. It gets no defaults, because they would overwrite an existing object. */
 export function asManifest(object: UnknownObject, ledger: Ledger, isPatch = false): UnknownObject | undefined {
-  const { unknown } = decode(object, ledger, isPatch) ?? {}
+  const { unknown } = decode(object, ledger, isPatch ? 'patch' : 'manifest') ?? {}
   if (!unknown) return undefined
   // The status of a Node declares its capacity.
   const omitted = new Set([...unknown, ...serverFields, ...(object.kind === 'Node' ? [] : ['status'])])
@@ -53,6 +55,8 @@ export function decodedManifest(manifest: UnknownObject): UnknownObject {
   return (info && kindCodec(info)?.decode(manifest as JsonValue)) ?? manifest
 }
 
+type Form = 'stored' | 'manifest' | 'patch'
+
 const patchDirective = /(?:^|\.)\$patch$/
 const serverFields = 'uid resourceVersion generation selfLink creationTimestamp deletionTimestamp deletionGracePeriodSeconds'
   .split(' ')
@@ -69,7 +73,7 @@ function without(omitted: ReadonlySet<string>, value: unknown, path: string): un
 }
 
 /** Returns the decoded object and the paths of its unknown fields. It sets the version and the namespace of `object` in place. */
-function decode(object: UnknownObject, ledger: Ledger, isPatch = false): { decoded: UnknownObject; unknown: string[] } | undefined {
+function decode(object: UnknownObject, ledger: Ledger, form: Form): { decoded: UnknownObject; unknown: string[] } | undefined {
   convertToStable(object)
   const info = builtinOf(object)
   const codec = info && kindCodec(info)
@@ -80,17 +84,29 @@ function decode(object: UnknownObject, ledger: Ledger, isPatch = false): { decod
   else if ('namespace' in object.metadata) delete object.metadata.namespace
   try {
     const decoded = codec.decode(object as JsonValue, (path) => {
-      if (!(isPatch && patchDirective.test(path))) unknown.push(path)
+      if (!(form === 'patch' && patchDirective.test(path))) unknown.push(path)
     })
-    for (const path of unknown)
-      ledger.gaps.add('Field', 'Quorate does not know these fields', `${path.replace(/\[\d+]/g, '[]')} of ${kind}`, 'Check their spelling.')
+    for (const path of unknown) {
+      const field = `${path.replace(/\[\d+]/g, '[]')} of ${kind}`
+      ledger.gaps.add('Field', 'Quorate does not know these fields', field, 'Check their spelling.', effectOfField(object, path, form))
+    }
     return { decoded, unknown }
   } catch (error) {
     const detail = `${keyOf(object)} (${messageOf(error)})`
-    const gap = { kind, detail, omission: omittedObject(object) }
+    const gap = { kind, detail, effect: effectOfObject(object) }
     ledger.record('object', `${kind} ${keyOf(object)}`, unread(`These ${info.resource} cannot be loaded`, 'Correct or remove them.', gap))
     return undefined
   }
+}
+
+/** An API server also drops the fields of a stored object that another version has written. */
+const droppedField: WarningReason = { sameAs: 'Kubernetes' }
+
+/** kubectl rejects a manifest with an unknown field, and the field that its author meant can decide an outcome. */
+function effectOfField(object: UnknownObject, path: string, form: Form): Effect {
+  if (form === 'stored') return droppedField
+  const isIgnored = path.startsWith('status.') && object.kind !== 'Node'
+  return isIgnored ? { changesNoResult: 'a cluster ignores the status of a manifest' } : effectOfObject(object)
 }
 
 /**

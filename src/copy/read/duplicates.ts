@@ -3,7 +3,7 @@ import { sep } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { groupBy } from '../../api/lists.js'
 import { keyOf, type UnknownObject } from '../../api/object.js'
-import { omittedObject } from '../omissions.js'
+import { asOmission, canDecideOutcome, supportingKinds } from '../omissions.js'
 import { latestTimeOf } from './history.js'
 import { identityOf } from './kinds.js'
 import { type Fate, irrelevant, type Ledger, unread } from './ledger.js'
@@ -90,12 +90,16 @@ function isOlder(object: UnknownObject, other: UnknownObject): boolean {
 
 function fateOf(dropped: UnknownObject, kept: UnknownObject, origins: Origins): Fate {
   if (isSameObject(dropped, kept)) return irrelevant('The files have these objects more than once')
-  const omission = omittedObject(dropped)
+  // A driver or controller creates such an object again under the same name, and then the newer one counts.
+  const isRecreated = dropped.metadata.uid && supportingKinds.has(dropped.kind ?? '')
   const files = new Set([dropped, kept].map((object) => origins.get(object)?.source))
   const detail = `${nameOf(dropped)} in ${[...files].join(' and ')}`
   const remedy = 'Pass the files of one cluster or environment at a time.'
-  if (!omission) return unread('Other objects of the same names replace these', remedy)
-  return unread('The files define these objects differently, and only one definition was used', remedy, { detail, omission })
+  if (isRecreated || !canDecideOutcome(dropped)) return unread('Other objects of the same names replace these', remedy)
+  return unread('The files define these objects differently, and only one definition was used', remedy, {
+    detail,
+    effect: asOmission(dropped),
+  })
 }
 
 function isSameObject(dropped: UnknownObject, kept: UnknownObject): boolean {

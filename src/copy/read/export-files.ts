@@ -1,5 +1,5 @@
 /** Reads the files to which the layout of a collection tool gives a role. */
-import { omittedList } from '../omissions.js'
+import { effectOfList } from '../omissions.js'
 import { parseFile, readObjects } from './contents.js'
 import type { ObjectsRole, Query, Role } from './layouts/layout.js'
 import { type Fate, irrelevant, unread, used } from './ledger.js'
@@ -38,7 +38,8 @@ async function readList(file: TreeFile, role: ObjectsRole, reading: Reading): Pr
     const { bytes } = await file.read(() => wholeFile)
     if (bytes.length === 0 && resource) {
       addFailure()
-      return unread('These files cannot be read', 'Export the objects again.', { detail: `${file.source} is incomplete: it is empty` })
+      const gap = { detail: `${file.source} is incomplete: it is empty`, effect: effectOfList(resource.kind, namespace) }
+      return unread('These files cannot be read', 'Export the objects again.', gap)
     }
     const { hasObjects, remainders } = readObjects({ ...file, bytes, role }, reading)
     for (const { part, name, fate } of remainders) reading.ledger.record(part, name, fate)
@@ -56,7 +57,7 @@ function addQuery(query: Query, { listedKinds, failedQueries, coverage, ledger }
   if (hasFailed) {
     failedQueries.push(query)
     const remedy = "Check the tool's errors and permissions, and export the cluster again."
-    const fate = unread('The export failed to collect these kinds', remedy, { kind, omission: omittedList(kind, namespace) })
+    const fate = unread('The export failed to collect these kinds', remedy, { kind, effect: effectOfList(kind, namespace) })
     ledger.record('list', namespace ? `${kind} in ${namespace}` : kind, fate)
   } else {
     listedKinds.add(kind)

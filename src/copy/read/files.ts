@@ -4,14 +4,15 @@ import { QuorateError } from '../../base/errors.js'
 import { compactObjects } from '../../client/informers/compact.js'
 import type { ClusterCopy } from '../copy.js'
 import { CallFinder } from './calls.js'
+import { completenessOf } from './completeness.js'
 import { ConfigMaps } from './config-maps.js'
 import { asManifest, asPatch, asStored, takeEach } from './decode.js'
 import { withOriginOf, withoutDuplicates } from './duplicates.js'
 import { latestTimeOf } from './history.js'
-import { builtinOf, copiedResources } from './kinds.js'
+import { builtinOf, isCopiedKind } from './kinds.js'
 import { irrelevant, Ledger } from './ledger.js'
 import { removeMaskedAddresses } from './masked-addresses.js'
-import { missingFrom } from './missing.js'
+import { missingReferences } from './missing.js'
 import { unquoteNulls } from './quoted-nulls.js'
 import type { SavedFiles } from './reading.js'
 import { asNewObjects } from './recreate.js'
@@ -20,8 +21,6 @@ import { UncopiedObjects } from './uncopied.js'
 import { removeValuesWith } from './values.js'
 import type { Saved, VersionFactFinder } from './versions/finder.js'
 
-/** A live copy does not request these kinds, but manifests often come with them. */
-const kindsOnlyInFiles = ['ConfigMap', 'Secret', 'Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding']
 /** A cluster writes these kinds itself, so a copy does not miss them. */
 const regeneratedKinds = new Set(['Event', 'Lease', 'Endpoints', 'IPAddress', 'ComponentStatus'])
 /** The memory for the maps and lists in which later steps look up an object. */
@@ -62,12 +61,14 @@ export async function readFileCopy(
   objects.forEach(removeMaskedAddresses)
   objects.forEach(compactObjects())
   if (all.length === 0) throw noObjects(source, gaps)
+  const completeness = completenessOf(objects, manifests, listedKinds)
   return {
     source,
     takenAtMs,
     objects,
     manifests: asNewObjects(manifests, objects, gaps),
-    gaps: [...gaps.list(), ...missingFrom(all, listedKinds)],
+    gaps: [...gaps.list(), ...completeness.gaps, ...missingReferences(all, completeness.hasAllOf)],
+    assumptions: completeness.assumptions,
     listedKinds: [...listedKinds],
     calls: calls.callsTo(all),
     versionFacts: versions?.facts(listedKinds),
@@ -109,7 +110,6 @@ function load(saved: UnknownObject[], layer: Saved['layer'], loading: Loading): 
   const { ledger, origins, uncopied, configMaps, calls, versions } = loading
   const convert = { stored: asStored, manifest: asManifest, change: asPatch }[layer]
   const { memory } = loading.budget
-  const kinds = new Set([...kindsOnlyInFiles, ...copiedResources().flatMap((stage) => stage.map(({ kind }) => kind))])
   const loaded = Array.from(takeEach(saved, memory), (each) => {
     const { apiVersion, kind = '' } = each
     if (regeneratedKinds.has(kind) && builtinOf(each)) {
@@ -119,7 +119,7 @@ function load(saved: UnknownObject[], layer: Saved['layer'], loading: Loading): 
     const object = convert(each, ledger)
     if (!object) return []
     versions?.add(object, { apiVersion, layer, file: origins.get(each)?.source })
-    if (!kinds.has(kind) || !builtinOf(object)) {
+    if (!isCopiedKind(kind) || !builtinOf(object)) {
       uncopied.add(object)
       return []
     }

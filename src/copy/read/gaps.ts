@@ -1,5 +1,6 @@
 /** Collects gaps, so that a problem gives one message however many objects have it. */
-import type { Gap, OmittedPart } from '../copy.js'
+import type { WarningReason } from '../../base/warning.js'
+import type { Effect, Gap, OmittedPart } from '../copy.js'
 
 const examplesMax = 5
 /** Beyond this number, subjects are only counted, so a repeated one can count twice. */
@@ -12,15 +13,16 @@ interface Group {
   readonly subjects: Set<string>
   readonly omitted: Map<string, OmittedPart>
   readonly remedy: string
+  reason?: WarningReason
   count: number
 }
 
 export class Gaps {
   readonly #groups = new Map<string, Group>()
 
-  /** Adds a subject to the message "PROBLEM: SUBJECTS. REMEDY". Pass `omission` if the subject can decide an outcome. */
-  add(kind: string, problem: string, subject: string, remedy: string, omission?: OmittedPart): void {
-    const group = this.#groups.get(problem) ?? {
+  /** Adds a subject to the message "PROBLEM: SUBJECTS. REMEDY". Without an effect, the subject is an omission. */
+  add(kind: string, problem: string, subject: string, remedy: string, effect: Effect = { subject }): void {
+    const group: Group = this.#groups.get(problem) ?? {
       kind,
       subjects: new Set<string>(),
       omitted: new Map<string, OmittedPart>(),
@@ -29,16 +31,22 @@ export class Gaps {
     }
     if (!group.subjects.has(subject)) group.count++
     if (group.subjects.size < subjectsMax) group.subjects.add(subject)
-    const entry = group.omitted.size < subjectsMax ? omission : omission && overflow
-    if (entry) group.omitted.set(entry.subject, entry)
+    if ('subject' in effect) {
+      const entry = group.omitted.size < subjectsMax ? effect : overflow
+      // One subject can have several parts, of which the most serious one counts.
+      const earlier = group.omitted.get(entry.subject)
+      if (!earlier || earlier.limit) group.omitted.set(entry.subject, entry)
+    } else {
+      group.reason = effect
+    }
     this.#groups.set(problem, group)
   }
 
   list(): Gap[] {
-    return [...this.#groups].map(([problem, { kind, subjects, omitted, remedy, count }]) => {
+    return [...this.#groups].map(([problem, { kind, subjects, omitted, remedy, reason, count }]) => {
       const more = count > examplesMax ? ` and ${(count - examplesMax).toLocaleString('en-US')} more` : ''
       const gap = { kind, message: `${problem}: ${[...subjects].slice(0, examplesMax).join(', ')}${more}. ${remedy}` }
-      return omitted.size > 0 ? { ...gap, omitted: [...omitted.values()] } : gap
+      return reason && omitted.size === 0 ? { ...gap, reason } : { ...gap, omitted: [...omitted.values()] }
     })
   }
 }

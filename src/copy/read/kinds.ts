@@ -23,6 +23,15 @@ export function copiedResources(): ResourceInfo[][] {
   return stages.map((names) => names.split(/\s+/).flatMap((name) => builtinResources().find(({ resource }) => resource === name) ?? []))
 }
 
+/** A live copy does not request these kinds, but manifests often come with them. */
+const kindsOnlyInFiles = ['ConfigMap', 'Secret', 'Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding']
+let copiedKinds: ReadonlySet<string> | undefined
+
+export function isCopiedKind(kind: string): boolean {
+  copiedKinds ??= new Set([...kindsOnlyInFiles, ...copiedResources().flatMap((stage) => stage.map((info) => info.kind))])
+  return copiedKinds.has(kind)
+}
+
 /** Returns the command that exports a cluster. kubectl fails on a kind that is not served, so it names only the kinds of v1.31. */
 export function exportCommand(): string {
   const names = copiedResources()

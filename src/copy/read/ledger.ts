@@ -1,6 +1,6 @@
 /** Records what became of every part of an input. A reader returns a `Fate` for each file, so it cannot skip one silently. */
 import type { InputAccount, InputEntry, InputPart, InputStatus } from '../../base/input-account.js'
-import type { OmittedPart } from '../copy.js'
+import type { Effect } from '../copy.js'
 import { Gaps } from './gaps.js'
 
 /** A reason is a sentence about all parts that share it, such as "These files are hidden". */
@@ -19,7 +19,8 @@ export interface InputGap {
   readonly kind?: string | undefined
   /** It replaces the name of the part in the message. */
   readonly detail?: string | undefined
-  readonly omission?: OmittedPart | undefined
+  /** Defaults to an omission of the part. */
+  readonly effect?: Effect | undefined
 }
 
 export const used: Fate = { status: 'used' }
@@ -46,7 +47,7 @@ export class Ledger {
 
     if (status !== 'unread') return
     const { gap, remedy } = fate
-    if (gap) this.gaps.add(gap.kind ?? 'File', fate.reason, gap.detail ?? name, remedy, gap.omission)
+    if (gap) this.gaps.add(gap.kind ?? 'File', fate.reason, gap.detail ?? name, remedy, gap.effect ?? { subject: name })
     else this.notes.add(part.startsWith('log') ? 'Log' : 'File', fate.reason, name, remedy)
   }
 

@@ -9,7 +9,7 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import { type Client, ConnectionError, type ListOptions, type ListResult, type ResourceClient } from '../../client/client.js'
 import { listAll } from '../../client/list-all.js'
 import { type ClusterCopy, objectsOfKind } from '../copy.js'
-import { omittedList } from '../omissions.js'
+import { effectOfList } from '../omissions.js'
 import { CallFinder } from './calls.js'
 import { asStored } from './decode.js'
 import { copiedResources } from './kinds.js'
@@ -92,11 +92,14 @@ async function readKind(source: LiveSource, info: ResourceInfo, { ledger, calls,
         throw new QuorateError('SourceUnreadable', `cannot list the ${resource} of ${source.name}: ${messageOf(cause)}`, { remedy, cause })
       if (code === 404) continue
       const reason = code === 403 ? `listing ${resource} is forbidden` : messageOf(cause)
-      ledger.gaps.add(kind, `The copy has no ${kind} objects`, reason, remedy, omittedList(kind))
+      ledger.gaps.add(kind, `The copy has no ${kind} objects`, reason, remedy, effectOfList(kind))
       return []
     }
   }
-  ledger.gaps.add(kind, 'The cluster does not serve these resources', resource, 'This is normal for an earlier version of Kubernetes.')
+  const remedy = 'This is normal for an earlier version of Kubernetes.'
+  ledger.gaps.add(kind, 'The cluster does not serve these resources', resource, remedy, {
+    changesNoResult: 'the source has no such objects',
+  })
   return []
 }
 

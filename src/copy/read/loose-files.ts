@@ -1,7 +1,7 @@
 /** Reads a file that is neither an archive nor a known part of a collection tool's export. Its name and content decide what it is. */
 import { basename } from 'node:path'
 import { InputTooLargeError } from '../../base/input-budget.js'
-import { omittedList } from '../omissions.js'
+import { isDecidingKind, onlyInCluster } from '../omissions.js'
 import { type Found, readObjects } from './contents.js'
 import type { Origin } from './duplicates.js'
 import { isBinary, lastLines } from './excerpts.js'
@@ -121,7 +121,7 @@ function unparsed({ source, path, standing }: LooseFile, head: string, { diagnos
 
 function lacksObjects(source: string): Fate {
   const remedy = 'Check the command that wrote them, or remove them.'
-  return unread('These inputs have no Kubernetes objects', remedy, { omission: { subject: source } })
+  return unread('These inputs have no Kubernetes objects', remedy, { effect: { subject: source } })
 }
 
 /** A command that fails leaves an empty file, so only its name can show that nothing is missing. Comments are there on purpose. */
@@ -131,7 +131,7 @@ function withoutObjects({ source, path, standing }: LooseFile, { head, bytes }: 
   if (text.trim() === '' && head.length === bytes.length) {
     const stem = basename(path).replace(/\.\w+$/, '')
     const kind = resourceNamed(stem)?.kind
-    const isHarmless = diagnosis ? !kind && !/cluster|dump|export/.test(stem) : /values/.test(stem) || (kind && !omittedList(kind))
+    const isHarmless = diagnosis ? !kind && !/cluster|dump|export/.test(stem) : /values/.test(stem) || (kind && !isDecidingKind(kind))
     if (!isHarmless) return lacksObjects(source)
   }
   if (text.startsWith('version https://git-lfs')) return lacksObjects(source)
@@ -141,7 +141,8 @@ function withoutObjects({ source, path, standing }: LooseFile, { head, bytes }: 
 
 /** A directory often has other YAML and JSON too, such as settings with comments, so an invalid file matters only with signs of objects. */
 function invalid({ source, standing }: LooseFile, excerpt: Excerpt, error: unknown, { diagnosis, budget }: Reading): Fate {
-  const unreadable = (isOmitted: boolean): Fate => unreadableFile(error, source, isOmitted ? { subject: source } : undefined)
+  const unreadable = (canDecide: boolean): Fate =>
+    unreadableFile(error, source, canDecide ? { subject: source } : { subject: source, limit: onlyInCluster })
   // A large file is an export. A binary one can be encrypted, and a tool can have written an error in place of a listed one.
   if (excerpt.bytes.length > textMaxBytes || isBinary(excerpt) || standing === 'listed') return unreadable(true)
   budget.memory.reserve(2 * excerpt.bytes.length)

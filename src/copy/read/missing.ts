@@ -1,47 +1,57 @@
 /** Names the objects that files refer to but do not contain. */
 import { keyOf, type UnknownObject } from '../../api/object.js'
-import type { PersistentVolumeClaim, PodSpec, PodTemplateSpec } from '../../api/types/core-v1.js'
-import type { Gap } from '../copy.js'
+import { controllerOf } from '../../api/owner.js'
+import { isPodFinished } from '../../api/pods/pod-state.js'
+import type { PersistentVolumeClaim, Pod, PodSpec, PodTemplateSpec } from '../../api/types/core-v1.js'
+import type { WarningReason } from '../../base/warning.js'
+import type { Effect, Gap } from '../copy.js'
+import { onlyInRehearsal } from './completeness.js'
 import { Gaps } from './gaps.js'
-import { builtinOf, exportCommand } from './kinds.js'
+import { builtinOf } from './kinds.js'
 
 type Reference = readonly [kind: string, name: string | undefined, namespace?: string | undefined]
 
-/** No object refers to these kinds, so an export without any of them may have left them out. */
-const unreferencedKinds = [
-  { kinds: ['Pod'], name: 'pod', effect: 'the placement of the workloads is unknown' },
-  { kinds: ['PodDisruptionBudget'], name: 'PodDisruptionBudget', effect: 'they can block a drain that succeeds on the copy' },
-  {
-    kinds: ['ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration'],
-    name: 'webhook configuration',
-    effect: 'they can reject pods that the copy accepts',
-  },
-] as const
-
-/** Returns one gap for each kind that is missing. For an export, the last one has the command that exports everything. */
-export function missingFrom(objects: readonly UnknownObject[], listedKinds: ReadonlySet<string>): Gap[] {
-  const gaps = missingReferences(objects)
-  if (!objects.some(({ metadata }) => metadata.uid)) return gaps
-  const present = new Set([...listedKinds, ...objects.map(({ kind }) => kind)])
-  for (const { kinds, name, effect } of unreferencedKinds)
-    if (!kinds.some((kind) => present.has(kind)))
-      gaps.push({ kind: kinds[0], message: `The files contain no ${name}. If the cluster has any, ${effect}.` })
-  const last = gaps.pop()
-  return last ? [...gaps, { ...last, message: `${last.message} For a complete export, run: ${exportCommand()}` }] : []
+/** The reference leads nowhere in a cluster with these objects either. */
+const dangling: WarningReason = { sameAs: 'Kubernetes' }
+const inferredOrNoticed: WarningReason = {
+  changesNoResult: 'no running pod needs them, or a copy infers them from its pods. A new pod that lacks one fails visibly',
 }
 
-function missingReferences(objects: readonly UnknownObject[]): Gap[] {
+/** Returns one gap for each kind that is missing. `hasAllOf` returns whether the files have all of the cluster's objects of a kind. */
+export function missingReferences(objects: readonly UnknownObject[], hasAllOf: (kind: string) => boolean): Gap[] {
   const builtIn = ['PriorityClass system-node-critical', 'PriorityClass system-cluster-critical']
   const present = new Set([...builtIn, ...objects.map((object) => `${object.kind} ${keyOf(object)}`)])
+  const effectOf = (referrer: UnknownObject, kind: string, key: string): Effect => {
+    if (!referrer.metadata.uid) return dangling
+    // A claim cannot be bound, and a pod cannot run, without its volume.
+    const isNeeded = dependsOn(referrer, kind)
+    if (hasAllOf(kind) && !(isNeeded && kind.startsWith('PersistentVolume'))) return dangling
+    const hasDeployment = kind === 'ReplicaSet' && present.has(`Deployment ${key.replace(/-[^-]+$/, '')}`)
+    if (!isNeeded || hasDeployment) return inferredOrNoticed
+    // The names of pods' owners and volumes change, so a baseline could not accept them.
+    const namespace = kind === 'Node' ? undefined : referrer.metadata.namespace
+    return { subject: namespace ? `${kind} objects in ${namespace}` : `${kind} objects`, namespace, limit: onlyInRehearsal }
+  }
+
   const gaps = new Gaps()
   for (const object of objects) {
     for (const [kind, name, namespace] of referencesOf(object)) {
       const key = namespace ? `${namespace}/${name}` : name
-      if (name && key && !present.has(`${kind} ${key}`))
-        gaps.add(kind, `The files refer to ${kind} objects that they do not contain`, key, 'Add them to the files.')
+      if (!name || !key || present.has(`${kind} ${key}`)) continue
+      const problem = `The files refer to ${kind} objects that they do not contain`
+      gaps.add(kind, problem, key, 'Add them to the files.', effectOf(object, kind, key))
     }
   }
   return gaps.list()
+}
+
+/** Returns whether the object of that kind decides where a running pod can go, or whether anything replaces it. */
+function dependsOn(referrer: UnknownObject, kind: string): boolean {
+  if (referrer.kind === 'PersistentVolumeClaim')
+    return kind === 'PersistentVolume' && (referrer as PersistentVolumeClaim).status?.phase === 'Bound'
+  const pod = referrer as Pod
+  if (referrer.kind !== 'Pod' || !pod.spec?.nodeName || isPodFinished(pod) || pod.metadata.deletionTimestamp) return false
+  return ['Node', 'PersistentVolumeClaim', controllerOf(pod)?.kind].includes(kind)
 }
 
 /** The fields that refer to other objects, in the specs of all kinds. */

@@ -1,7 +1,7 @@
 /** Finds the namespaces whose pods an export never collected. must-gather, for example, saves the volumes of all, but the pods of few. */
 import type { UnknownObject } from '../../api/object.js'
 import { isRecord } from '../../base/record.js'
-import { omittedList } from '../omissions.js'
+import { effectOfList } from '../omissions.js'
 import { type Ledger, unread } from './ledger.js'
 
 /** These objects are of use only with pods in their namespace. */
@@ -55,7 +55,7 @@ export class PodCoverage {
           hasPods.set(namespace, isSign || hasPods.get(namespace) === true)
 
     for (const [namespace, isLikely] of hasPods) {
-      const gap = { kind: uncollectedKind, omission: omittedList('Pod', namespace) }
+      const gap = { kind: uncollectedKind, effect: effectOfList('Pod', namespace) }
       const fate = isLikely
         ? unread('The export lacks the pods of these namespaces, although other objects show that they are in use', remedy, gap)
         : unread('The export does not show whether these namespaces have pods', remedy)

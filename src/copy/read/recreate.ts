@@ -4,8 +4,11 @@ import type { Job } from '../../api/types/batch-v1.js'
 import type { PersistentVolume, Service } from '../../api/types/core-v1.js'
 import type { OwnerReference } from '../../api/types/meta-v1.js'
 import { bindCompletedAnnotation } from '../../api/well-known.js'
+import type { WarningReason } from '../../base/warning.js'
 import type { Gaps } from './gaps.js'
 import { builtinOf, identityOf } from './kinds.js'
+
+const idleOwner: WarningReason = { changesNoResult: 'the operators of these owners do not run in a copy' }
 
 /** Returns the object with a spec that holds under new UIDs. A PV and its PVC then refer to each other by name, and are bound again. */
 export function forNewUids(object: UnknownObject): UnknownObject {
@@ -46,7 +49,13 @@ export function asNewObjects(manifests: readonly UnknownObject[], stored: readon
     // A new PVC would not get the same volume.
     if (manifest.kind !== 'PersistentVolumeClaim' && stale.some((owner) => owner.controller && isDeclared(owner))) return []
     for (const { kind, name } of stale.filter((owner) => !builtinOf(owner)))
-      gaps.add(kind, 'Objects without a UID lose their references to these owners', `${kind} ${name}`, 'Export them with their UIDs.')
+      gaps.add(
+        kind,
+        'Objects without a UID lose their references to these owners',
+        `${kind} ${name}`,
+        'Export them with their UIDs.',
+        idleOwner,
+      )
     return withoutClusterIp(forNewUids(stale.length > 0 ? { ...manifest, metadata } : manifest))
   })
 }

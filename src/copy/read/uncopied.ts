@@ -1,9 +1,10 @@
 /** Reports the objects in files whose kinds or versions a copy does not hold. Most are routine, but some stand for pods. */
 import { keyOf, type KubeObject, parseApiVersion, type UnknownObject } from '../../api/object.js'
+import { builtinResources } from '../../api/registry.js'
 import { removedApi, successorOf } from '../../api/removals/removals.js'
 import { kubernetesMinor } from '../../api/version.js'
 import { isRecord } from '../../base/record.js'
-import { asOmission, canDecideOutcome, decidingKindLike } from '../omissions.js'
+import { asOmission, canDecideOutcome, decidingKindLike, effectOfObject, notCopied } from '../omissions.js'
 import { builtinOf } from './kinds.js'
 import { irrelevant, type Ledger, unread } from './ledger.js'
 
@@ -75,20 +76,20 @@ export class UncopiedObjects {
 
   #addOmitted(object: KubeObject, problem: string, remedy: string): void {
     const { apiVersion, kind = '' } = object
-    this.#ledger.record(
-      'object',
-      `${kind} ${keyOf(object)} (${apiVersion})`,
-      unread(problem, remedy, { kind, omission: asOmission(object) }),
-    )
+    this.#ledger.record('object', `${kind} ${keyOf(object)} (${apiVersion})`, unread(problem, remedy, { kind, effect: asOmission(object) }))
   }
 
-  #addRoutine({ apiVersion, kind = '' }: KubeObject): void {
-    const [reason, remedy] = removalOf({ apiVersion, kind }) ?? [
+  #addRoutine(object: KubeObject): void {
+    const { apiVersion, kind = '' } = object
+    const [reason, remedy] = removalOf(object) ?? [
       'A copy does not hold these kinds',
       'It has only the built-in kinds that affect pods, in the API versions of v1.31 and later.',
     ]
     this.#ledger.record('object', `${kind} (${apiVersion})`, irrelevant(reason))
-    this.#ledger.gaps.add(kind, reason, `${kind} (${apiVersion})`, remedy)
+    // An export can have an object in several versions, but no cluster accepts a manifest in a version that it does not serve.
+    const { group } = parseApiVersion(apiVersion ?? '')
+    const isUnserved = !object.metadata.uid && (!group.includes('.') || builtinResources().some((info) => info.group === group))
+    this.#ledger.gaps.add(kind, reason, `${kind} (${apiVersion})`, remedy, isUnserved ? effectOfObject(object) : notCopied)
   }
 }
 

@@ -2,7 +2,7 @@
 import { posix } from 'node:path'
 import { QuorateError } from '../../base/errors.js'
 import { fileErrorText } from '../../base/node/system-errors.js'
-import type { OmittedPart } from '../copy.js'
+import type { Effect } from '../copy.js'
 import { type Fate, irrelevant, unread } from './ledger.js'
 import { hasManifestName, mayHoldObjects } from './signs.js'
 import type { TreeLink } from './trees/tree.js'
@@ -16,8 +16,8 @@ export function unusable(cause: unknown, path: string): QuorateError {
 }
 
 /** Returns the fate of a file that should have had objects. */
-export function unreadableFile(error: unknown, source: string, omission: OmittedPart | undefined): Fate {
-  return unread('These files cannot be read', 'Correct or remove them.', { detail: unusable(error, source).message, omission })
+export function unreadableFile(error: unknown, source: string, effect: Effect = { subject: source }): Fate {
+  return unread('These files cannot be read', 'Correct or remove them.', { detail: unusable(error, source).message, effect })
 }
 
 /** Returns the fate of a link that is not followed. `listed` has the paths of the visible files of its tree, and their directories. */
@@ -28,7 +28,7 @@ export function linkFate({ path, source, target }: TreeLink, listed: ReadonlySet
   if (isRelative && listed.has(resolved) && (hasManifestName(resolved) || !hasManifestName(path)))
     return irrelevant('These links lead to other parts of the input')
   const mayBeDirectory = isRelative && !/\.\w+$/.test(path)
-  const gap = mayHaveObjects && (mayHoldObjects(path) || mayBeDirectory) ? { omission: { subject: source } } : undefined
+  const gap = mayHaveObjects && (mayHoldObjects(path) || mayBeDirectory) ? { effect: { subject: source } } : undefined
   const reason = gap ? 'These links cannot be followed' : 'These links to other files cannot be followed'
   return unread(reason, 'Replace them with their targets, or remove them.', gap)
 }

@@ -2,7 +2,7 @@
 import { createReadStream, readdirSync, realpathSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
 import { InputTooLargeError } from '../../base/input-budget.js'
-import { omittedList } from '../omissions.js'
+import { effectOfList, notCopied } from '../omissions.js'
 import { readInRole } from './export-files.js'
 import { inputsOf, kustomizationIn, kustomizationNames, readKustomization } from './kustomization.js'
 import type { Role } from './layouts/layout.js'
@@ -57,7 +57,7 @@ async function readPath(path: string, place: Place): Promise<Outcome> {
   if (kustomization) return readKustomized(kustomization, place)
   if (readdirSync(path).length === 0)
     return unread('These inputs have no Kubernetes objects', 'Check the command that wrote them, or remove them.', {
-      omission: { subject: path },
+      effect: { subject: path },
     })
   const tree = directoryTree(path, place.reading.visited)
   return readTree(tree, await listingOf(tree), place)
@@ -132,15 +132,12 @@ function failed(error: unknown, { path, source }: TreeEntry, { role, standing, a
   if (error instanceof InputTooLargeError && !(error instanceof ArchiveLimitError && isOptional)) throw error
   if (standing === 'named' || (error instanceof ArchiveError && error.archive === archive)) throw error
   // Only the layout of a collection tool shows what a file would have contained.
-  if (role && !isOptional)
-    return unreadableFile(
-      error,
-      source,
-      role.is === 'objects' && role.resource ? omittedList(role.resource.kind, role.namespace) : undefined,
-    )
+  if (role?.is === 'objects' && !isOptional)
+    return unreadableFile(error, source, role.resource ? effectOfList(role.resource.kind, role.namespace) : notCopied)
+  if (role && !isOptional) return unreadableFile(error, source)
   const isKustomization = kustomizationNames.includes(basename(path))
   if (isKustomization && reading.diagnosis) return irrelevant('These files have no exported objects')
-  if (!isOptional && (mayHoldObjects(path) || isKustomization)) return unreadableFile(error, source, { subject: source })
+  if (!isOptional && (mayHoldObjects(path) || isKustomization)) return unreadableFile(error, source)
   return unread('These other files cannot be read', 'Check them by hand.')
 }
 

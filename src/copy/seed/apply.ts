@@ -9,7 +9,7 @@ import type { Client, ResourceClient } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { discover, type DiscoveredResource, kindKey } from '../../client/served-resources.js'
 import type { Gap } from '../copy.js'
-import { omittedObject } from '../omissions.js'
+import { effectOfObject } from '../omissions.js'
 import { typeOf } from './draft.js'
 import { inferredAnnotation } from './inferred.js'
 import { podTemplateOf } from './templates.js'
@@ -108,6 +108,6 @@ function unless<T>(reason: 'AlreadyExists' | 'Invalid' | 'NotFound', request: Pr
 function gapOf(object: UnknownObject, cause: string): Gap {
   const { kind = '', metadata } = object
   const gap = { kind, namespace: metadata.namespace, name: metadata.name, message: `Cannot apply ${kind} ${keyOf(object)}: ${cause}.` }
-  const omission = omittedObject(object)
-  return omission ? { ...gap, omitted: [omission] } : gap
+  const effect = effectOfObject(object)
+  return 'subject' in effect ? { ...gap, omitted: [effect] } : { ...gap, reason: effect }
 }

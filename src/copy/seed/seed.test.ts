@@ -41,7 +41,7 @@ test('unreadable policies are an omission only of a copy that enforces policies'
   const gaps = ['ValidatingAdmissionPolicy', 'Deployment'].map((kind) => ({ kind, message: 'forbidden', omitted: [{ subject: kind }] }))
   const copy = { source: 'test', takenAtMs: exportedAtMs, objects: [], manifests: [], gaps }
   expect(seedOf(copy).gaps.flatMap(({ omitted = [] }) => omitted)).toEqual([{ subject: 'Deployment' }])
-  expect(seedOf(copy, { keepsPolicyBindings: true }).gaps).toEqual(gaps)
+  expect(seedOf(copy, { keepsAllPolicies: true }).gaps).toEqual(gaps)
 })
 
 test('admission policies are enforced only on request', () => {
@@ -49,7 +49,7 @@ test('admission policies are enforced only on request', () => {
   const copy = { source: 'test', takenAtMs: exportedAtMs, objects, manifests: [], gaps: [] }
   expect(seedOf(copy).objects).not.toContain(objects[0])
   expect(seedOf(copy).gaps).toEqual([{ kind: objects[0]?.kind, message: expect.stringContaining('does not enforce') }])
-  expect(seedOf(copy, { keepsPolicyBindings: true }).objects).toContain(objects[0])
+  expect(seedOf(copy, { keepsAllPolicies: true }).objects).toContain(objects[0])
 })
 
 test('a RuntimeClass is inferred only if the source did not list that kind', () => {

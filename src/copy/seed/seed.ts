@@ -6,6 +6,7 @@ import type { UnknownObject } from '../../api/object.js'
 import { uncopiedOwnersAnnotation } from '../../api/well-known.js'
 import { inputBudget } from '../../base/node/heap.js'
 import type { ClusterCopy, Gap } from '../copy.js'
+import { withEvaluablePolicies } from '../policies/in-cluster.js'
 import { withStandIns } from '../stand-ins/stand-ins.js'
 import { Draft, typeOf } from './draft.js'
 import { annotated } from './inferred.js'
@@ -28,16 +29,16 @@ export interface Seed {
 }
 
 export interface SeedOptions {
-  /** Keeps admission policies and their bindings. The caller must skip those that would reject pods for a value that a copy lacks. */
-  readonly keepsPolicyBindings?: boolean
+  /** Also keeps the admission policies that need an input that a copy lacks. The caller must skip and report them. */
+  readonly keepsAllPolicies?: boolean
 }
 
 /** The heap for an object's key and for the handle of its encoded bytes. */
 const writingBytesPerObject = 400
 
-export function seedOf(copy: ClusterCopy, { keepsPolicyBindings = false }: SeedOptions = {}): Seed {
+export function seedOf(copy: ClusterCopy, { keepsAllPolicies = false }: SeedOptions = {}): Seed {
   const { memory } = inputBudget(copy.source)
-  const { objects, manifests, gaps } = selectObjects(copy, keepsPolicyBindings)
+  const { objects, manifests, gaps } = selectObjects(keepsAllPolicies ? copy : withEvaluablePolicies(copy))
   checkPodLimit(copy.source, [...objects, ...manifests])
   const draft = new Draft(objects, copy.takenAtMs, memory)
   seedVolumes(draft, manifests)

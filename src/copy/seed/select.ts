@@ -3,7 +3,7 @@ import { keyOf, type UnknownObject } from '../../api/object.js'
 import type { APIService } from '../../api/types/apiregistration-v1.js'
 import type { Subject } from '../../api/types/rbac-v1.js'
 import type { ClusterCopy } from '../copy.js'
-import { policyKinds } from '../omissions.js'
+import { effectOfObject } from '../omissions.js'
 import { Gaps } from '../read/gaps.js'
 import { typeOf } from './draft.js'
 import { storePrefixes } from './write.js'
@@ -28,29 +28,22 @@ const apiServiceType = 'apiregistration.k8s.io/v1/APIService'
 const rbacVersion = 'rbac.authorization.k8s.io/v1'
 
 /** Returns the copy without those objects, and with a Gap for the ones that a user could miss. */
-export function selectObjects(copy: ClusterCopy, keepsPolicies: boolean): ClusterCopy {
+export function selectObjects(copy: ClusterCopy): ClusterCopy {
   const prefixes = storePrefixes(copy.objects)
   const gaps = new Gaps()
   const select = (all: readonly UnknownObject[], reasonOf: (object: UnknownObject) => string | undefined): UnknownObject[] =>
     all.flatMap((object) => {
       if (isOfControlPlane(object)) return []
       const { kind = '' } = object
-      if (policyKinds.has(kind) && !keepsPolicies) {
-        const why = "They can depend on the source's users, parameters and values."
-        if (kind.endsWith('Binding')) gaps.add(kind, 'The copy does not enforce these admission policy bindings', keyOf(object), why)
-        return []
-      }
       const reason = reasonOf(object)
       if (!reason) return withoutConversionWebhook(object)
-      gaps.add(kind, `The copy leaves out these objects of kind ${kind}`, keyOf(object), reason)
+      gaps.add(kind, `The copy leaves out these objects of kind ${kind}`, keyOf(object), reason, effectOfObject(object))
       return []
     })
   const noCrd = 'The source has no stored CRD for this kind. To load such objects, export their CRD too.'
   const objects = select(copy.objects, (object) => (prefixes.has(typeOf(object)) ? objectionTo(object) : noCrd))
   const manifests = select(copy.manifests, objectionTo)
-  // A copy that enforces no policies loses nothing if it could not read them.
-  const sourceGaps = copy.gaps.map((gap) => (policyKinds.has(gap.kind) && !keepsPolicies ? { ...gap, omitted: undefined } : gap))
-  return { ...copy, objects, manifests, gaps: [...sourceGaps, ...gaps.list()] }
+  return { ...copy, objects, manifests, gaps: [...copy.gaps, ...gaps.list()] }
 }
 
 function isOfControlPlane(object: UnknownObject): boolean {

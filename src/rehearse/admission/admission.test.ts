@@ -4,7 +4,7 @@ import { evaluate, exitCodeOf } from '../gate/evaluate.js'
 import { rehearse } from '../rehearse.js'
 import { app, budget, exportOf, node, play } from '../testdata/clusters.js'
 import { parseTarget } from '../versions/target.js'
-import { missingInputOf } from './expressions.js'
+import { missingInputOf } from '../../copy/policies/expressions.js'
 
 const nodes = [node('a1'), node('b1')]
 const drainA = { drain: ['zone=a'] }

@@ -2,7 +2,7 @@
 import { enforcedViolations } from '../../apiserver/admission/pod-security/pod-security.js'
 import { someOf } from '../phrases.js'
 import type { Start } from '../play/simulation.js'
-import { podPolicies } from './policies.js'
+import { podPolicies } from '../../copy/policies/policies.js'
 
 export function admissionAssumptions(start: Start): string[] {
   const policies = podPolicies(start.inventory.objects)

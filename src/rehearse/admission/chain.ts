@@ -6,7 +6,7 @@ import type { AdmissionChoice } from '../../apiserver/admission/plugins.js'
 import { isExempt } from './exemptions.js'
 import type { Models } from './models.js'
 import { type MissedInjection, NewPods } from './new-pods.js'
-import { evaluablePart } from './policies.js'
+import { evaluablePart } from '../../copy/policies/policies.js'
 
 interface ChainOptions {
   readonly models: Models

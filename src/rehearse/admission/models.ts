@@ -9,7 +9,7 @@ import { revisionLabel } from '../../controllers/history/history.js'
 import { objectsByKey } from '../../copy/copy.js'
 import { isInferred } from '../../copy/seed/inferred.js'
 import type { Inventory } from '../inventory.js'
-import { podPolicies, unmetNeedOf } from './policies.js'
+import { podPolicies, unmetNeedOf } from '../../copy/policies/policies.js'
 
 type Entry = readonly [key: string, value: string]
 

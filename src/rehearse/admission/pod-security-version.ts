@@ -6,7 +6,7 @@ import { keyOf, type UnknownObject } from '../../api/object.js'
 import { kubernetesMinor, minorVersionOf } from '../../api/version.js'
 import { enforcedViolations, labelsAsOf } from '../../apiserver/admission/pod-security/pod-security.js'
 import { enforceLabel, enforceVersionLabel } from '../../api/well-known.js'
-import type { ClusterCopy, Gap } from '../../copy/copy.js'
+import type { ClusterCopy, Gap, Limit } from '../../copy/copy.js'
 import { podTemplateOf } from '../../copy/seed/templates.js'
 import { someOf } from '../phrases.js'
 import type { VersionOptions } from '../versions/check.js'
@@ -21,6 +21,8 @@ interface Version {
   readonly minor: number
   readonly origin: string
 }
+
+const ofServer = 'the API server'
 
 /** With `to`, the target applies, because the control plane is upgraded first. An unknown version leaves the latest standards. */
 export function withPodSecurityVersion(copy: ClusterCopy, { to, changes = [] }: Pick<VersionOptions, 'to' | 'changes'>): Input {
@@ -54,7 +56,7 @@ function isLabeled(object: UnknownObject): boolean {
 /** The newest API server counts, because the others follow it. */
 function currentVersion({ serverVersion }: ClusterCopy, survey: Survey): Version | undefined {
   const server = minorVersionOf(serverVersion) ?? instancesOf('kube-apiserver', survey).at(-1)?.minor
-  if (server !== undefined) return { minor: server, origin: 'the API server' }
+  if (server !== undefined) return { minor: server, origin: ofServer }
   const kubelet = instancesOf('kubelet', survey).at(-1)
   return kubelet && { minor: kubelet.minor, origin: 'the newest kubelet' }
 }
@@ -70,5 +72,7 @@ function laterRejections({ objects, workloads }: Survey, { minor, origin }: Vers
   if (rejected.length === 0) return []
   const names = someOf(rejected.map(({ subject }) => subject))
   const message = `Pod Security admits the pods of ${names} in v1.${minor}, the version of ${origin}, but a later version rejects them. Pass --upgrade --to VERSION to check the version of the control plane after its upgrade.`
-  return [{ kind: 'Namespace', message }]
+  const limit: Limit = { uses: ['upgrade'], otherwise: { changesNoResult: 'only an upgrade changes the version of the API server' } }
+  const omitted = rejected.map(({ subject, namespace }) => ({ subject: `${subject} (Pod Security)`, namespace }))
+  return [{ kind: 'Namespace', message, omitted: origin === ofServer ? omitted.map((part) => ({ ...part, limit })) : omitted }]
 }

@@ -3,10 +3,11 @@ import { groupBy } from '../../api/lists.js'
 import { labelSelectorOf } from '../../api/selectors/label.js'
 import type { MatchResources } from '../../api/types/admissionregistration-v1.js'
 import type { Omission } from '../../availability/rehearsal.js'
+import { type Warning, warning } from '../../base/warning.js'
 import { asOmission } from '../../copy/omissions.js'
 import type { Inventory, Workload } from '../inventory.js'
 import { someOf } from '../phrases.js'
-import { enforcingBindings, type Policy, podPolicies, unmetNeedOf } from './policies.js'
+import { enforcingBindings, type Policy, podPolicies, unmetNeedOf } from '../../copy/policies/policies.js'
 import { coversPodRequest } from './rules.js'
 
 type Labels = Readonly<Record<string, string>> | undefined
@@ -21,12 +22,12 @@ interface PodRequest {
 interface SkippedPolicies {
   /** The policies that could deny a request for one of the workloads. */
   readonly omissions: readonly Omission[]
-  readonly warnings: readonly string[]
+  readonly warnings: readonly Warning[]
 }
 
 export function skippedPolicies(inventory: Inventory, workloads: readonly Workload[], hasDrain: boolean): SkippedPolicies {
   const omissions: Omission[] = []
-  const warnings: string[] = []
+  const warnings: Warning[] = []
   for (const [need, policies] of groupBy(podPolicies(inventory.objects), unmetNeedOf)) {
     if (!need) continue
     const requests = workloads.flatMap((workload) => requestsOf(workload, inventory, hasDrain))
@@ -34,7 +35,8 @@ export function skippedPolicies(inventory: Inventory, workloads: readonly Worklo
     const others = policies.filter((policy) => !denying.includes(policy))
     const message = `${describe(denying, need)} Test that on the cluster with --dry-run=server, and then accept the risk in a baseline.`
     omissions.push(...denying.map((policy) => ({ ...asOmission(policy), message })))
-    if (others.length > 0) warnings.push(describe(others, need))
+    if (others.length > 0)
+      warnings.push(warning(describe(others, need), { changesNoResult: 'they match no request for a reported workload' }))
   }
   return { omissions, warnings }
 }
@@ -54,9 +56,8 @@ function requestsOf({ namespace, object, pods }: Workload, inventory: Inventory,
   return hasDrain ? [...creations, { subresource: 'eviction', labels: {}, namespaceLabels }] : creations
 }
 
-/** A mutating policy is assumed to admit pods, as a webhook with a server is. */
-function canDeny({ kind, metadata, spec }: Policy, { objects }: Inventory, requests: readonly PodRequest[]): boolean {
-  if (kind !== 'ValidatingAdmissionPolicy') return false
+/** A mutation can also keep a pod from being admitted or scheduled. */
+function canDeny({ kind = '', metadata, spec }: Policy, { objects }: Inventory, requests: readonly PodRequest[]): boolean {
   const matched = matching(requests, spec?.matchConstraints)
   const bindings = enforcingBindings(objects, kind).filter((binding) => binding.spec?.policyName === metadata.name)
   return bindings.some((binding) => matching(matched, binding.spec?.matchResources).length > 0)

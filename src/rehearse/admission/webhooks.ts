@@ -6,7 +6,7 @@ import { VersionedObjects } from '../../apiserver/admission/policies/versioned-o
 import { shouldCallHook } from '../../apiserver/admission/webhooks/dispatch.js'
 import { isDown } from '../../apiserver/admission/webhooks/stand-in.js'
 import { type MatchedHook, WebhookSource } from '../../apiserver/admission/webhooks/webhook-source.js'
-import { missingInputOf } from './expressions.js'
+import { missingInputOf } from '../../copy/policies/expressions.js'
 
 /** The names of the webhooks that match a request. */
 export interface WebhookStates {

@@ -14,7 +14,8 @@ interface Circumstances {
 /** Returns whether a budget that could not be listed, loaded or applied may select pods of the namespace. */
 export function hasOmittedBudget(gaps: readonly Gap[], namespace: string | undefined): boolean {
   const omitted = gaps.filter(({ kind }) => kind === 'PodDisruptionBudget').flatMap((gap) => gap.omitted ?? [])
-  return omitted.some((part) => !part.namespace || part.namespace === namespace)
+  // A limited omission only says that an export may lack budgets.
+  return omitted.some((part) => !part.limit && (!part.namespace || part.namespace === namespace))
 }
 
 /** Returns a clause in lowercase. `budgets` already select the pods. */

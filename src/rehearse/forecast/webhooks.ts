@@ -2,7 +2,7 @@
 import { labelSelectorOf } from '../../api/selectors/label.js'
 import type { RuleWithOperations } from '../../api/types/admissionregistration-v1.js'
 import { selectsPods } from '../../dependencies/graph.js'
-import { podPolicies } from '../admission/policies.js'
+import { podPolicies } from '../../copy/policies/policies.js'
 import { coversPodRequest } from '../admission/rules.js'
 import { servedWebhooks } from '../explain/shared-services.js'
 import { isServing, type Workload } from '../inventory.js'

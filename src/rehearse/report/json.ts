@@ -1,4 +1,5 @@
 /** Renders a rehearsal and its verdict for scripts. */
+import { omissionMessages } from '../../copy/sort-gaps.js'
 import { distinctRisks, type Evaluation } from '../gate/evaluate.js'
 
 export function reportJson(evaluation: Evaluation): string {
@@ -11,5 +12,7 @@ export function reportJson(evaluation: Evaluation): string {
     scenario: scenario?.name,
     acceptedReason: acceptedBy?.reason,
   }))
-  return JSON.stringify({ verdict, ...rehearsal, risks, staleEntries })
+  // `gaps` has the warnings already.
+  const { warnings: _, ...rest } = rehearsal
+  return JSON.stringify({ verdict, ...rest, caveats: omissionMessages(rehearsal), risks, staleEntries })
 }

@@ -7,7 +7,7 @@ import type { Evaluation, RatedRisk } from '../gate/evaluate.js'
 import { scenarioKind, subjectOf, versionKind } from '../gate/risks.js'
 import { workloadId } from '../inventory.js'
 import { type Finding, findingsOf } from './findings.js'
-import { assumptionNotes, effectNotes, headline, staleNotes, upgradeNotes, verdictText, warningNotes } from './summary.js'
+import { assumptionNotes, effectNotes, headline, staleNotes, upgradeNotes, verdictText } from './summary.js'
 import { unknownNeedNotes } from './unknown-needs.js'
 import { addOnName, versionNotes } from './versions.js'
 
@@ -23,13 +23,12 @@ export function reportJunit(evaluation: Evaluation): string {
   const notes = [
     headline(rehearsal),
     verdictText(evaluation),
-    ...(rehearsal.caveats ?? []),
     ...unknownNeedNotes(evaluation, namesMax),
     ...versionNotes(rehearsal, namesMax),
     ...upgradeNotes(rehearsal),
     ...effectNotes(rehearsal, namesMax),
     ...staleNotes(evaluation),
-    ...warningNotes(rehearsal),
+    ...rehearsal.warnings,
     ...assumptionNotes(rehearsal),
   ]
   return junitDocument({

@@ -4,7 +4,7 @@ import { inputLine } from '../../base/input-account.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import type { Evaluation } from '../gate/evaluate.js'
 import { type Finding, findingsOf } from './findings.js'
-import { assumptionNotes, effectNotes, headline, staleNotes, upgradeNotes, verdictText, warningNotes } from './summary.js'
+import { assumptionNotes, effectNotes, headline, staleNotes, upgradeNotes, verdictText } from './summary.js'
 import { unknownNeedNotes } from './unknown-needs.js'
 import { urgentOf } from './urgent.js'
 import { versionNotes } from './versions.js'
@@ -33,7 +33,7 @@ export function reportMarkdown(evaluation: Evaluation, isComplete: boolean): str
     inline(verdictText(evaluation)),
     ...(rehearsal.input ? [inline(inputLine(rehearsal.input))] : []),
     ...section('Omissions', ofTopic('omitted')),
-    ...section('Caveats', [...unknownNeedNotes(evaluation, namesMax), ...(rehearsal.caveats ?? [])].map(noteItem)),
+    ...section('Caveats', unknownNeedNotes(evaluation, namesMax).map(noteItem)),
     ...section('Incompatibilities', ofTopic('incompatible')),
     ...section('Versions', versionNotes(rehearsal, addOnsMax).map(noteItem)),
     ...section('Upgrades', upgradeNotes(rehearsal).map(noteItem)),
@@ -45,7 +45,7 @@ export function reportMarkdown(evaluation: Evaluation, isComplete: boolean): str
     ...section('Milder results', others('tolerated')),
     ...section('Accepted risks', others('accepted')),
     ...section('Stale baseline entries', staleNotes(evaluation).map(noteItem)),
-    ...section('Warnings', warningNotes(rehearsal).map(noteItem)),
+    ...section('Warnings', rehearsal.warnings.map(noteItem)),
     ...section('Assumptions', assumptionNotes(rehearsal).map(noteItem)),
   ].join('\n\n')
 }

@@ -72,12 +72,6 @@ export function staleNotes({ staleEntries }: Evaluation): string[] {
   })
 }
 
-/** Returns the gaps that are neither omissions nor caveats. */
-export function warningNotes({ gaps, omissions, caveats = [] }: Rehearsal): string[] {
-  const reported = new Set([...omissions.map(({ message }) => message), ...caveats])
-  return gaps.filter((gap) => !reported.has(gap))
-}
-
 export function assumptionNotes({ assumptions, scenarios }: Rehearsal): readonly string[] {
   const unknown = scenarios.find(({ controlPlane }) => controlPlane.outcome === 'unknown')
   return unknown ? [...assumptions, unknown.controlPlane.reason] : assumptions

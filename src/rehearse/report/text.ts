@@ -4,13 +4,13 @@ import type { Rehearsal } from '../../availability/rehearsal.js'
 import { counted } from '../../base/counted.js'
 import { inputDetails, inputLine } from '../../base/input-account.js'
 import { escapeLine } from '../../base/terminal-text.js'
-import { warning, warningLine } from '../../base/warning.js'
+import { warningLine } from '../../base/warning.js'
 import { wrapText } from '../../base/wrap-text.js'
 import type { Evaluation } from '../gate/evaluate.js'
 import { someOf } from '../phrases.js'
 import { type Finding, findingsOf } from './findings.js'
 import { otherSubjects, restLine } from './rest.js'
-import { assumptionNotes, effectNotes, headline, staleNotes, upgradeNotes, verdictText, warningNotes } from './summary.js'
+import { assumptionNotes, effectNotes, headline, staleNotes, upgradeNotes, verdictText } from './summary.js'
 import { unknownNeedNotes } from './unknown-needs.js'
 import { urgentOf } from './urgent.js'
 import { versionLimits, versionSummary, versionWarnings } from './versions.js'
@@ -29,7 +29,6 @@ const resultLinesMax = 26
 const blockedLinesMax = 24
 const omissionLinesMax = 12
 const versionLinesMax = 20
-const caveatsMax = 5
 const notesMax = 3
 const remainingNamesMax = 8
 const addOnsMax = 12
@@ -47,18 +46,21 @@ export function reportText(evaluation: Evaluation, isComplete: boolean): string 
   const unknown = evaluation.verdict === 'failed' || isComplete ? [] : results.filter(isToleratedUnknown)
   const notes = [effectNotes(rehearsal, namesMax), staleNotes(evaluation)]
   const shownNotes = notes.flatMap((each) => each.slice(0, limit(notesMax)))
-  const hiddenNotes = notes.flat().length - shownNotes.length + warningNotes(rehearsal).length
+  // A warning changes no verdict, but it can explain a pod that does not start.
+  const warnings = rehearsal.warnings.slice(0, limit(omissions.length > 0 ? notesMax : 0))
+  const hiddenNotes = notes.flat().length - shownNotes.length + rehearsal.warnings.length - warnings.length
   return [
     ...paragraph(headline(rehearsal)),
     ...paragraph(verdictText(evaluation)),
     '',
     ...omissionLines(omissions, limit(omissionLinesMax), isComplete),
-    ...caveatLines(evaluation, unknown, limit),
+    ...unknownLines(evaluation, unknown, limit(remainingNamesMax)),
     ...versionLines(rehearsal, all, limit),
     ...upgradeNotes(rehearsal).flatMap((note) => [...paragraph(note), '']),
     ...lines,
     ...shownNotes.flatMap((note) => paragraph(note)),
-    ...(isComplete ? warningNotes(rehearsal).map(noteLine) : [restLine(results, [...shown, ...unknown], hiddenNotes)]),
+    ...warnings.map(warningLine),
+    ...(isComplete ? [] : [restLine(results, [...shown, ...unknown], hiddenNotes)]),
     ...(rehearsal.input ? [inputLine(rehearsal.input), ...(isComplete ? inputDetails(rehearsal.input) : [])].map(escapeLine) : []),
     ...(isComplete ? paragraph(`Assumptions: ${assumptionNotes(rehearsal).join(' ')}`) : []),
   ].join('\n')
@@ -68,22 +70,9 @@ function isToleratedUnknown({ outcome, status }: Finding): boolean {
   return outcome === 'unknown' && status === 'tolerated'
 }
 
-/** A warning can end in a command, which must stay on one line. */
-function noteLine(note: string): string {
-  return warningLine(warning(note, { chosenWith: '--from, whose files define the cluster. A part that cannot be read is an omission' }))
-}
-
-/** Returns the things besides omissions that could invalidate the verdict. */
-function caveatLines(evaluation: Evaluation, unknown: readonly Finding[], limit: (max: number) => number): string[] {
-  const { caveats = [] } = evaluation.rehearsal
-  const shown = caveats.slice(0, limit(caveatsMax))
-  const hidden = caveats.length - shown.length
-  const lines = [
-    ...shown.map(noteLine),
-    ...(hidden > 0 ? [`Pass --all to see ${counted(hidden, 'more warning')} that could change the verdict.`] : []),
-    ...unknownNeedNotes(evaluation, limit(remainingNamesMax)).flatMap((note) => paragraph(note)),
-    ...namedLines(unknown),
-  ]
+/** Names the workloads whose outcome the objects leave open. */
+function unknownLines(evaluation: Evaluation, unknown: readonly Finding[], namesMax: number): string[] {
+  const lines = [...unknownNeedNotes(evaluation, namesMax).flatMap((note) => paragraph(note)), ...namedLines(unknown)]
   return lines.length > 0 ? [...lines, ''] : []
 }
 
@@ -158,7 +147,7 @@ function firstBlocks(blocks: readonly Block[], linesMax: number): Block[] {
 function blockOf({ label, subjects, fields, outcome }: Finding): Block {
   const lines = fields.flatMap(([name, text]) => {
     const head = `  ${name}: `.padEnd(8)
-    // Like a warning, the message of an omission can end in a command.
+    // The message of an omission can end in a command.
     if (outcome === 'omitted' && text.includes('kubectl ')) return head + escapeLine(text)
     return paragraph(text, ' '.repeat(head.length)).map((line, at) => (at === 0 ? head + line.trimStart() : line))
   })

@@ -14,7 +14,7 @@ export function scenario(name: string, workloads: WorkloadResult[], fields: Part
 export function rehearsalOf(scenarios: ScenarioResult[], omitted: string[] = []): Rehearsal {
   const omissions = omitted.map((subject) => ({ subject, message: `Cannot load ${subject}.` }))
   const gaps = omissions.map(({ message }) => message)
-  return { source: 'prod', nodes: 3, pods: 3, scenarios, assumptions: [], gaps, omissions, fixes: [] }
+  return { source: 'prod', nodes: 3, pods: 3, scenarios, assumptions: [], gaps, warnings: [], omissions, fixes: [] }
 }
 
 export const stoppedUpgrade = { provider: 'eks', seconds: 900, upgradedNodes: 0, stoppedAt: 'a1', forcedPods: [], summary: 'It fails after 15m.' }

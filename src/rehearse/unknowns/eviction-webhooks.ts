@@ -1,24 +1,16 @@
 /** Names the webhooks that decide evictions. A copy never calls them, and a real one can delay or deny a drain. */
 import type { UnknownObject } from '../../api/object.js'
 import { labelSelectorOf } from '../../api/selectors/label.js'
-import type { RuleWithOperations, ValidatingWebhook } from '../../api/types/admissionregistration-v1.js'
+import type { ValidatingWebhook } from '../../api/types/admissionregistration-v1.js'
 import type { Omission } from '../../availability/rehearsal.js'
 import { coversPodRequest } from '../admission/rules.js'
 import { isWebhookConfiguration } from '../explain/shared-services.js'
 import type { Inventory, Workload } from '../inventory.js'
 import { someOf } from '../phrases.js'
 
-interface EvictionWebhooks {
-  readonly omissions: Omission[]
-  readonly warnings: string[]
-}
-
-/**
- * Returns an omission for each webhook that was written for pods, and covers one of the evicted workloads. A webhook for all resources
- * belongs to a policy engine, which rarely has a rule for evictions, so it gives only a warning.
- */
-export function evictionWebhooks(inventory: Inventory, evicted: readonly Workload[]): EvictionWebhooks {
-  const found: EvictionWebhooks = { omissions: [], warnings: [] }
+/** Returns an omission for each webhook that covers one of the evicted workloads. */
+export function evictionWebhooks(inventory: Inventory, evicted: readonly Workload[]): Omission[] {
+  const found: Omission[] = []
   for (const { configuration, webhook } of inventory.objects.filter(isWebhookConfiguration).flatMap(webhooksOf)) {
     const rules = webhook.rules?.filter((rule) => coversPodRequest(rule, 'eviction')) ?? []
     const covered = rules.length > 0 ? selectedBy(webhook, evicted, inventory).map(({ id }) => id) : []
@@ -27,8 +19,7 @@ export function evictionWebhooks(inventory: Inventory, evicted: readonly Workloa
     const cause = `The webhook ${webhook.name} of ${configuration} decides the evictions of ${someOf(covered)}${hedge}.`
     const facts = `${cause} A copy cannot call it, and assumes that it admits them.`
     const remedy = 'Check that it lets a drain finish in time, and then accept the risk in a baseline.'
-    if (rules.every(coversAllResources)) found.warnings.push(facts)
-    else found.omissions.push({ subject: `${configuration} (evictions)`, message: `${facts} ${remedy}` })
+    found.push({ subject: `${configuration} (evictions)`, message: `${facts} ${remedy}` })
   }
   return found
 }
@@ -42,8 +33,4 @@ function selectedBy(webhook: ValidatingWebhook, workloads: readonly Workload[], 
   if (!labelSelectorOf(webhook.objectSelector ?? {}).matches({})) return []
   const selector = labelSelectorOf(webhook.namespaceSelector ?? {})
   return workloads.filter(({ namespace }) => selector.matches(namespaces.get(namespace)?.metadata.labels))
-}
-
-function coversAllResources({ resources = [] }: RuleWithOperations): boolean {
-  return resources.includes('*') || resources.includes('*/*')
 }

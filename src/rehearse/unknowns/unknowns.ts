@@ -23,26 +23,17 @@ export interface UnknownsRequest {
   readonly results: readonly ScenarioResult[]
 }
 
-export interface Unknowns {
-  readonly omissions: readonly Omission[]
-  readonly warnings: readonly string[]
-}
-
-export function unknownsOf(request: UnknownsRequest): Unknowns {
+export function unknownsOf(request: UnknownsRequest): Omission[] {
   const { inventory, workloads, scenarios } = request
   const drains = new Map(scenarios.filter(({ type }) => type === 'drain').map((each) => [each.name, new DrainedNodes(each, inventory)]))
   const all = [...drains.values()]
   const evicted = workloads.filter(({ pods }) => pods.some((pod) => all.some((drain) => drain.evictionOf(pod))))
-  const webhooks = evictionWebhooks(inventory, evicted)
-  const ofNodes = [...drains].flatMap(([name, drain]) => nodeOmissions(request, name, drain))
-  return {
-    omissions: [
-      ...webhooks.omissions,
-      ...revisionOmissions(request, all),
-      ...new Map(ofNodes.map((each) => [each.subject, each])).values(),
-    ],
-    warnings: [...webhooks.warnings, ...all.flatMap((drain) => shutdownWarnings(evicted, drain))],
-  }
+  const ofDrains = [...drains].flatMap(([name, drain]) => [...nodeOmissions(request, name, drain), ...shutdownOmissions(evicted, drain)])
+  return [
+    ...evictionWebhooks(inventory, evicted),
+    ...revisionOmissions(request, all),
+    ...new Map(ofDrains.map((each) => [each.subject, each])).values(),
+  ]
 }
 
 /** The topic keeps a baseline's entry from accepting any other omission of the workload. */
@@ -75,8 +66,7 @@ function nodeOmissions({ inventory, workloads, results }: UnknownsRequest, scena
     .flatMap((workload) => needs.of(workload).map(({ topic, message }) => omissionOf(workload, topic, message)))
 }
 
-/** Many charts allow far more time than their pods take, so this is no omission. */
-function shutdownWarnings(workloads: readonly Workload[], drain: DrainedNodes): string[] {
+function shutdownOmissions(workloads: readonly Workload[], drain: DrainedNodes): Omission[] {
   const limitOf = (pod: Pod): string | undefined => {
     const { title, whenBlocked, timeoutSeconds = 0 } = drain.evictionOf(pod)?.provider ?? {}
     const mayOutlast = whenBlocked === 'fails' && graceSecondsOf(pod) > timeoutSeconds && shutdownSeconds(pod) < timeoutSeconds
@@ -84,8 +74,7 @@ function shutdownWarnings(workloads: readonly Workload[], drain: DrainedNodes): 
   }
   return [...groupBy(workloads, ({ pods }) => pods.map(limitOf).find(Boolean))].flatMap(([limit, slow]) => {
     const names = someOf(slow.map(({ id }) => id))
-    return limit
-      ? `${limit}, and the grace period of ${names} is longer. Check how long a real shutdown takes, because a copy times only sleeps.`
-      : []
+    const message = `${limit}, and the grace period of ${names} is longer. Check how long a real shutdown takes, because a copy times only sleeps.`
+    return limit ? slow.map((workload) => omissionOf(workload, 'shutdown', message)) : []
   })
 }

@@ -21,13 +21,10 @@ export async function fillStore({ clock }: LocalContext, paths: ClusterPaths, ob
 
 /** Applies the seed's manifests, reports the rejected ones, and closes the client. */
 export async function applySeed(client: Client, { manifests }: Seed, options: UpOptions): Promise<void> {
-  const { builtinResources } = await import('../../../api/registry.js')
   const { applyManifests } = await import('../../../copy/seed/apply.js')
   if (manifests.length > 0) options.progress.working('Applying the manifests')
   try {
-    // A copy has neither the CRDs of its source nor their operators, so it does without custom resources.
-    const builtinKinds = new Set(builtinResources().map(({ kind }) => kind))
-    reportGaps(await applyManifests(client, manifests, options.signal), ({ kind }) => builtinKinds.has(kind), options)
+    reportGaps(await applyManifests(client, manifests, options.signal), options)
   } finally {
     await client.close()
   }

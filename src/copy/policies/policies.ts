@@ -6,7 +6,7 @@ import type {
   ValidatingAdmissionPolicy,
   ValidatingAdmissionPolicyBinding,
 } from '../../api/types/admissionregistration-v1.js'
-import { objectsOfKind } from '../../copy/copy.js'
+import { objectsOfKind } from '../copy.js'
 import { missingInputOf } from './expressions.js'
 
 export interface Policy extends KubeObject {
@@ -31,7 +31,7 @@ export function enforcingBindings(objects: readonly UnknownObject[], policyKind:
   return bindings.filter(({ spec }) => spec?.validationActions?.includes('Deny') ?? true)
 }
 
-function coversPods({ apiGroups = [], resources = [] }: NamedRuleWithOperations): boolean {
+export function coversPods({ apiGroups = [], resources = [] }: NamedRuleWithOperations): boolean {
   const isCore = apiGroups.includes('') || apiGroups.includes('*')
   return isCore && resources.some((resource) => /^(pods|\*)(\/(eviction|binding|\*))?$/.test(resource))
 }

@@ -1,7 +1,7 @@
 /** Finds the CEL expressions that would give another result in a copy than in its source. */
 import { children, type Expr } from '../../api/cel/ast.js'
 import { admissionEnvironment } from '../../api/cel/kubernetes/admission.js'
-import { keepsAnnotation } from '../../copy/read/annotations.js'
+import { keepsAnnotation } from '../read/annotations.js'
 
 const redactedFields = ['command', 'args', 'httpHeaders', 'volumeAttributes', 'repository']
 const accessFunctions = ['_?._', '_[_]', '_[?_]']
