@@ -7,7 +7,7 @@ export interface VersionCheck {
   readonly current?: string | undefined
   /** Each of these fails the rehearsal. */
   readonly incompatibilities: readonly VersionFinding[]
-  /** The steps and deprecations that do not fail it. */
+  /** The steps, deprecations and unproven failures. */
   readonly warnings: readonly VersionFinding[]
   /** The checks that the source did not allow, as sentences. */
   readonly unchecked: readonly string[]
@@ -39,6 +39,8 @@ export interface VersionFinding {
   readonly namespace?: string | undefined
   readonly reason: string
   readonly fix: string
+  /** It is set on a warning if the source shows signs that the upgrade fails, but no proof. The finding is then also an omission. */
+  readonly isOmission?: true
 }
 
 export interface AddOn {

@@ -2,6 +2,7 @@ import { basename } from 'node:path'
 import { expect, it } from 'vitest'
 import { readChanges, readFileCopy } from './read/files.js'
 import { Gaps } from './read/gaps.js'
+import { sortGaps } from './sort-gaps.js'
 import { directoryWith, exported, fileWith } from './read/testdata/files.js'
 
 const node = exported('v1', 'Node', 'node')
@@ -12,7 +13,8 @@ const manifest = (apiVersion, kind, spec, metadata = {}) => ({
   spec,
 })
 const custom = (kind, spec) => manifest('example.com/v1', kind, spec)
-const omitted = async (path) => (await readFileCopy([fileWith(node), path])).gaps.flatMap((gap) => gap.omitted ?? [])
+const omitted = async (path) =>
+  (await readFileCopy([fileWith(node), path])).gaps.flatMap((gap) => gap.omitted ?? []).filter(({ limit }) => !limit)
 
 it.each([
   manifest('apps/v1', 'Deployment', { replicas: '{{ .Values.replicas }}' }),
@@ -73,10 +75,27 @@ it('names the files of a directory that should have had objects', async () => {
   const routine = {
     'Chart.yaml': 'apiVersion: v2\nname: a\n',
     'list.json': { apiVersion: 'v1', kind: 'List', items: [] },
-    'bundle/cluster-resources/pods/shop.json': '',
   }
-  const subjects = (await omitted(directoryWith({ ...broken, ...routine }))).map(({ subject }) => basename(subject))
-  expect(subjects.toSorted()).toEqual(Object.keys(broken))
+  const bundle = { 'bundle/cluster-resources/pods/shop.json': '', 'bundle/cluster-resources/events/shop.json': '' }
+  const subjects = (await omitted(directoryWith({ ...broken, ...routine, ...bundle }))).map(({ subject }) => basename(subject))
+  expect(subjects.toSorted()).toEqual(['Pod objects in shop', ...Object.keys(broken)])
+})
+
+it.each([
+  ['an unknown field of a budget', manifest('policy/v1', 'PodDisruptionBudget', { selectors: {} }), ['cluster', 'loss']],
+  ['an unknown field of an Ingress', manifest('networking.k8s.io/v1', 'Ingress', { rule: [] }), ['cluster']],
+  ['an unknown field in the status', { ...manifest('policy/v1', 'PodDisruptionBudget', {}), status: { later: 1 } }, []],
+  ['an unknown field of an export', manifest('policy/v1', 'PodDisruptionBudget', { later: 1 }, { uid: 'a' }), []],
+  ['a removed version of an Ingress', manifest('extensions/v1beta1', 'Ingress', {}), ['cluster']],
+  ['a removed version of an exported Ingress', manifest('extensions/v1beta1', 'Ingress', {}, { uid: 'a' }), []],
+  ['an invalid CSIDriver', manifest('storage.k8s.io/v1', 'CSIDriver', { attachRequired: 1 }), ['cluster', 'loss']],
+  ['a custom resource with the name of a built-in kind', custom('NetworkPolicy', {}), []],
+])('%s is an omission of some uses, and a warning of the others', async (_, object, uses) => {
+  const { gaps } = await readFileCopy([fileWith(node), fileWith(object)])
+  for (const use of ['cluster', 'loss'] as const) {
+    const { omissions, warnings } = sortGaps(gaps, [use])
+    expect([omissions.length, warnings.length]).toEqual(uses.includes(use) ? [1, 0] : [0, 1])
+  }
 })
 
 it('omissions beyond the limit concern every namespace', () => {

@@ -2,17 +2,21 @@ import { expect, test } from 'vitest'
 import { rehearse } from './rehearse.js'
 import { app, copyOf, node } from './testdata/clusters.js'
 
-test('the caveats are the gaps that could change the verdict, and missing budgets come before missing references', async () => {
-  const kinds = ['Field', 'ConfigMap', 'MutatingAdmissionPolicy', 'StorageClass', 'File', 'PodDisruptionBudget']
+test.each([
+  [{ lose: ['zone=a'] }, ['always'], ['harmless', 'in a drain', 'elsewhere']],
+  [{ drain: ['all'] }, ['always', 'in a drain'], ['harmless', 'elsewhere']],
+])('each gap is an omission or a warning of %j', async (scenarios, omissions, warnings) => {
+  const reason = { changesNoResult: 'it is a test' }
   const gaps = [
-    ...kinds.map((kind) => ({ kind, message: kind })),
-    { kind: 'Service', message: 'An omission', omitted: [{ subject: 'Service default/web' }] },
-    { kind: 'Service', namespace: 'other', message: 'Another namespace' },
+    { kind: 'Field', message: 'harmless', reason },
+    { kind: 'Service', message: 'always', omitted: [{ subject: 'a' }] },
+    { kind: 'Service', message: 'in a drain', omitted: [{ subject: 'b', limit: { uses: ['drain'], otherwise: reason } }] },
+    { kind: 'Service', message: 'elsewhere', omitted: [{ subject: 'c', namespace: 'other' }] },
   ]
-  const agent = (namespace) => app('agent', { kind: 'DaemonSet', namespace, nodeSelector: { pool: 'none' } })
-  const copy = { ...copyOf([node('a1'), node('b1'), app('web'), agent('default'), agent('other')]), gaps }
-  const rehearsal = await rehearse(copy, { lose: ['zone=a'], runs: 1, namespaces: ['default'] })
-  const unplaced = 'DaemonSet default/agent matches no node, so it was not rehearsed.'
-  expect(rehearsal.caveats).toEqual(['PodDisruptionBudget', 'StorageClass', 'File', unplaced])
-  expect(rehearsal.gaps).toEqual(expect.arrayContaining([...kinds, unplaced]))
+  const agent = app('agent', { kind: 'DaemonSet', nodeSelector: { pool: 'none' } })
+  const copy = { ...copyOf([node('a1'), node('b1'), app('web'), agent]), gaps }
+  const rehearsal = await rehearse(copy, { ...scenarios, runs: 1, namespaces: ['default'] })
+  expect(rehearsal.omissions.map(({ message }) => message)).toEqual(omissions)
+  expect(rehearsal.warnings).toEqual(['DaemonSet default/agent matches no node, so it was not rehearsed.', ...warnings])
+  expect(rehearsal.gaps).toEqual([...omissions, ...rehearsal.warnings])
 })

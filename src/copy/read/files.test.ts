@@ -88,11 +88,11 @@ describe('objects', () => {
       'spec.future',
       'default/bad',
       'Site',
+      'no PodDisruptionBudget',
+      'kubectl get -A',
       'r4 and 95 more',
       'lost',
       'default/data',
-      'no PodDisruptionBudget',
-      'kubectl get -A',
     ]
     expect(copy.gaps.map(({ message }) => message)).toEqual(parts.map((part) => expect.stringContaining(part)))
   })

@@ -24,7 +24,11 @@ const untyped = ({ apiVersion: _, kind: __, ...fields }) => fields
 
 async function read(...paths) {
   const { objects, manifests, gaps, input } = await readFileCopy(paths)
-  const omitted = gaps.flatMap((gap) => gap.omitted ?? []).map(({ subject }) => basename(subject))
+  // The other omissions concern only some uses, such as the kinds that these small exports lack.
+  const omitted = gaps
+    .flatMap((gap) => gap.omitted ?? [])
+    .filter(({ limit }) => !limit)
+    .map(({ subject }) => basename(subject))
   return { names: [...objects, ...manifests].map(({ kind, metadata }) => `${kind} ${metadata.name}`), manifests, omitted, gaps, input }
 }
 const beside = (files) => read(directoryWith({ 'a.json': node, ...files }))

@@ -37,19 +37,27 @@ test('a StatefulSet in a rollout gets two different revisions', () => {
   expect(current?.data).not.toEqual(update?.data)
 })
 
-test('unreadable policies are an omission only of a copy that enforces policies', () => {
-  const gaps = ['ValidatingAdmissionPolicy', 'Deployment'].map((kind) => ({ kind, message: 'forbidden', omitted: [{ subject: kind }] }))
-  const copy = { source: 'test', takenAtMs: exportedAtMs, objects: [], manifests: [], gaps }
-  expect(seedOf(copy).gaps.flatMap(({ omitted = [] }) => omitted)).toEqual([{ subject: 'Deployment' }])
-  expect(seedOf(copy, { keepsAllPolicies: true }).gaps).toEqual(gaps)
-})
+const policyType = 'admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy'
+const byUser = { validations: [{ expression: "request.userInfo.username != 'guest'" }] }
+const withParams = { paramKind: { apiVersion: 'v1', kind: 'ConfigMap' } }
 
-test('admission policies are enforced only on request', () => {
-  const objects = [stored('admissionregistration.k8s.io/v1/ValidatingAdmissionPolicyBinding', { name: 'a' })]
-  const copy = { source: 'test', takenAtMs: exportedAtMs, objects, manifests: [], gaps: [] }
-  expect(seedOf(copy).objects).not.toContain(objects[0])
-  expect(seedOf(copy).gaps).toEqual([{ kind: objects[0]?.kind, message: expect.stringContaining('does not enforce') }])
-  expect(seedOf(copy, { keepsAllPolicies: true }).objects).toContain(objects[0])
+test.each([
+  ['can be evaluated', '', 'pods', { validations: [{ expression: 'has(object.metadata.labels)' }] }, 'Deny', 'enforced'],
+  ['checks the client of other requests', '', 'nodes', byUser, 'Deny', 'enforced'],
+  ['checks the client that creates pods', '', 'pods', byUser, 'Deny', 'omitted'],
+  ['checks the client that creates ReplicaSets', 'apps', 'replicasets', byUser, 'Deny', 'omitted'],
+  ['needs parameters', '', 'services', withParams, 'Deny', 'omitted'],
+  ['needs parameters, but only audits', '', 'pods', withParams, 'Audit', 'harmless'],
+  ['needs parameters for custom resources', 'example.test', 'notes', withParams, 'Deny', 'harmless'],
+])('a running copy and a policy that %s', (_, group, resource, spec, action, fate) => {
+  const matchConstraints = { resourceRules: [{ apiGroups: [group], resources: [resource] }] }
+  const policy = stored(policyType, { name: 'a' }, { spec: { ...spec, matchConstraints } })
+  const binding = stored(`${policyType}Binding`, { name: 'a' }, { spec: { policyName: 'a', validationActions: [action] } })
+  const copy = { source: 'test', takenAtMs: exportedAtMs, objects: [policy, binding], manifests: [], gaps: [] }
+  const { objects, gaps } = seedOf(copy)
+  expect(objects.includes(policy)).toBe(fate === 'enforced')
+  expect(gaps.map(({ omitted }) => (omitted ? 'omitted' : 'harmless'))).toEqual(fate === 'enforced' ? [] : [fate])
+  expect(seedOf(copy, { keepsAllPolicies: true })).toMatchObject({ objects: expect.arrayContaining([policy, binding]), gaps: [] })
 })
 
 test('a RuntimeClass is inferred only if the source did not list that kind', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { sortGaps } from '../../copy/sort-gaps.js'
 import { kubernetesMinor } from '../../api/version.js'
 import { enforceLabel, enforceVersionLabel } from '../../api/well-known.js'
 import { app, node } from '../testdata/clusters.js'
@@ -68,10 +69,12 @@ describe('the version of the standards', () => {
     ['there is a target', baseline, {}, { to: '1.33' }, undefined],
     ['the namespace pins its version', pinnedTo('v1.32'), {}, {}, undefined],
     ['the pods are rejected anyway', baseline, { hostPID: true }, {}, undefined],
-  ])('and the warning of a later rule if %s', (_, labels, spec, { to, serverVersion }, warning) => {
+  ])('and the gap of a later rule if %s', (_, labels, spec, { to, serverVersion }, message) => {
     const workloads = [app('web', { containers, ...spec }), app('fine'), app('free', { containers, namespace: 'other' })]
     const source = copyOf([namespace(labels), ...old, ...workloads], { serverVersion })
     const { gaps } = withPodSecurityVersion(source, { to: to && parseTarget(to) }).copy
-    expect(gaps).toEqual(warning ? [{ kind: 'Namespace', message: expect.stringMatching(warning) }] : [])
+    expect(gaps).toMatchObject(message ? [{ kind: 'Namespace', message: expect.stringMatching(message) }] : [])
+    expect(sortGaps(gaps, ['drain', 'upgrade']).omissions.length > 0).toBe(Boolean(message))
+    expect(sortGaps(gaps, ['drain']).omissions.length > 0).toBe(Boolean(message) && !serverVersion)
   })
 })

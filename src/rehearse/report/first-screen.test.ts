@@ -18,29 +18,24 @@ const blocker = (name) => ({
 })
 const peers = (fewest, fields = {}) => ({ replicas: { total: 4, fewest, remaining: fewest, needed: 1, rule: 'peers', ...fields } })
 
-test.each([reportText, reportMarkdown])('%o has caveats, incompatibilities, blocked drains and outages in that order', (report) => {
+test.each([reportText, reportMarkdown])('%o has omissions, incompatibilities, blocked drains and outages in that order', (report) => {
   const incompatibilities = [{ check: 'skew', subject: 'kubelet', reason: 'It is too old.', fix: 'Upgrade it.' }]
   const rehearsal = {
     ...drainOf([workload('db', 'down'), interrupted('web', { services: ['shop/web'] })], { blockers: [blocker('queue')] }),
     omissions: [{ subject: 'lost', message: 'It cannot be read.' }],
-    caveats: ['No budgets.'],
     versions: { target: 'v1.35', incompatibilities, warnings: [], unchecked: [], addOns: [] },
   }
   for (const isComplete of [false, true])
-    expect(report(evaluate(rehearsal), isComplete)).toMatch(/cannot be read.*No budgets.*too old.*allows nothing.*shop\/db.*shop\/web/s)
+    expect(report(evaluate(rehearsal), isComplete)).toMatch(/cannot be read.*too old.*allows nothing.*shop\/db.*shop\/web/s)
 })
 
-test('small warnings are counted, and displace no caveat', () => {
-  const small = Array.from({ length: 20 }, (_, at) => `Typo ${at}.`)
-  const rehearsal = { ...drainOf([]), gaps: [...small, 'No budgets.'], caveats: ['No budgets.'] }
-  expect(screenOf(rehearsal)).toContain('Warning: No budgets. Not shown: 20 notes and the assumptions.')
-  expect(reportText(evaluate(rehearsal), true).match(/^Warning/gm)).toHaveLength(21)
-  expect(reportJunit(evaluate(rehearsal)).match(/No budgets/g)).toHaveLength(1)
-})
-
-test('the caveats that do not fit are counted as such', () => {
-  const caveats = Array.from({ length: 7 }, (_, at) => `Caveat ${at}.`)
-  expect(screenOf({ ...drainOf([]), gaps: caveats, caveats })).toContain('Caveat 4. Pass --all to see 2 more warnings that could change')
+test('warnings are counted, and the first ones are shown next to an omission', () => {
+  const rehearsal = { ...drainOf([]), warnings: Array.from({ length: 20 }, (_, at) => `Note ${at}.`) }
+  expect(screenOf(rehearsal)).toContain('Not shown: 20 notes and the assumptions.')
+  const omissions = [{ subject: 'lost', message: 'It cannot be read.' }]
+  expect(screenOf({ ...rehearsal, omissions })).toContain('Warning: Note 2. Not shown: 17 notes')
+  expect(reportText(evaluate(rehearsal), true).match(/^Warning/gm)).toHaveLength(20)
+  expect(reportJunit(evaluate(rehearsal)).match(/Note 19/g)).toHaveLength(1)
 })
 
 test('outages are ordered by the evidence that clients see them, and the other results are counted', () => {

@@ -16,13 +16,16 @@ export function versionSummary({ versions }: Rehearsal): string[] {
   return [`Versions: ${count} found from ${current} to ${target}.`]
 }
 
-const unproven: WarningReason = { changesNoResult: 'it is part of the report, and the source has no evidence that the upgrade fails' }
+const stepOrDeprecation: WarningReason = {
+  changesNoResult: 'it names a step of the upgrade or a deprecation. Signs of a failure are omissions',
+}
 
 /** Returns each warning once, after the subjects that have it. */
 export function versionWarnings({ versions }: Rehearsal, namesMax: number): string[] {
-  return [...groupBy(versions?.warnings, ({ reason, fix }) => `${reason} ${fix}`)].map(([text, group]) => {
+  const warnings = versions?.warnings.filter(({ isOmission }) => !isOmission)
+  return [...groupBy(warnings, ({ reason, fix }) => `${reason} ${fix}`)].map(([text, group]) => {
     const subjects = group.map(({ subject }) => subject)
-    return warningLine(warning(`${someOf(subjects, namesMax)}: ${text}`, unproven))
+    return warningLine(warning(`${someOf(subjects, namesMax)}: ${text}`, stepOrDeprecation))
   })
 }
 

@@ -40,9 +40,9 @@ function find(objects, { request = { upgrade: ['all'] }, source = objects, resul
   const inventory = new Inventory([...nodes, ...objects])
   const scenarios = scenariosOf({ lose: [], drain: [], ...request }, [...inventory.nodes.values()])
   const workloads = [...inventory.workloads.values()]
-  const { omissions, warnings } = unknownsOf({ source: new Inventory(source), inventory, workloads, scenarios, results })
+  const omissions = unknownsOf({ source: new Inventory(source), inventory, workloads, scenarios, results })
   const topics = omissions.map(({ subject }) => /\((.*)\)$/.exec(subject)[1])
-  return { omissions, warnings, found: [...topics, ...warnings.map(() => 'warning')].join() }
+  return { omissions, found: topics.join() }
 }
 
 describe('eviction webhooks', () => {
@@ -57,8 +57,8 @@ describe('eviction webhooks', () => {
     [{ kind: 'MutatingWebhookConfiguration' }, 'evictions'],
     [{ request: drain }, 'evictions'],
     [{ rule: { apiGroups: ['*'], operations: ['*'], resources: ['pods/*'] } }, 'evictions'],
-    [{ rule: { resources: ['*/*'] } }, 'warning'],
-    [{ rule: { resources: ['*', 'pods/eviction'] } }, 'warning'],
+    [{ rule: { resources: ['*/*'] } }, 'evictions'],
+    [{ rule: { resources: ['*', 'pods/eviction'] } }, 'evictions'],
     [{ rule: { resources: ['*', 'pods', 'pods/exec'] } }, ''],
     [{ rule: { operations: ['DELETE'] } }, ''],
     [{ rule: { apiGroups: ['policy'] } }, ''],
@@ -267,7 +267,7 @@ test('a loss replaces no node, even together with a drain with a surge', () => {
 })
 
 test.each([
-  [901, 0, 'eks', 'warning'],
+  [901, 0, 'eks', 'shutdown'],
   [900, 0, 'eks', ''],
   [1000, 1000, 'eks', ''],
   [9000, 0, 'gke', ''],

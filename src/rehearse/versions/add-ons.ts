@@ -9,7 +9,7 @@ import { podTemplateOf } from '../../copy/seed/templates.js'
 import { componentsIn, type DeclaredRange, imageParts } from '../../copy/version-facts.js'
 import { servedWebhooks } from '../explain/shared-services.js'
 import { matchRange, rangeLengthMax } from './ranges.js'
-import { type CheckResult, combined } from './result.js'
+import { type CheckResult, combined, unproven } from './result.js'
 import type { Survey, SurveyedWorkload } from './survey.js'
 import type { Target } from './target.js'
 
@@ -78,7 +78,7 @@ function byRanges(identity: Identity, ranges: readonly DeclaredRange[], target: 
     return { incompatibilities: [found], addOns: [{ ...identity, status: 'incompatible' }] }
   }
   const [invalid] = matches.get('invalid') ?? []
-  const warnings = invalid ? [finding(invalid, 'Quorate cannot read', 'Use a range such as ">=1.31 <=1.34".')] : []
+  const warnings = invalid ? [unproven(finding(invalid, 'Quorate cannot read', 'Use a range such as ">=1.31 <=1.34".'))] : []
   return { warnings, addOns: [{ ...identity, status: matches.has('inside') && !invalid ? 'compatible' : 'unchecked' }] }
 }
 

@@ -5,7 +5,7 @@ import type { VersionFinding } from '../../availability/version-check.js'
 import type { ApiUse, RequestedApi } from '../../copy/version-facts.js'
 import { someOf } from '../phrases.js'
 import { apiAdvice } from './api-advice.js'
-import type { CheckResult } from './result.js'
+import { type CheckResult, unproven } from './result.js'
 import { controlPlaneInstance, type Survey } from './survey.js'
 import type { Target } from './target.js'
 
@@ -62,7 +62,13 @@ function requestWarning(api: RequestedApi, target: Target): VersionFinding[] {
     ? "Kubernetes' controllers and Quorate request it too, because the cluster serves no later version."
     : 'The metric apiserver_requested_deprecated_apis names no client.'
   const fix = 'Find its clients in the audit log by the annotation k8s.io/removed-release, and update any that is not part of Kubernetes.'
-  return [{ check: 'api', subject: `requests for ${resource} (${apiVersion})`, reason: `${requested} ${client}`, fix }]
+  const finding: VersionFinding = {
+    check: 'api',
+    subject: `requests for ${resource} (${apiVersion})`,
+    reason: `${requested} ${client}`,
+    fix,
+  }
+  return [isPreferred ? finding : unproven(finding)]
 }
 
 /** A chart's kubeVersion can exclude any target. For a live cluster, the facts name the requests that failed. */

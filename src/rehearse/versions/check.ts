@@ -2,6 +2,7 @@
 import { keyOf, type UnknownObject } from '../../api/object.js'
 import { knownMinors } from '../../api/removals/removals.js'
 import type { Omission, Rehearsal } from '../../availability/rehearsal.js'
+import type { VersionFinding } from '../../availability/version-check.js'
 import type { ClusterCopy } from '../../copy/copy.js'
 import { isInNamespaces } from '../namespaces.js'
 import { checkAddOns } from './add-ons.js'
@@ -46,7 +47,7 @@ export function versionCheckOf(copy: ClusterCopy, options: VersionOptions): (reh
     const { notes, ...ofNotes } = checkNotes(evidence, upgraded, target)
     const ofNodes = combined([checkRuntimes(upgraded, target), checkKubeletGates(evidence, upgraded, target)])
     const { incompatibilities, warnings, unchecked, addOns } = combined([skew, ofNodes, ofNotes, others, ofWorkloads])
-    const omissions = unknownTarget(target)
+    const omissions = [...unknownTarget(target), ...selected(warnings).flatMap(omissionOf)]
     return {
       ...rehearsal,
       omissions: [...omissions, ...rehearsal.omissions],
@@ -67,6 +68,10 @@ export function versionCheckOf(copy: ClusterCopy, options: VersionOptions): (reh
 function withoutVersions(rehearsal: Rehearsal): Rehearsal {
   if (!rehearsal.scenarios.some(({ upgrade }) => upgrade)) return rehearsal
   return { ...rehearsal, versions: { incompatibilities: [], warnings: [], unchecked: [notChecked], addOns: [] } }
+}
+
+function omissionOf({ subject, namespace, reason, fix, isOmission }: VersionFinding): Omission[] {
+  return isOmission ? [{ subject, namespace, message: `${reason} ${fix} If the upgrade is safe, accept this in the baseline.` }] : []
 }
 
 function unknownTarget({ minor }: Target): Omission[] {

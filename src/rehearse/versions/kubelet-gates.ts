@@ -7,7 +7,7 @@ import { counted } from '../../base/counted.js'
 import { someOf } from '../phrases.js'
 import type { Evidence } from './notes/evidence.js'
 import { gateSourcesOf } from './notes/kubelets.js'
-import { type CheckResult, combined } from './result.js'
+import { type CheckResult, combined, unproven } from './result.js'
 import { rejectedGates } from './settings.js'
 import type { Target } from './target.js'
 
@@ -27,7 +27,7 @@ export function checkKubeletGates(evidence: Evidence, nodes: readonly Node[], ta
       reason: `${listed('change')}, so the kubelet does not start with it. It is set for ${listed('node')}, according to ${listed('origin')}.`,
       fix: `Remove it from the kubelet's configuration${kept.length > 0 ? ' first' : ', unless the upgrade replaces that'}.`,
     }
-    return kept.length > 0 ? { incompatibilities: [finding] } : { warnings: [finding] }
+    return kept.length > 0 ? { incompatibilities: [finding] } : { warnings: [unproven(finding)] }
   })
   const hidden = sources.filter(({ all }) => all.length === 0).length
   const unchecked = hidden > 0 ? [`The kubelet's feature gates are not visible on ${counted(hidden, 'node')}.`] : []

@@ -4,6 +4,7 @@ import { keyOf } from '../../../api/object.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import { osLabel } from '../../../api/well-known.js'
 import { someOf } from '../../phrases.js'
+import { unproven } from '../result.js'
 import { isProviderNode } from './installers.js'
 import { type Finding, type Outcome, passed, type Upgrade, unchecked } from './note.js'
 import { isBefore, numbersOf } from './numbers.js'
@@ -35,13 +36,18 @@ export function checkCgroups(upgrade: Upgrade): Outcome {
     `Move the nodes ${remedy} If that is already set, or the upgrade replaces the nodes, accept this in the baseline.`,
   )
   const warnings = [
-    ...finding('replaced', 'cgroup v1 in the node image', proven, "Check that the provider's new node image has cgroup v2, or allows v1."),
+    ...finding(
+      'replaced',
+      'cgroup v1 in the node image',
+      proven,
+      "Check that the provider's new node image has cgroup v2, or allows v1.",
+    ).map(unproven),
     ...finding(
       'likely',
       'probably cgroup v1',
       (names) => `The kernel or operating system of ${names} usually has cgroup v1. ${refusal}`,
       `If "stat -fc %T /sys/fs/cgroup" prints tmpfs on a node, move it ${remedy}`,
-    ),
+    ).map(unproven),
     ...finding(
       'allowed',
       'deprecated cgroup v1',

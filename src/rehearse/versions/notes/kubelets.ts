@@ -3,6 +3,7 @@ import { keyOf } from '../../../api/object.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import type { ComponentSettings } from '../../../copy/version-facts.js'
 import { someOf } from '../../phrases.js'
+import { unproven } from '../result.js'
 import type { Evidence } from './evidence.js'
 import { hasGeneratedConfig } from './installers.js'
 import { type Check, type Outcome, passed, type Upgrade } from './note.js'
@@ -61,5 +62,5 @@ export function checkResizeCheckpoint(upgrade: Upgrade): Outcome {
     reason: `The gate is enabled on ${someOf(users)}. The kubelet of v1.32 does not start with the state file of an earlier version.`,
     fix: 'Drain the node and stop its kubelet. Then remove /var/lib/kubelet/pod_status_manager_state.',
   }
-  return { warnings: [warning], isUnchecked }
+  return { warnings: [unproven(warning)], isUnchecked }
 }
