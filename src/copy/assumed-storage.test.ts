@@ -27,7 +27,7 @@ it.each([
   const copy = { ...(await readFileCopy([fileWith([exported('v1', 'Node', 'a'), ...objects])])), ...fields }
   const { manifests, assumptions, gaps } = withAssumedStorage(copy, [])
   expect(manifests.filter(({ kind }) => kind === 'StorageClass').map(({ metadata }) => metadata.name)).toEqual(names)
-  expect(assumptions).toHaveLength(names.length)
+  expect(assumptions.filter((text) => text.includes('StorageClass'))).toHaveLength(names.length)
   expect(gaps.filter(({ kind }) => kind === 'StorageClass').map(({ message }) => message)).toEqual(
     warnings.map((each) => expect.stringMatching(each)),
   )

@@ -84,16 +84,7 @@ describe('objects', () => {
     const pods = Array.from({ length: 100 }, (_, at) => pod(`p${at}`, spec, ownedBy('ReplicaSet', `r${at}`)))
     const copy = await read([...pods, pod('bad', { containers: 1 }), exported('a.test/v1', 'Site', 's')])
     expect(copy.objects).toHaveLength(100)
-    const parts = [
-      'spec.future',
-      'default/bad',
-      'Site',
-      'no PodDisruptionBudget',
-      'kubectl get -A',
-      'r4 and 95 more',
-      'lost',
-      'default/data',
-    ]
+    const parts = ['spec.future', 'default/bad', 'Site', 'no PodDisruptionBudget', 'r4 and 95 more', 'lost', 'default/data']
     expect(copy.gaps.map(({ message }) => message)).toEqual(parts.map((part) => expect.stringContaining(part)))
   })
 

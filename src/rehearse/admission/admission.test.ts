@@ -210,7 +210,7 @@ describe('an upgrade of pods whose probe has a host', () => {
   test.each([
     ['from v1.32 to v1.33', 'v1.32.3', '1.33', {}, 0],
     ['from v1.33 to v1.34', 'v1.33.3', '1.34', {}, 1],
-    ['within v1.33', 'v1.33.3', undefined, {}, 0],
+    ['from v1.33 to any version', 'v1.33.3', undefined, {}, 2],
     ['within v1.34', 'v1.34.3', undefined, {}, 1],
     ['of an unknown version', 'unknown', undefined, {}, 1],
     ['to v1.34, although v1.33 has admitted them under that label', 'v1.33.3', '1.34', longAgo, 1],

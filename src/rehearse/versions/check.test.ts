@@ -315,7 +315,9 @@ describe('add-ons', () => {
     expect(incompatibilities).toHaveLength(Number(status === 'incompatible'))
   })
 
-  test('get a warning for an invalid range', async () => {
+  test('get a warning and an omission for an invalid range', async () => {
+    expect((await checked('1.34', [declaring('recent')])).omissions).toMatchObject([{ subject: 'Deployment default/mesh (v2.1)' }])
+    expect((await checked('1.34', [declaring('<1.35')])).omissions).toEqual([])
     expect(await found('1.34', [declaring('recent')])).toEqual(['Deployment default/mesh (v2.1)?'])
   })
 
