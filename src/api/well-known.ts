@@ -58,6 +58,9 @@ export const simulationPrefix = 'sim.quorate.dev/'
 /** With the value "container", a static pod of a Quorate component runs in the container runtime instead of the kubelet's process. */
 export const runAsAnnotation = 'quorate.dev/run-as'
 
+/** Marks a control plane manifest whose flags need no adaptation, whichever release its image tag names. */
+export const currentFlagsAnnotation = 'quorate.dev/current-flags'
+
 /** In a copy of a cluster, the UIDs of an object's owners that exist only in the source. The garbage collector keeps the object. */
 export const uncopiedOwnersAnnotation = 'quorate.dev/uncopied-owners'
 /** In a copy of a cluster, a time since which a Namespace has had its current Pod Security enforce labels. */

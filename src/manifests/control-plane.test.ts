@@ -71,8 +71,10 @@ describe('extra settings of a component', () => {
 describe('beside those of kubeadm', () => {
   const theirs = (name: string): unknown => kubeadmFacts('static-pods')[`/etc/kubernetes/manifests/${name}.yaml`]
 
-  it.each(controlPlaneComponents)('%s is the same pod, to the last field', (name) => {
-    expect(controlPlanePod(name, options)).toEqual(theirs(name))
+  it.each(controlPlaneComponents)('%s is the same pod but for one annotation', (name) => {
+    const { metadata, ...pod } = theirs(name) as { metadata: { annotations?: object } }
+    const annotations = { ...metadata.annotations, 'quorate.dev/current-flags': 'true' }
+    expect(controlPlanePod(name, options)).toEqual({ ...pod, metadata: { ...metadata, annotations } })
   })
 
   it('etcd is the same pod but for its image and the path of its startup probe', () => {

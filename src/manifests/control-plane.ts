@@ -1,4 +1,5 @@
 /** Builds the control plane's static pods with kubeadm's flags, probes and mounts. The caller can override addresses and ports. */
+import { currentFlagsAnnotation } from '../api/well-known.js'
 import { joinHostPort } from '../base/host-port.js'
 import { type ComponentExtras, type HostPath, probes, type StaticPod, staticPod } from './static-pod.js'
 
@@ -34,8 +35,10 @@ export const controlPlaneComponents = ['kube-apiserver', 'kube-controller-manage
 export type ControlPlaneComponentName = (typeof controlPlaneComponents)[number]
 
 export function controlPlanePod(name: ControlPlaneComponentName, options: ControlPlaneOptions): StaticPod {
-  if (name === 'kube-apiserver') return apiServer(options)
-  return name === 'kube-scheduler' ? scheduler(options) : controllerManager(options)
+  const builders = { 'kube-apiserver': apiServer, 'kube-controller-manager': controllerManager, 'kube-scheduler': scheduler }
+  const pod = builders[name](options)
+  const { annotations, ...metadata } = pod.metadata
+  return { ...pod, metadata: { annotations: { ...(annotations as object | undefined), [currentFlagsAnnotation]: 'true' }, ...metadata } }
 }
 
 function apiServer(options: ControlPlaneOptions): StaticPod {

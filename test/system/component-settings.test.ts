@@ -51,7 +51,7 @@ describe.skipIf(!isOnPath('kubectl'))('the component settings of a kind file (sk
     (JSON.parse(readFileSync(join(report.directory, 'cluster.json'), 'utf8')) as ClusterState).controlPlanes[index]!.ports
   beforeAll(async () => {
     writeFileSync(join(home, 'kind.yaml'), config)
-    report = JSON.parse(await cluster.quorate('up', 'strict', '--config', join(home, 'kind.yaml'), '-o', 'json'))
+    report = JSON.parse(await cluster.quorate('up', 'strict', '--config', join(home, 'kind.yaml'), '--best-effort', '-o', 'json'))
   }, 150_000)
   afterAll(async () => {
     await cluster.tryQuorate('delete', 'strict')

@@ -9,6 +9,7 @@ import { controlPlaneComponents, controlPlanePod, type ControlPlaneOptions } fro
 import { nativeImage } from '../../../manifests/images.js'
 import { manifestText } from '../../../manifests/static-pod.js'
 import { addOnArgs, componentExtras } from '../../config/layout/components.js'
+import { withCurrentArgs } from '../../config/layout/current-args.js'
 import { type ClusterSettings, dnsDomainOf } from '../../config/layout/settings.js'
 import { subnetsOf } from '../../config/node-addresses.js'
 import { hostImageName } from './node-process/upstream/config.js'
@@ -53,7 +54,7 @@ export function controlPlaneManifests({ controlPlane, etcdServers, loadBalancerC
     clusterName: 'kubernetes',
     dnsDomain: dnsDomainOf(settings),
     image: release ? (component) => `quorate/${hostImageName(component)}:${release.version.replace('+', '_')}` : nativeImage,
-    extras: componentExtras({ ...own, 'kube-apiserver': apiServerArgs }, settings),
+    extras: componentExtras({ ...own, 'kube-apiserver': apiServerArgs }, settings && !release ? withCurrentArgs(settings) : settings),
   }
   return Object.fromEntries(controlPlaneComponents.map((name) => [`${name}.yaml`, manifestText(controlPlanePod(name, options))]))
 }

@@ -3,7 +3,9 @@
  * failure would.
  */
 import type { ComponentDeps, RunningComponent } from '../../../../base/component.js'
+import type { Client } from '../../../../client/client.js'
 import type { HostedDeps } from '../../../../client/hosted.js'
+import { connectKubeconfig } from '../../../../client/kubeconfig/connect.js'
 import { SharedEvents } from '../../../../client/shared-events.js'
 import { running } from '../../../../component-base/components/component.js'
 import { startKubeletComponent } from '../../../../components/kubelet/main.js'
@@ -55,7 +57,16 @@ export function startMachine(config: MachineConfig, deps: ComponentDeps): Runnin
   return running(async (fail) => {
     const upstream = await startUpstream(config, hosted)
     const { kubeletFlags, kubeletVersion } = config
-    const kubelet = startKubeletComponent(kubeletFlags, { ...hosted, kubeletVersion, isLocalNode: true, otherProgram: upstream?.program })
+    // Only control plane nodes simulate pods. They connect on demand, so that a damaged kubeconfig cannot stop the node.
+    let admin: Client | undefined
+    const connectAdmin = (): Client => (admin ??= connectKubeconfig('/etc/kubernetes/super-admin.conf', hosted, { userAgent: 'kubelet' }))
+    const kubelet = startKubeletComponent(kubeletFlags, {
+      ...hosted,
+      kubeletVersion,
+      isLocalNode: true,
+      otherProgram: upstream?.program,
+      simulationClient: connectAdmin,
+    })
     kubelet.done.catch(fail)
     let upstreamStopped: Promise<void> | undefined
     const stopUpstream = (how?: { crash?: boolean }): Promise<void> | undefined => (upstreamStopped ??= upstream?.stop(how))
@@ -74,6 +85,7 @@ export function startMachine(config: MachineConfig, deps: ComponentDeps): Runnin
         await control.close()
         await stopUpstream(how)
         await kubelet.stop(how)
+        await admin?.close()
       },
     }
   })
