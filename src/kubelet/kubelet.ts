@@ -35,6 +35,8 @@ export interface KubeletOptions extends ComponentDeps {
   readonly registerNode?: boolean
   /** The duration of the node's Lease. */
   readonly leaseSeconds?: number
+  /** How often an unchanged node status is reported. */
+  readonly reportMs?: number
   /** Returns the reason to reject a pod, such as node pressure or shutdown. */
   readonly admissionCheck?: (pod: Pod) => PodFailure | undefined
   /** The DRA claims, which are unprepared before a pod's termination is reported. */
@@ -135,6 +137,7 @@ export function startKubelet(options: KubeletOptions): Kubelet {
     writes,
     leaseWrites,
     leaseSeconds: options.leaseSeconds,
+    reportMs: options.reportMs,
     onRegistered() {
       informers.retryNow()
       statics.syncMirrors()

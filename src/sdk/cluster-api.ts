@@ -76,8 +76,8 @@ export interface Cluster extends AsyncDisposable {
   inject(rule: FaultRuleSpec, options?: { readonly optional?: boolean }): Promise<Fault>
 
   /**
-   * Replaces the list of simulated nodes. A node with `stopped: true` is powered off. A node that you omit is no longer simulated, but its
-   * Node object remains.
+   * Replaces the list of simulated nodes, and applies their changed fields. A node with `stopped: true` is powered off. A node that you omit
+   * is no longer simulated, but its Node object remains.
    */
   setNodes(nodes: readonly FleetNode[]): void
   /** Crashes a control plane node or a simulated node. */

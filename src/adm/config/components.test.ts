@@ -174,22 +174,19 @@ describe('settings without effect', () => {
       cluster({
         dns: { imageTag: 'v1.12.0' },
         apiServer: { extraArgs: args({ 'runtime-config': 'api/all=true', 'allow-privileged': 'false', profiling: 'false' }) },
-        controllerManager: { extraArgs: args({ 'logging-format': 'xml' }) },
         scheduler: { extraArgs: args({ config: '/scheduler.yaml' }) },
       }) +
       kubelet({ localStorageCapacityIsolation: false, featureGates: { KMSv1: true } }) +
       proxy({ typo: 1, ipvs: { strictARP: true }, featureGates: { Typo: true } })
-    await expect(validate(text)).rejects.toThrow(/cannot honor.*localStorageCapacityIsolation/s)
+    await expect(validate(text)).rejects.toThrow(/cannot honor.*api\/all=true/s)
     const { warnings } = await validate(text + init({ nodeRegistration: { ignorePreflightErrors: ['ComponentSettings'] } }))
     expect(new Set(warnings.map((line) => line.replace(/ is not honored: .*/, '')))).toEqual(
       new Set([
         'ClusterConfiguration: dns.imageTag',
         'ClusterConfiguration: apiServer.extraArgs: --runtime-config=api/all=true',
         'ClusterConfiguration: apiServer.extraArgs: --allow-privileged=false (for the add-ons)',
-        'ClusterConfiguration: controllerManager.extraArgs: --logging-format',
         'ClusterConfiguration: scheduler.extraArgs: typo in /scheduler.yaml',
         'ClusterConfiguration: scheduler.extraArgs: profiles[0].plugins.bind in /scheduler.yaml',
-        'KubeletConfiguration: localStorageCapacityIsolation',
         'KubeletConfiguration: featureGates.KMSv1',
         'KubeProxyConfiguration: typo',
         'KubeProxyConfiguration: ipvs.strictARP',

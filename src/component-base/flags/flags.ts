@@ -149,6 +149,7 @@ function checkValue({ name, type }: FlagDefinition, value: string): void {
   if ((type === 'int' || type === 'int32') && !/^[+-]?\d+$/.test(value))
     throw invalidArgument(`strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`)
   if ((type === 'float' || type === 'float32') && !Number.isFinite(Number(value))) throw invalidArgument('not a number')
+  if (name === loggingFormatFlag.name && value !== 'text' && value !== 'json') throw invalidArgument('the log formats are text and json')
   if (type === 'duration') durationMs(value, () => invalidArgument(`time: invalid duration ${JSON.stringify(value)}`))
 }
 

@@ -2,7 +2,7 @@
 import { type GateOptions, ignoredGates } from '../features/feature-gates.js'
 import type { Flags } from '../flags/flags.js'
 import { flagsWithoutEffect } from './flags-without-effect.js'
-import { type IgnoredSetting, unknownLogFormat } from './ignored-settings.js'
+import type { IgnoredSetting } from './ignored-settings.js'
 
 /** Throws FlagError for a feature gate that the component rejects. */
 export function ignoredFlags(flags: Flags, gates: GateOptions): IgnoredSetting[] {
@@ -10,8 +10,7 @@ export function ignoredFlags(flags: Flags, gates: GateOptions): IgnoredSetting[]
     const isHonored = !flags.has(name) || (honored === undefined ? flags.isDefault(name) : flags.bool(name) === honored)
     return isHonored ? [] : { setting: `--${name}`, reason, impact }
   })
-  const isKnownFormat = ['text', 'json'].includes(flags.string('logging-format'))
-  return [...withoutEffect, ...(isKnownFormat ? [] : [{ setting: '--logging-format', ...unknownLogFormat }]), ...ignoredGates(flags, gates)]
+  return [...withoutEffect, ...ignoredGates(flags, gates)]
 }
 
 /** Reports the exception to --allow-privileged=false, for a cluster that runs the add-ons. */

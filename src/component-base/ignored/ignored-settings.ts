@@ -78,7 +78,6 @@ export const noResync: Explanation = {
   impact: tuning,
 }
 export const noHiddenMetrics: Explanation = { reason: 'Quorate has no hidden metrics', impact: debugging }
-export const unknownLogFormat: Explanation = { reason: 'the log formats are text and json', impact: changesResult }
 export const noModuleVerbosity: Explanation = { reason: 'the verbosity cannot be set for single source files', impact: debugging }
 export const noFlexVolumes: Explanation = {
   reason: 'Quorate does not support FlexVolume',
@@ -92,7 +91,7 @@ export const oneStream: Explanation = {
 
 /** The rules for the `logging` section that the files of the kubelet and kube-proxy share. */
 export const loggingRules: Readonly<Record<string, FieldRule>> = {
-  'logging.format': { ...unknownLogFormat, accepted: ['text', 'json'] },
+  'logging.format': { reason: 'the log formats are text and json', impact: changesResult, accepted: ['text', 'json'] },
   'logging.vmodule': noModuleVerbosity,
   'logging.options.text.splitStream': { ...oneStream, accepted: [false] },
   'logging.options.text.infoBufferSize': { ...oneStream, accepted: ['0', 0] },

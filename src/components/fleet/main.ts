@@ -72,6 +72,9 @@ const definitions: readonly FlagDefinition[] = [
     default: '5m',
     help: 'Maximum time that a crashed container waits for its restart, from 1s to 5m.',
   },
+  { name: 'node-lease-duration-seconds', type: 'int', default: '40', help: "Duration of each node's Lease, in seconds." },
+  { name: 'node-status-report-frequency', type: 'duration', default: '5m', help: 'Time between the reports of an unchanged node status.' },
+  { name: 'cluster-domain', type: 'string', default: 'cluster.local', help: "Domain in a pod's fully qualified name." },
   permissivePodsFlag,
   verbosityFlag,
   loggingFormatFlag,
@@ -107,6 +110,7 @@ export const fleet: ComponentMain = {
     const given = flags.list('nodes').map(nodeOf)
     const ipFamilies = ipFamiliesFlag(flags)
     checkRestartPeriod(flags)
+    checkHeartbeats(flags)
     return running((_fail, stopping) => start(flags, { given, ipFamilies }, deps, stopping))
   },
 }
@@ -116,6 +120,11 @@ function checkRestartPeriod(flags: Flags): void {
   const ms = flags.durationMs('max-container-restart-period')
   if (ms !== 0 && (ms < 1_000 || ms > 300_000))
     throw new FlagError('--max-container-restart-period is out of range', 'Specify a duration from 1s to 5m.')
+}
+
+function checkHeartbeats(flags: Flags): void {
+  if (flags.int('node-lease-duration-seconds') <= 0) throw new FlagError('--node-lease-duration-seconds must be greater than 0')
+  if (flags.durationMs('node-status-report-frequency') <= 0) throw new FlagError('--node-status-report-frequency must be greater than 0')
 }
 
 function ipFamiliesFlag(flags: Flags): IpFamily[] | undefined {
@@ -158,6 +167,9 @@ async function start(
     startDelayMs: flags.durationMs('start-delay'),
     allowedUnsafeSysctls: flags.list('allowed-unsafe-sysctls'),
     restartMsMax: flags.durationMs('max-container-restart-period') || undefined,
+    leaseSeconds: flags.int('node-lease-duration-seconds'),
+    reportMs: flags.durationMs('node-status-report-frequency'),
+    clusterDomain: flags.string('cluster-domain'),
     permissive: flags.bool(permissivePodsFlag.name),
   })
   const serving = port > 0 ? await serveApi(flags, running, client, deps) : undefined

@@ -35,7 +35,7 @@ import { authenticationInfoOf, type End, maxRequestBytes, serverOptions, shutdow
 import { usage } from '../../component-base/flags/usage.js'
 import { checkTestFlags, TestFeatures } from './test-features.js'
 import { ignoredFlags } from '../../component-base/ignored/ignored-flags.js'
-import { type IgnoredSetting, logIgnored } from '../../component-base/ignored/ignored-settings.js'
+import { changesResult, type IgnoredSetting, logIgnored } from '../../component-base/ignored/ignored-settings.js'
 import { tlsLimits } from '../tls-limits.js'
 import { fileChecks } from './file-checks.js'
 import { listenFailed } from '../../apiserver/component-server/serve.js'
@@ -95,12 +95,15 @@ const otherReconciler: IgnoredSetting = {
   impact: { changesNoResult: 'the kubernetes Service lists the running API servers with either type' },
 }
 
+const unknownReconciler: IgnoredSetting = { ...otherReconciler, impact: changesResult }
+
 function ignoredOf(flags: Flags): IgnoredSetting[] {
-  const hasOtherReconciler = !['lease', 'none'].includes(flags.string('endpoint-reconciler-type'))
+  const reconciler = flags.string('endpoint-reconciler-type')
   return [
     ...ignoredFlags(flags, { component: 'kube-apiserver', switched: switchedGates }),
     ...unservedApis(flags.list('runtime-config')),
-    ...(hasOtherReconciler ? [otherReconciler] : []),
+    ...(reconciler === 'master-count' ? [otherReconciler] : []),
+    ...(['lease', 'none', 'master-count'].includes(reconciler) ? [] : [unknownReconciler]),
   ]
 }
 

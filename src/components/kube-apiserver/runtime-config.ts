@@ -3,7 +3,7 @@ import type { ResourceInfo } from '../../api/kinds.js'
 import { builtinResources } from '../../api/registry.js'
 import { useUpstream } from '../../base/use-upstream.js'
 import { FlagError } from '../../component-base/flags/flags.js'
-import type { IgnoredSetting } from '../../component-base/ignored/ignored-settings.js'
+import { changesResult, type IgnoredSetting } from '../../component-base/ignored/ignored-settings.js'
 
 type Test = (info: ResourceInfo) => boolean
 
@@ -29,7 +29,7 @@ const versionsOffByDefault: readonly string[] = [
   'storagemigration.k8s.io/v1beta1',
 ]
 
-/** Reports api/all=true with the versions that it fails to enable. */
+/** Reports api/all=true with the versions that it fails to enable. A client that follows discovery would silently skip them. */
 export function unservedApis(entries: readonly string[]): IgnoredSetting[] {
   const settings = new Map(entries.map(settingOf))
   const entry = entries.findLast((each) => settingOf(each)[0] === 'api/all')
@@ -41,7 +41,7 @@ export function unservedApis(entries: readonly string[]): IgnoredSetting[] {
     {
       setting: `--runtime-config=${entry}`,
       reason: `Quorate does not serve ${missing.join(', ')}. ${useUpstream()}`,
-      impact: { changesNoResult: 'the entry names no version, and a request for a missing one fails with an error of its own' },
+      impact: changesResult,
     },
   ]
 }

@@ -55,11 +55,21 @@ export function withFlagValues(
   flags: Flags,
   definitions: readonly FlagDefinition[],
 ): { configuration: KubeletConfiguration; document: Document; errors: readonly string[] } {
-  const document = flagDocuments(flags, definitions).reduce((all, each) => merged(all, each.document), base)
+  const document = withFlags(base, flags, definitions)
   const read = readFields(kubeletFields, withDefaultEvictions(document))
   const configuration = read.values as unknown as KubeletConfiguration
   const errors = [...read.errors, ...(read.errors.length === 0 ? validateKubeletConfiguration(configuration) : [])]
   return { configuration, document: read.document, errors }
+}
+
+/** Applies the flags to a document. As upstream, a flag replaces a whole map, except that of the feature gates. */
+export function withFlags(base: Document, flags: Flags, definitions: readonly FlagDefinition[]): Document {
+  const fields: Readonly<Record<string, Field>> = kubeletFields
+  const isMap = (document: Document): boolean => Object.keys(document).some((name) => fields[name]?.kind === 'map')
+  return flagDocuments(flags, definitions).reduce(
+    (all, { document }) => (isMap(document) ? Object.assign({}, all, document) : merged(all, document)),
+    base,
+  )
 }
 
 /** Returns a document with one field for each given flag that stands for a field. Throws as `withFlagValues` does. */

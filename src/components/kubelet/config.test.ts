@@ -32,6 +32,12 @@ test('a flag overrides the corresponding field of the file', () => {
   expect(read('port: 10260\n', '--port=10270').port).toBe(10_270)
 })
 
+test('a flag replaces a whole map, and an update frequency is the default of the report frequency', () => {
+  const config = read('kubeReserved: {cpu: "1"}\nnodeStatusUpdateFrequency: 4s\n', '--kube-reserved=memory=1Gi')
+  expect(config.configuration.kubeReserved).toEqual({ memory: '1Gi' })
+  expect(config.reportMs).toBe(4_000)
+})
+
 test("reads the CA and modes of kubeadm's document, and treats a zero duration as the default", () => {
   const text = `authentication: {anonymous: {enabled: false}, webhook: {enabled: true, cacheTTL: 0s}, x509: {clientCAFile: /pki/ca.crt}}
 authorization: {mode: Webhook}

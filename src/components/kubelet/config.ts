@@ -4,8 +4,10 @@ import definitions from '../../component-base/flags/data/kubelet.json' with { ty
 import type { FlagDefinition } from '../../component-base/flags/flags.js'
 import type { Taint } from '../../api/types/core-v1.js'
 import type { HostedDeps } from '../../client/hosted.js'
-import { readKubeletConfiguration } from './config-sources.js'
+import { readKubeletConfiguration, withFlags } from './config-sources.js'
 import type { KubeletConfiguration } from '../../kubelet/configuration/kubelet-fields.js'
+import { statusPeriodMs } from '../../kubelet/configuration/status-period.js'
+import type { GivenReservations } from '../../kubelet/nodes/simulated-resources.js'
 import type { IgnoredSetting } from '../../component-base/ignored/ignored-settings.js'
 import type { HostConditions } from './host-conditions.js'
 import { ignoredKubeletFields, ignoredKubeletFlags } from './ignored-fields.js'
@@ -27,6 +29,9 @@ export interface KubeletConfig {
   readonly allowedTtlMs: number
   readonly deniedTtlMs: number
   readonly maxPods: number
+  readonly reservations: GivenReservations
+  /** How often an unchanged node status is reported. */
+  readonly reportMs: number
   readonly registerNode: boolean
   readonly taints: readonly Taint[]
   readonly providerId: string
@@ -65,6 +70,8 @@ export function readKubeletConfig(flags: Flags, { resolvePath, configureLogging 
     allowedTtlMs: authorization.webhook.cacheAuthorizedTTL,
     deniedTtlMs: authorization.webhook.cacheUnauthorizedTTL,
     maxPods: configuration.maxPods,
+    reservations: withFlags(read.given, flags, definitions as readonly FlagDefinition[]),
+    reportMs: Math.max(statusPeriodMs(read.given), configuration.nodeStatusUpdateFrequency),
     registerNode: configuration.registerNode,
     taints: configuration.registerWithTaints,
     providerId: configuration.providerID,

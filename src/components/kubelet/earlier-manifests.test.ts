@@ -13,8 +13,20 @@ it.each(['v1.36.0_quorate.0.1.0', 'v1.37.0_quorate.0.6.0'])('drops only the sett
   expect(flagsOf(`kube-controller-manager:${tag}`, '--feature-gates=ComponentSLIs=true', '--concurrent-service-syncs=1')).toEqual([])
 })
 
+it('drops only an unknown log format', () => {
+  expect(flagsOf('kube-scheduler:v1.37.0_quorate.0.6.0', '--logging-format=xml', '--logging-format=json')).toEqual([
+    '--logging-format=json',
+  ])
+})
+
+it('leaves a new manifest unchanged, whatever its tag', () => {
+  const containers = [{ name: 'main', image: 'quorate/kube-scheduler:v1.37.0_quorate.0.6.0', command: ['program', '--config=/a'] }]
+  const pod = { metadata: { annotations: { 'quorate.dev/current-flags': 'true' } }, spec: { containers } }
+  expect(withCurrentFlags(pod, silentLogger)).toBe(pod)
+})
+
 it('lets an earlier scheduler keep its configuration file', () => {
-  expect(flagsOf('kube-scheduler:v1.37.0_quorate.0.6.0', '--config=/a')).toEqual(['--config=/a', '--permissive-config'])
+  expect(flagsOf('kube-scheduler:v1.37.0_quorate.0.6.0', '--config=/a')).toEqual(['--config=/a', '--permissive-config=true'])
   expect(flagsOf('kube-scheduler:v1.37.0_quorate.0.6.0', '--v=2')).toEqual(['--v=2'])
   expect(flagsOf('kube-apiserver:v1.37.0_quorate.0.6.0', '--config=/a')).toEqual(['--config=/a'])
 })

@@ -3,6 +3,7 @@
  * plane whose manifests have one must still start. The list is closed, because later releases never accept such a setting.
  */
 import type { Container, Pod } from '../../api/types/core-v1.js'
+import { currentFlagsAnnotation } from '../../api/well-known.js'
 import type { Logger } from '../../base/logger.js'
 import { parseBool } from '../../base/parse-bool.js'
 import { permissiveConfigFlag } from '../../component-base/flags/own-flags.js'
@@ -35,11 +36,12 @@ const ignoredGates: ReadonlySet<string> = new Set([
   'VolumeLimitScaling=false',
   'WatchCacheInitializationPostStartHook=false',
 ])
-const ignoredFlag = '--concurrent-service-syncs=1'
+const ignoredFlag = /^--(concurrent-service-syncs=1$|logging-format=(?!(text|json)$))/
 const gatesFlag = '--feature-gates='
 
 /** Returns the pod with a command that behaves as it did in its release. Any other pod is returned unchanged. */
 export function withCurrentFlags(pod: Pod, logger: Logger): Pod {
+  if (pod.metadata.annotations?.[currentFlagsAnnotation] === 'true') return pod
   if (!pod.spec?.containers.some(({ image = '' }) => earlierImage.test(image))) return pod
   return { ...pod, spec: { ...pod.spec, containers: pod.spec.containers.map((container) => withCurrentCommand(container, logger)) } }
 }
@@ -47,12 +49,18 @@ export function withCurrentFlags(pod: Pod, logger: Logger): Pod {
 function withCurrentCommand(container: Container, logger: Logger): Container {
   const [, component] = earlierImage.exec(container.image ?? '') ?? []
   if (component === undefined || !container.command) return container
-  const command = container.command.flatMap((word) => {
-    if (word === ignoredFlag) return []
+  return { ...container, command: currentFlags(component, container.command, logger) }
+}
+
+/** Adapts the words of a command line that an earlier release may have stored. */
+export function currentFlags(component: string, words: readonly string[], logger: Logger): string[] {
+  const command = words.flatMap((word) => {
+    if (ignoredFlag.test(word)) return []
     return word.startsWith(gatesFlag) ? withoutIgnoredGates(word, logger) : word
   })
-  if (component === 'kube-scheduler' && command.some((word) => /^--config(=|$)/.test(word))) command.push(`--${permissiveConfigFlag.name}`)
-  return { ...container, command }
+  if (component === 'kube-scheduler' && command.some((word) => /^--config(=|$)/.test(word)))
+    command.push(`--${permissiveConfigFlag.name}=true`)
+  return command
 }
 
 function withoutIgnoredGates(word: string, logger: Logger): string[] {

@@ -40,8 +40,6 @@ export const harmlessFields: Readonly<Record<string, Explanation>> = {
   kubeReservedCgroup: onlyWith('kube-reserved in enforceNodeAllocatable'),
   maxOpenFiles: { reason: 'the kubelet can open as many files as its hard limit allows', impact: tuning },
   maxParallelImagePulls: noPullLimit,
-  nodeStatusReportFrequency: ownSchedule,
-  nodeStatusUpdateFrequency: ownSchedule,
   podCIDR: onlyWith('standalone mode'),
   qosReserved: onlyWith('the feature gate QOSReserved'),
   registryBurst: noPullLimit,

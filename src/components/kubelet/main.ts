@@ -17,6 +17,7 @@ import { runAsAnnotation } from '../../api/well-known.js'
 import { KubeletMetrics } from '../../kubelet/metrics/kubelet-metrics.js'
 import type { ProbeMetrics } from '../../kubelet/metrics/probe-metrics.js'
 import { statusOfNode } from '../../kubelet/nodes/node-object.js'
+import { simulatedResources } from '../../kubelet/nodes/simulated-resources.js'
 import { isStaticPod } from '../../kubelet/pods/source.js'
 import { containerProbe } from '../../kubelet/runtimes/cri/container-probe.js'
 import { isNativePod, NativeRuntime } from '../../kubelet/runtimes/native/native-runtime.js'
@@ -114,6 +115,8 @@ export interface KubeletDeps extends HostedDeps {
   readonly kubeletVersion?: string | undefined
   /** True for a node without a host of its own. `up` checked its settings when it created the cluster. */
   readonly isLocalNode?: boolean
+  /** Returns the client for the Jobs and Helm releases that decide how a simulated pod ends. A kubelet may not read those. */
+  readonly simulationClient?: () => Client
   /** Returns the program of a native image that is not one of Quorate's components. */
   readonly otherProgram?: ((name: string, container: Container) => Program | undefined) | undefined
 }
@@ -207,7 +210,7 @@ async function start(
     },
   })
   const release = guardProcess(runtime, deps)
-  const description = describeHost({
+  const host = describeHost({
     name: flags.string('hostname-override'),
     ips: nodeIpsOf(flags.list('node-ip')),
     labels: labelsOf(flags),
@@ -218,6 +221,7 @@ async function start(
     runtimeVersion: `${runtime.name}://${packageVersion}`,
     kubeletVersion: deps.kubeletVersion,
   })
+  const description = hasMachine ? host : { ...host, ...simulatedResources(host.capacity, config.reservations) }
   const probes = networkProbe({ route: deps.route, hosted: deps.hostedHealth?.find })
   // Until the kubeconfig exists, use the bootstrap kubeconfig, which names the same server.
   const kubeconfig = resolvePath(flags.string(granted ? 'bootstrap-kubeconfig' : 'kubeconfig'))
@@ -238,7 +242,9 @@ async function start(
   const features = real?.features
   const { clusterDomain } = config.configuration
   const permissive = flags.bool(permissivePodsFlag.name)
-  const simulation = real ? undefined : new SimRuntime({ clock, version: packageVersion, clusterDomain, permissive })
+  const simulation = real
+    ? undefined
+    : new SimRuntime({ clock, version: packageVersion, clusterDomain, permissive, connect: deps.simulationClient })
   const inProcess = hasMachine ? isUnmarkedControlPlane : real ? isNativeOnHost : isStaticComponent
   const allowedSysctls = permissive ? namespacedSysctls : config.configuration.allowedUnsafeSysctls
   const mixed = new MixedRuntime(runtime, real?.runtime ?? (simulation as SimRuntime), inProcess)
@@ -254,6 +260,7 @@ async function start(
     metrics: counted,
     registerNode: config.registerNode,
     leaseSeconds: config.configuration.nodeLeaseDurationSeconds,
+    reportMs: config.reportMs,
     restartMsMax: config.configuration.crashLoopBackOff.maxContainerRestartPeriod,
     ...(simulation ? { simulation: { isSimulated: (pod: Pod) => !inProcess(pod), permissive } } : {}),
     admissionCheck: (pod: Pod) => (features ? features.admissionCheck(pod) : simulation && sysctlFailure(pod, allowedSysctls)),

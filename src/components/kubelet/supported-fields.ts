@@ -1,4 +1,5 @@
 /** The top-level fields of a KubeletConfiguration that the kubelet implements. */
+import { reservationFields } from '../../kubelet/nodes/simulated-resources.js'
 
 /** The fields that have an effect only on a node with a container runtime. */
 export const runtimeFields: ReadonlySet<string> = new Set([
@@ -16,17 +17,12 @@ export const runtimeFields: ReadonlySet<string> = new Set([
   'containerLogMaxFiles',
   'serializeImagePulls',
   'enableSystemLogHandler',
-  'kubeReserved',
-  'systemReserved',
-  'evictionHard',
-  'podsPerCore',
   'enforceNodeAllocatable',
   'evictionSoft',
   'evictionSoftGracePeriod',
   'evictionMinimumReclaim',
   'evictionPressureTransitionPeriod',
   'evictionMaxPodGracePeriod',
-  'mergeDefaultEvictionSettings',
   'shutdownGracePeriod',
   'shutdownGracePeriodCriticalPods',
   'shutdownGracePeriodByPodPriority',
@@ -46,13 +42,13 @@ export const runtimeFields: ReadonlySet<string> = new Set([
   'failSwapOn',
   'failCgroupV1',
   'protectKernelDefaults',
-  'localStorageCapacityIsolation',
   'singleProcessOOMKill',
   'makeIPTablesUtilChains',
 ])
 
 export const supportedFields: ReadonlySet<string> = new Set([
   ...runtimeFields,
+  ...reservationFields,
   'address',
   'port',
   'healthzBindAddress',
@@ -78,5 +74,7 @@ export const supportedFields: ReadonlySet<string> = new Set([
   'tlsMinVersion',
   'tlsCipherSuites',
   'nodeLeaseDurationSeconds',
+  'nodeStatusUpdateFrequency',
+  'nodeStatusReportFrequency',
   'featureGates',
 ])

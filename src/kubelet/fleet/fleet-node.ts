@@ -48,7 +48,14 @@ export interface FleetIdentity {
   readonly ipFamilies?: readonly IpFamily[] | undefined
 }
 
-const defaultCapacity = { cpu: '4', memory: '8Gi', pods: '110', 'ephemeral-storage': '100Gi', 'hugepages-1Gi': '0', 'hugepages-2Mi': '0' }
+export const defaultCapacity = {
+  cpu: '4',
+  memory: '8Gi',
+  pods: '110',
+  'ephemeral-storage': '100Gi',
+  'hugepages-1Gi': '0',
+  'hugepages-2Mi': '0',
+}
 /** As in kwok, a user-created Node without a capacity fits almost any number of pods. */
 const boundlessCapacity = { cpu: '1k', memory: '1Ti', pods: '1M' }
 

@@ -267,6 +267,25 @@ test('a powered-off node stops its heartbeats, and restarts its containers when 
   expect(pod.status?.containerStatuses?.[0]?.restartCount).toBe(1)
 })
 
+test.each([false, true])('the changed fields of a node reach its Node, and those of others stay (stopped first: %s)', async (stopped) => {
+  const [own, other, next] = ['own', 'other', 'next'].map((key) => ({ key, effect: 'NoSchedule' as const }))
+  const first = { name: 'worker-1', labels: { a: '1' }, taints: [own], capacity: { 'example.com/gpu': '1' } }
+  const { clock, client } = await start([first])
+  const nodes = client.resource<Node>(resources.nodes)
+  await nodes.patch('', 'worker-1', { type: 'merge', body: { metadata: { labels: { other: '1' } }, spec: { taints: [own, other] } } })
+  fleet.setNodes([{ ...first, stopped }])
+  fleet.setNodes([{ name: 'worker-1', labels: { b: '2' }, taints: [next], capacity: { cpu: '8' }, unschedulable: true }])
+  await turns(clock)
+  await clock.advance(1_000)
+  await turns(clock)
+  const { metadata, spec, status } = await nodes.get('', 'worker-1')
+  expect(metadata.labels).toMatchObject({ b: '2', other: '1' })
+  expect(metadata.labels?.a).toBeUndefined()
+  expect(spec).toMatchObject({ taints: [other, next], unschedulable: true })
+  expect(status?.allocatable?.cpu).toBe('8')
+  expect(status?.allocatable?.['example.com/gpu']).toBeUndefined()
+})
+
 test('a node that is left out for a while does nothing, and then continues with the same containers', async () => {
   const { clock, client } = await start([{ name: 'worker-1' }])
   const pods = client.resource<Pod>(resources.pods)

@@ -15,6 +15,7 @@ import { NodeStatusManager } from '../nodes/node-status-manager.js'
 import { NodeRecord } from '../nodes/node-record.js'
 import { podIpsIn } from '../pods/adoption.js'
 import { isTerminalPhase } from '../pods/containers.js'
+import { jsonEqual } from '../pods/equal.js'
 import { SimRuntime } from '../runtimes/sim/sim-runtime.js'
 import { References } from '../volumes/references.js'
 import { PodWorkers } from '../worker/pod-workers.js'
@@ -24,6 +25,7 @@ import { describeFake, describeNode, type FleetIdentity, type FleetNode, type Kw
 import { AttachedVolumes } from './attached-volumes.js'
 import { ignoredKwokReason, ignoredKwokSettings } from './kwok-settings.js'
 import { NodeAddresses } from './node-addresses.js'
+import { NodeChanges } from './node-changes.js'
 
 /**
  * Simulates thousands of kubelets in one process, with shared watches and timers. It runs the configured nodes and, like kwok, every Node
@@ -46,6 +48,12 @@ export interface FleetOptions extends ComponentDeps, AdmissionSettings {
   readonly startDelayMs?: number
   /** The maximum restart backoff. Defaults to five minutes. */
   readonly restartMsMax?: number | undefined
+  /** The duration of the nodes' Leases. */
+  readonly leaseSeconds?: number
+  /** How often a node reports an unchanged status. */
+  readonly reportMs?: number
+  /** The domain in the FQDN of a pod. */
+  readonly clusterDomain?: string
   /** If true, references and sysctls are checked as in a permissive cluster, because a copy lacks its source's Secrets and settings. */
   readonly isCopy?: boolean
   /** Times the heartbeats of the nodes. Defaults to `clock`. */
@@ -58,7 +66,7 @@ export interface Fleet {
   readonly runtime: SimRuntime
   readonly workers: PodWorkers
   readonly keeper: NodeStatusManager
-  /** Replaces the configured nodes. Omitted nodes are no longer simulated, but their Node objects remain. */
+  /** Replaces the configured nodes, and applies their changed fields. Omitted nodes are no longer simulated, but their Node objects remain. */
   setNodes(nodes: readonly FleetNode[]): void
   /** Returns the last observed Node of this name. */
   node(name: string): Node | undefined
@@ -91,6 +99,7 @@ class RunningFleet implements Fleet {
   readonly #kwokWarnings: TokenBucket
   readonly #addresses: NodeAddresses
   readonly #admission: FleetAdmission
+  readonly #changes: NodeChanges
   readonly #nodes
   readonly #pods
   /** The nodes of the configuration, as last set. */
@@ -114,14 +123,16 @@ class RunningFleet implements Fleet {
     this.runtime = new SimRuntime({
       clock,
       version,
-      client,
+      connect: () => client,
       permissive: options.permissive,
+      clusterDomain: options.clusterDomain,
       startDelayMs: options.startDelayMs,
       // As in kwok, the podCIDR does not limit the pods of a user-created Node.
       mayOverflow: (name) => this.keeper.get(name)?.registers === false,
     })
     this.#writes = new WriteQueue({ clock, logger, inFlightMax: podWritesMax })
     this.#leaseWrites = new WriteQueue({ clock, logger, inFlightMax: leaseWritesMax })
+    this.#changes = new NodeChanges(client.resource<Node>(resources.nodes), this.#writes)
     const { signal } = this.#ending
     const informers = options.informers ?? informerFactory({ client, clock, logger, random, signal, transform: compactObjects() })
     const recorder = eventRecorder({ ...options, signal, component: 'kubelet' })
@@ -154,6 +165,8 @@ class RunningFleet implements Fleet {
       writes: this.#writes,
       leaseWrites: this.#leaseWrites,
       leaseClient: options.leaseClient,
+      leaseSeconds: options.leaseSeconds,
+      reportMs: options.reportMs,
       onRegistered: ({ name }) => {
         this.#takePods(name)
         this.#registering()
@@ -212,8 +225,18 @@ class RunningFleet implements Fleet {
     for (const { name, ip } of nodes) if (ip) this.#addresses.claim(name, ip.split(','))
     for (const node of nodes) {
       if (node.stopped) this.#wereOff.add(node.name)
-      else if (!this.keeper.get(node.name)?.registers) this.#host(node.name, describeNode(node, this.#identity, this.#addresses), true)
+      else this.#run(describeNode(node, this.#identity, this.#addresses))
     }
+  }
+
+  #run(description: NodeRecord['description']): void {
+    const { name } = description
+    const record = this.keeper.get(name)
+    if (record?.registers && jsonEqual(record.description, description)) return
+    this.#changes.described(description)
+    if (!record?.registers) return this.#host(name, description, true)
+    record.description = description
+    this.keeper.stateChanged(name)
   }
 
   node(name: string): Node | undefined {

@@ -122,12 +122,17 @@ it('adds up all swap areas', async () => {
 it('applies the swap settings', async () => {
   const { mount, machine } = host()
   const capacity = 524_284 * 1_024
-  const swap = (swapBehavior: string, failSwapOn = false) => nodeSwap(machine, { failSwapOn, memorySwap: { swapBehavior } }, logger)
+  const unmet: string[] = []
+  const swap = (swapBehavior: string, failSwapOn = false) =>
+    nodeSwap(machine, { failSwapOn, memorySwap: { swapBehavior } }, logger, (setting) => unmet.push(setting))
   expect(await swap('')).toEqual({ capacity, forContainers: 0 })
   expect((await swap('LimitedSwap')).forContainers).toBe(capacity)
   await expect(swap('', true)).rejects.toThrow('failSwapOn is true')
   for (const group of ['system.slice', 'kubepods.slice']) rmSync(join(mount, group, 'memory.swap.max'))
+  await swap('NoSwap')
+  expect(unmet).toEqual([])
   expect((await swap('LimitedSwap')).forContainers).toBeUndefined()
+  expect(unmet).toEqual(['memorySwap.swapBehavior'])
 })
 
 it('gives systemd a CPU quota that a reload does not change', () => {

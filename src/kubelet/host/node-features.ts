@@ -130,7 +130,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
   const hasAppArmor = machine.hasAppArmor()
   recordRootControllers()
   const limits = await startCgroups(cgroups, options)
-  const swap = await nodeSwap(machine, configuration, logger)
+  const swap = await nodeSwap(machine, configuration, logger, options.cannotHonor)
   const imagesPlace = () => imagesDir?.()
   const sampler = new NodeSampler({ clock, logger, machine, cgroups: tree, rootDir, imagesDir: imagesPlace })
   let kubelet: Kubelet | undefined

@@ -25,7 +25,7 @@ export function openProcessNode({ configuration, rootDir, description, client, d
     clusterDomain: configuration.clusterDomain || 'cluster.local',
     mounter: 'none',
     resolveOnProcessNode: resolvePath,
-    node: { allocatable: () => description.capacity, hostIps },
+    node: { allocatable: () => description.allocatable ?? description.capacity, hostIps },
     onWarning: (pod, reason, message) => kubelet?.recorder.event({ ...pod, apiVersion: 'v1', kind: 'Pod' }, 'Warning', reason, message),
   })
   const runtime = new ProcessRuntime({

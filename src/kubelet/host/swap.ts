@@ -16,6 +16,7 @@ export async function nodeSwap(
   machine: Pick<LinuxMachine, 'swap' | 'canLimitSwap'>,
   { failSwapOn, memorySwap }: Pick<KubeletConfiguration, 'failSwapOn' | 'memorySwap'>,
   logger: Pick<Logger, 'warn'>,
+  cannotHonor: (setting: string, reason: string) => void,
 ): Promise<NodeSwap> {
   const { capacity } = machine.swap()
   if (capacity > 0 && failSwapOn)
@@ -23,7 +24,8 @@ export async function nodeSwap(
       remedy: 'Turn swap off with "swapoff -a", or set failSwapOn to false.',
     })
   if (await machine.canLimitSwap()) return { capacity, forContainers: memorySwap.swapBehavior === 'LimitedSwap' ? capacity : 0 }
-  if (capacity > 0)
+  if (memorySwap.swapBehavior === 'LimitedSwap') cannotHonor('memorySwap.swapBehavior', 'LimitedSwap needs cgroup v2 with swap accounting')
+  else if (capacity > 0)
     logger.warn(
       warning('Cannot enforce memorySwap.swapBehavior, because it needs cgroup v2 with swap accounting', { sameAs: 'Kubernetes' }),
     )

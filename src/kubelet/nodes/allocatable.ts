@@ -27,7 +27,7 @@ export interface NodeResources {
 export function nodeResources(machine: MachineCapacity, reservations: Reservations): NodeResources {
   const { cpus, memoryBytes, ephemeralStorageBytes, hugePages } = machine
   const { maxPods, podsPerCore, evictionHard, localStorageCapacityIsolation = true } = reservations
-  const pods = podsPerCore > 0 ? Math.min(podsPerCore * cpus, maxPods) : maxPods
+  const pods = podsPerCore > 0 ? Math.min(Math.floor(podsPerCore * cpus), maxPods) : maxPods
   const kept = (resource: string, value: (text: string | undefined) => number) =>
     value(reservations.kubeReserved[resource]) + value(reservations.systemReserved[resource])
   const inHugePages = Object.values(hugePages).reduce((sum, bytes) => sum + bytes, 0)
@@ -41,7 +41,7 @@ export function nodeResources(machine: MachineCapacity, reservations: Reservatio
   const storage = (amount: string): Record<string, string> => (localStorageCapacityIsolation ? { 'ephemeral-storage': amount } : {})
   return {
     capacity: {
-      cpu: String(cpus),
+      cpu: milliQuantity(cpus * 1_000),
       ...storage(binaryQuantity(ephemeralStorageBytes)),
       ...pages,
       memory: binaryQuantity(memoryBytes),
@@ -57,9 +57,9 @@ export function nodeResources(machine: MachineCapacity, reservations: Reservatio
   }
 }
 
-/** Converts a quantity or a percentage of the capacity to bytes. */
+/** Converts a quantity or a percentage of the capacity to bytes. "100%" disables a threshold. */
 export function thresholdBytes(text: string | undefined, capacity: number): number {
-  if (text === undefined) return 0
+  if (text === undefined || text === '100%') return 0
   return text.endsWith('%') ? Math.floor((capacity * Number.parseFloat(text)) / 100) : quantityValue(text)
 }
 
@@ -77,6 +77,6 @@ export function binaryQuantity(bytes: number): string {
 }
 
 function milliQuantity(milli: number): string {
-  const left = Math.max(0, milli)
+  const left = Math.max(0, Math.round(milli))
   return left % 1_000 === 0 ? String(left / 1_000) : `${left}m`
 }

@@ -11,7 +11,7 @@ export type NodeEvent = [type: 'Normal' | 'Warning', reason: string, message: st
 export class NodeRecord implements PodHost {
   readonly usage = new NodeUsage()
   readonly name: string
-  readonly description: NodeDescription
+  description: NodeDescription
   /** True if this process registers the Node, and false if it only sends heartbeats for a user-created one. */
   readonly registers: boolean
   readonly recordsEvents: boolean

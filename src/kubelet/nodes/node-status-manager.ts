@@ -11,6 +11,7 @@ import type { EventRecorder } from '../../client/event-recorder.js'
 import type { Lister, Relist } from '../../client/informer.js'
 import { resources } from '../../client/resources.js'
 import { parseResponse } from '../../client/rest-client.js'
+import { defaultReportMs } from '../configuration/status-period.js'
 import { TimerQueue } from '../timer-queue.js'
 import type { WriteQueue } from '../write-queue.js'
 import { adoptedStates, adoptedStatus } from './adopted-status.js'
@@ -20,7 +21,7 @@ import { annotationsOf, conditionsMatch, newNode, nodeStatusPatch, standardLabel
 import type { NodeEvent, NodeRecord } from './node-record.js'
 
 /**
- * Registers Nodes and sends their heartbeats. It renews each Lease every ten seconds by default. It reports the status every five minutes, and
+ * Registers Nodes and sends their heartbeats. By default, it renews each Lease every ten seconds and reports the status every five minutes, or
  * immediately if another client overwrites the conditions or advertises a resource. A fleet's heartbeats are spread over time.
  */
 export interface NodeStatusManagerOptions {
@@ -35,13 +36,13 @@ export interface NodeStatusManagerOptions {
   readonly leaseClient?: Client | undefined
   /** The nodeLeaseDurationSeconds setting. */
   readonly leaseSeconds?: number | undefined
+  /** How often an unchanged status is reported. */
+  readonly reportMs?: number | undefined
   readonly onRegistered?: (record: NodeRecord) => void
   /** Records node events. Lifecycle events are skipped in large fleets. */
   readonly recorder?: EventRecorder
 }
 
-/** nodeStatusReportFrequency. */
-const reportMs = 300_000
 const fewNodes = 10
 const registrationFailed = 'Unable to register node with API server'
 const heldEventsMax = 100
@@ -107,7 +108,7 @@ export class NodeStatusManager {
     const { clock, random } = this.#options
     const nowMs = clock.now()
     if (first) {
-      record.nextStatusMs = this.#needsStatus(record, node) ? nowMs : nowMs + reportMs * (0.5 + random.next() / 2)
+      record.nextStatusMs = this.#needsStatus(record, node) ? nowMs : nowMs + this.#reportMs * (0.5 + random.next() / 2)
       // The status update counts as a heartbeat, so a fleet can spread its first renewals over a whole period.
       record.nextRenewMs = this.#batched(nowMs + this.#renewMs * random.next() * (this.#records.size > fewNodes ? 1 : 0))
       if (record.registers) this.#recordReboot(record, node)
@@ -181,6 +182,10 @@ export class NodeStatusManager {
     return this.#options.leaseSeconds ?? defaultLeaseSeconds
   }
 
+  get #reportMs(): number {
+    return this.#options.reportMs ?? defaultReportMs
+  }
+
   get #renewMs(): number {
     return renewPeriodMs(1, this.#leaseSeconds)
   }
@@ -192,7 +197,7 @@ export class NodeStatusManager {
   #due(record: NodeRecord): void {
     const nowMs = this.#options.clock.now()
     if (record.nextStatusMs <= nowMs) {
-      record.nextStatusMs = nowMs + reportMs
+      record.nextStatusMs = nowMs + this.#reportMs
       record.isReportDue = true
       this.#queueStatus(record)
     }

@@ -50,7 +50,7 @@ test.each([
   const metadata = { namespace: 'default', name: 'checks', annotations: hook(events) }
   const job = await client.resource(resources.jobs).create({ metadata, spec: { template: { spec } } })
   const ownerReferences = [{ apiVersion: 'batch/v1', kind: 'Job', name, uid: job.metadata.uid ?? '', controller: true }]
-  expect(await new HelmTests(client).isTest({ metadata: { namespace: 'default', ownerReferences } })).toBe(isTest)
+  expect(await new HelmTests(() => client).isTest({ metadata: { namespace: 'default', ownerReferences } })).toBe(isTest)
 })
 
 test.each([
@@ -62,5 +62,5 @@ test.each([
   await client
     .resource(resources.secrets)
     .create({ metadata: { namespace: 'default', name: 'release', labels: { owner: 'helm', status } } })
-  expect(await new HelmTests(client).isTest({ metadata: { namespace: 'default', annotations: hook(events) } })).toBe(isTest)
+  expect(await new HelmTests(() => client).isTest({ metadata: { namespace: 'default', annotations: hook(events) } })).toBe(isTest)
 })

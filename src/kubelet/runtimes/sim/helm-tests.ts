@@ -18,12 +18,12 @@ const changingReleases = 'owner=helm,status in (pending-install,pending-upgrade,
 const jobsMax = 1_000
 
 export class HelmTests {
-  readonly #client: Client | undefined
+  readonly #client: (() => Client) | undefined
   /** The Jobs by UID, so that the pods of one Job share a request. */
   readonly #jobs = new Map<string, Promise<KubeObject | undefined>>()
 
   /** Without a client, only the annotations of a pod decide. */
-  constructor(client: Client | undefined) {
+  constructor(client: (() => Client) | undefined) {
     this.#client = client
   }
 
@@ -38,7 +38,7 @@ export class HelmTests {
     const owner = controllerOf(pod)
     if (owner?.kind !== 'Job' || !this.#client) return undefined
     if (this.#jobs.size >= jobsMax) this.#jobs.clear()
-    const jobs = this.#client.resource(resources.jobs, { metadataOnly: true })
+    const jobs = this.#client().resource(resources.jobs, { metadataOnly: true })
     const job = this.#jobs.get(owner.uid) ?? ifReadable(jobs.get(pod.metadata.namespace ?? '', owner.name))
     this.#jobs.set(owner.uid, job)
     return job.catch((error: unknown) => {
@@ -49,7 +49,7 @@ export class HelmTests {
 
   async #isReleaseChanging({ metadata: { namespace } }: Pod): Promise<boolean> {
     if (!this.#client) return false
-    const secrets = this.#client.resource(resources.secrets, { metadataOnly: true })
+    const secrets = this.#client().resource(resources.secrets, { metadataOnly: true })
     const releases = await ifReadable(secrets.list({ namespace, labelSelector: changingReleases }))
     return releases !== undefined && releases.items.length > 0
   }

@@ -58,8 +58,8 @@ export interface SimRuntimeOptions extends Partial<ScriptDefaults> {
   readonly mayOverflow?: (node: string) => boolean
   /** If true, Helm tests succeed, and a pod starts although one of its annotations is invalid. */
   readonly permissive?: boolean | undefined
-  /** Reads the Jobs and Helm releases that show whether a pod is a test. */
-  readonly client?: Client
+  /** Returns the client for the Jobs and Helm releases that show whether a pod is a test. */
+  readonly connect?: (() => Client) | undefined
 }
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] }
@@ -131,7 +131,7 @@ export class SimRuntime implements Runtime {
     mayOverflow,
     clusterDomain,
     permissive = false,
-    client,
+    connect,
   }: SimRuntimeOptions) {
     this.version = version
     this.#clock = clock
@@ -140,7 +140,7 @@ export class SimRuntime implements Runtime {
     this.#clusterDomain = clusterDomain || 'cluster.local'
     this.#mayOverflow = mayOverflow
     this.#permissive = permissive
-    this.#helmTests = new HelmTests(client)
+    this.#helmTests = new HelmTests(connect)
     this.#timers = new TimerQueue(clock, (container) => this.#due(container))
   }
 

@@ -1,7 +1,7 @@
 /** Decides which additional flags of a kind configuration a component gets. */
 import { checkArgs } from '../../../component-base/components/check-args.js'
 import { privilegedAddOns } from '../../../component-base/ignored/ignored-flags.js'
-import { changesResult, debugging, type Explanation, type Impact, tuning } from '../../../component-base/ignored/ignored-settings.js'
+import { changesResult, type Explanation, tuning } from '../../../component-base/ignored/ignored-settings.js'
 import { flagDocuments } from '../../../components/kubelet/config-sources.js'
 import type { Arg } from '../layout/settings.js'
 import { withoutContainers } from './container-fields.js'
@@ -31,12 +31,8 @@ const reserved = new Set([
 /** They also depend on these flags, which only connect the kubelet to its node. */
 const plumbing = new Set(['healthz-port', 'container-runtime-endpoint', 'cgroup-driver', 'cgroup-root'])
 
-/** The flags that change no result if a component lacks them. */
-const harmless: readonly (readonly [RegExp, Impact])[] = [
-  [/^concurrent[-_].*syncs$|-(qps|burst|workers|cache-sizes?|resync-period)$|^(watch-cache|goaway-chance)$/, tuning],
-  [/^(namespace|deployment-controller|resource-quota|pvclaimbinder|attach-detach-reconcile)-sync-period$/, tuning],
-  [/^(vmodule|contention-profiling|log-flush-frequency|show-hidden-metrics-for-version)$/, debugging],
-]
+/** Kubernetes has removed or hidden these tuning flags, which older files still have. */
+const removedTuning = new Set(['concurrent-service-syncs', 'default-watch-cache-size', 'deployment-controller-sync-period'])
 
 /** Each item of these flags stands alone, and the flags can be repeated. */
 const lists = new Set(['feature-gates', 'runtime-config'])
@@ -62,8 +58,8 @@ async function reviewTogether(component: string, args: readonly PatchedArg[], re
   for (const error of errors) review.reject(`the flags of ${component}`, error)
   if (errors.length > 0) return []
   const needRuntime = (component === 'kubelet' ? flagDocuments(flags, definitions) : []).flatMap(({ flag, document }) =>
-    Object.keys(document)
-      .flatMap((field) => withoutContainers(field, review) ?? [])
+    Object.entries(document)
+      .flatMap(([field, value]) => withoutContainers(field, value, review) ?? [])
       .map((explanation) => ({ setting: `--${flag}`, ...explanation })),
   )
   const [exception] = review.capabilities.containers ? privilegedAddOns(flags) : []
@@ -94,6 +90,6 @@ export async function obstacleOf(component: string, arg: Arg, review: Review): P
   if (reason === undefined) return undefined
   const ofGate = name === 'feature-gates' && gateImpact(value)
   if (ofGate) return { reason: 'Kubernetes has removed this gate, and always behaves as its value asks', impact: ofGate }
-  const [, impact] = harmless.find(([pattern]) => pattern.test(name)) ?? []
-  return impact ? { reason: `Quorate's ${component} does not need this flag`, impact } : { reason, impact: changesResult }
+  if (removedTuning.has(name)) return { reason: `Quorate's ${component} does not need this flag`, impact: tuning }
+  return { reason, impact: changesResult }
 }

@@ -16,6 +16,7 @@ const workerFlags = (kubeletExtraArgs: object) => ({
   ...withWorker,
 })
 const managerFlags = (extraArgs: object) => cluster({ controllerManager: { extraArgs } })
+const etcdFlags = (extraArgs: object) => cluster({ etcd: { local: { extraArgs } } })
 const volume = (path: string) =>
   cluster({ apiServer: { extraArgs: { 'audit-log-path': path }, extraVolumes: [{ name: 'a', hostPath: '/a', mountPath: '/b' }] } })
 const jsonPatch = (kind: string, operation: object) => ({ kubeadmConfigPatchesJSON6902: [{ kind, patch: JSON.stringify([operation]) }] })
@@ -49,13 +50,21 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['sim', init({ skipPhases: ['preflight', 'addon/coredns'] })],
     ['sim', kubelet({ enableServer: false })],
     ['sim', kubelet({ authorization: { mode: 'AlwaysAllow' } })],
-    ['sim', kubelet({ systemReserved: { cpu: '1' } })],
+    ['sim', kubelet({ serverTLSBootstrap: true })],
+    ['sim', kubelet({ shutdownGracePeriod: '30s' })],
+    ['sim', workerFlags({ 'rotate-server-certificates': 'true' })],
+    ['sim', { runtimeConfig: { 'api/all': 'true' } }],
+    ['sim', etcdFlags({ 'auto-compaction-retention': '10s' })],
+    ['sim', etcdFlags({ 'auto-compaction-retention': '10', 'auto-compaction-mode': 'revision' })],
+    ['sim', managerFlags({ 'concurrent-typo-syncs': '1' })],
+    ['sim', managerFlags({ 'logging-format': 'xml' })],
+    ['sim', cluster({ apiServer: { extraArgs: { 'endpoint-reconciler-type': 'typo' } } })],
+    ['hosts', proxy({ conntrack: { tcpEstablishedTimeout: '10s' } })],
     ['sim', kubelet({ maxPods: 'many' })],
     ['sim', kubelet({ port: 10_251 })],
     ['sim', workerFlags({ 'enable-debugging-handlers': 'false' })],
     ['sim', workerFlags({ 'cloud-provider': 'external' })],
     ['sim', workerFlags({ 'feature-gates': 'EphemeralContainers=true,Typo=true' })],
-    ['process', kubelet({ podsPerCore: 1 })],
     ['cri', { nodes: [{}, { role: 'worker' }, { role: 'worker' }] }],
     ['cri', { networking: { kubeProxyMode: 'none' } }],
     ['cri', { networking: { dnsSearch: [] } }],
@@ -77,15 +86,23 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['sim', managerFlags({ profiling: 'true', 'deployment-controller-sync-period': '10s', 'bind-address': '0.0.0.0' })],
     ['sim', volume('/a/audit.log')],
     ['sim', patched('Unknown', { a: 1 })],
-    ['sim', kubelet({ serverTLSBootstrap: true, cgroupDriver: 'systemd', typo: 1, protectKernelDefaults: true })],
+    ['sim', kubelet({ shutdownGracePeriod: '0s', cgroupDriver: 'systemd', typo: 1, protectKernelDefaults: true })],
     ['sim', kubelet({ evictionHard: { 'nodefs.available': '0%' }, featureGates: { EphemeralContainers: true } })],
     ['sim', workerFlags({ v: '4', 'cgroup-driver': 'systemd', 'pod-max-pids': '9', 'anonymous-auth': 'false' })],
+    ['sim', etcdFlags({ 'auto-compaction-retention': '1h', 'auto-compaction-mode': 'periodic' })],
+    ['sim', workerFlags({ 'read-only-port': '0', 'rotate-server-certificates': 'false', 'registry-qps': '0' })],
+    ['sim', cluster({ apiServer: { extraArgs: { 'endpoint-reconciler-type': 'master-count' } } })],
+    ['hosts', proxy({ conntrack: { maxPerCore: 1, tcpEstablishedTimeout: '0s' } })],
     ['process', kubelet({ podPidsLimit: 9 })],
     ['hosts', { networking: { kubeProxyMode: 'iptables' } }],
     ['hosts', proxy({ metricsBindAddress: '0.0.0.0', iptables: { minSyncPeriod: '5s' } })],
     ['hosts', { ...proxy({ mode: 'ipvs' }), networking: { kubeProxyMode: 'none' } }],
   ],
   honored: [
+    ['sim', kubelet({ systemReserved: { cpu: '1' }, evictionHard: { 'memory.available': '4Gi' }, nodeLeaseDurationSeconds: 8 })],
+    ['sim', kubelet({ serverTLSBootstrap: false, cpuManagerPolicy: 'none', registryPullQPS: 0, nodeStatusUpdateFrequency: '4s' })],
+    ['sim', workerFlags({ 'kube-reserved': 'memory=1Gi', 'pods-per-core': '2' })],
+    ['process', kubelet({ podsPerCore: 1 })],
     ['sim', kubelet({ enableDebuggingHandlers: false, tlsMinVersion: 'VersionTLS13' })],
     ['sim', kubelet({ authentication: { anonymous: { enabled: false } }, address: '0.0.0.0', staticPodPath: '/etc/kubernetes/manifests' })],
     ['sim', init({ skipPhases: ['preflight'] })],
@@ -118,6 +135,10 @@ it.each([
   [{ kubeadmConfigPatchesJSON6902: ['text'] }, 'must have a patch'],
 ])('rejects %j, as kind does', async (config, message) => {
   await expect(outcome('sim', config)).rejects.toThrow(message)
+})
+
+it('rejects reservations that leave a simulated worker no memory', async () => {
+  await expect(outcome('sim', kubelet({ systemReserved: { memory: '8Gi' } }))).rejects.toThrow("all of the simulated worker's memory (8Gi)")
 })
 
 it("keeps the settings that a lab's kubelets cannot honor away from them", async () => {

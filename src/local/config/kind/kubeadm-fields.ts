@@ -37,20 +37,31 @@ const harmless: readonly (readonly [RegExp, Impact])[] = [
   [/(^|\.)imageRepository$/, onlySetup],
   [/^nodeRegistration\.(criSocket|ignorePreflightErrors|imagePullPolicy|imagePullSerial)$/, onlySetup],
   [/^etcd\.local\.dataDir$/, tuning],
-  [/^etcd\.local\.extraArgs\.(unsafe-no-fsync|heartbeat-interval|election-timeout|snapshot-count|auto-compaction-.*)$/, tuning],
+  [/^etcd\.local\.extraArgs\.(unsafe-no-fsync|heartbeat-interval|election-timeout|snapshot-count|auto-compaction-mode)$/, tuning],
   [/^etcd\.local\.extraArgs\.(log-level|enable-pprof)$/, debugging],
   [/^etcd\.local\.extraArgs\.(listen-metrics-urls|metrics)$/, onlyMetrics],
 ]
+
+const compaction = 'etcd.local.extraArgs.auto-compaction'
 
 /** Reports each value in a field of a patch that has no effect. */
 export function reviewUnsupportedField({ kind, path, value, field }: PatchField, review: Review): void {
   const [top = ''] = path.split('.')
   if (!knownFields[kind]?.includes(top)) review.ignore(field, `the ${kind} has no such field`, unknownToKubeadm)
-  else if (!skipsOnlyPreflight(path, value))
-    for (const suffix of valuePaths(value)) {
-      const [, impact = changesResult] = harmless.find(([pattern]) => pattern.test(path + suffix)) ?? []
-      review.ignore(field + suffix, `Quorate does not implement this field of the ${kind}`, impact)
-    }
+  else if (!skipsOnlyPreflight(path, value)) {
+    const values = new Map(valuesIn(path, value))
+    for (const each of values.keys())
+      review.ignore(field + each.slice(path.length), `Quorate does not implement this field of the ${kind}`, impactOf(each, values))
+  }
+}
+
+function impactOf(path: string, values: ReadonlyMap<string, unknown>): Impact {
+  if (path === `${compaction}-retention`) {
+    // The API server compacts every five minutes, so a retention of hours expires no resource version.
+    const keepsHours = values.get(`${compaction}-mode`) !== 'revision' && /^\d+h?$/.test(String(values.get(path)))
+    return keepsHours ? tuning : changesResult
+  }
+  return harmless.find(([pattern]) => pattern.test(path))?.[1] ?? changesResult
 }
 
 /** kind's own documents skip that phase. */
@@ -58,9 +69,11 @@ function skipsOnlyPreflight(path: string, value: unknown): boolean {
   return path === 'skipPhases' && Array.isArray(value) && value.every((phase) => phase === 'preflight')
 }
 
-/** Returns the paths of the values in an object, each with a dot at its start. A list of flags has a path for each name. */
-function valuePaths(value: unknown): string[] {
-  if (isRecord(value)) return Object.entries(value).flatMap(([key, member]) => valuePaths(member).map((rest) => `.${key}${rest}`))
-  if (!Array.isArray(value)) return ['']
-  return value.map((item: unknown) => (isRecord(item) && typeof item.name === 'string' ? `.${item.name}` : ''))
+/** Returns the single values in a field, each with its dotted path. A list of flags has a path for each name. */
+function valuesIn(path: string, value: unknown): [path: string, value: unknown][] {
+  if (isRecord(value)) return Object.entries(value).flatMap(([key, member]) => valuesIn(`${path}.${key}`, member))
+  if (!Array.isArray(value)) return [[path, value]]
+  return value.map((item: unknown) =>
+    isRecord(item) && typeof item.name === 'string' ? [`${path}.${item.name}`, item.value] : [path, item],
+  )
 }

@@ -75,7 +75,7 @@ function upstreamKubeletSettings(
 /** A field without effect still goes into the kubelet's file, so that /configz shows it. */
 function reviewKubeletField({ path, value, field }: Omit<PatchField, 'kind'>, review: Review): void {
   const ignored = ignoredKubeletFields({ [path]: value })
-  const needsContainers = withoutContainers(path, review)
+  const needsContainers = withoutContainers(path, value, review)
   for (const { setting, reason, impact } of ignored) {
     const gate = setting.slice('featureGates.'.length)
     const actual = path === 'featureGates' && isRecord(value) ? gateImpact(`${gate}=${String(value[gate])}`) : needsContainers?.impact

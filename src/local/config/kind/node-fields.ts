@@ -5,7 +5,7 @@ import { isRecord } from '../../../base/record.js'
 import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
 import { labelError, parseTaint } from '../layout/node-values.js'
 import type { NodeSettings, PortMapping } from '../layout/settings.js'
-import { sysctlsFlag } from '../layout/simulated-kubelet.js'
+import { simulatedKubeletFlags } from '../layout/simulated-kubelet.js'
 import type { KindNode, KindPortMapping } from './config-file.js'
 import { acceptedArgs } from './flags.js'
 import { asInKind, noPrograms } from './impacts.js'
@@ -92,8 +92,8 @@ const isMaxPods = ({ name, value }: PatchedArg): boolean => name === 'max-pods' 
 
 /** Returns the flags that a simulated worker stores. It stores max-pods as its capacity instead. */
 async function simulatedArgs(args: readonly PatchedArg[], review: Review): Promise<PatchedArg[]> {
-  for (const arg of args) if (arg.name !== sysctlsFlag && !isMaxPods(arg)) await reviewWorkerFlag(arg, review)
-  return args.filter(({ name }) => name === sysctlsFlag)
+  for (const arg of args) if (!simulatedKubeletFlags.has(arg.name) && !isMaxPods(arg)) await reviewWorkerFlag(arg, review)
+  return args.filter(({ name }) => simulatedKubeletFlags.has(name))
 }
 
 function capacityOf(args: readonly PatchedArg[]): Pick<NodeSettings, 'capacity'> {

@@ -20,7 +20,7 @@ import { reviewAuditLog, reviewProcessMounts } from './process-mounts.js'
 import { reviewProxyFields } from './proxy-fields.js'
 import { type PlacedNode, withRealNode } from './real-node.js'
 import { type IgnoredField, Review, type ReviewOptions } from './review.js'
-import { reviewWorkerFields } from './simulated-workers.js'
+import { reviewWorkerFields, reviewWorkerResources } from './simulated-workers.js'
 
 export interface KindPlan {
   readonly controlPlanes: number
@@ -74,6 +74,7 @@ export async function planKindCluster(
     ...(await kubeletSettings(config, ofKind('KubeletConfiguration'), dnsDomainOf(controlPlane), review)),
   }
   if (runtime === 'sim' && workers.length > 0) reviewWorkerFields(ofKind('KubeletConfiguration'), review)
+  if (runtime === 'sim' && review.errors.length === 0) reviewWorkerResources(settings, workers, review)
   if (!review.isUpstream('kube-apiserver')) await reviewComponentFiles(settings, controlPlanes[0]?.settings ?? {}, review)
   if (options?.isNew && review.capabilities.hosts) reviewLabMounts(controlPlanes, workers, review)
   else if (options?.isNew) reviewProcessMounts(controlPlanes, workers, options.hasStackedEtcd === true, review)

@@ -10,7 +10,6 @@ const harmlessFields = new Map<string, Impact>([
   ['metricsBindAddress', onlyMetrics],
   ['clientConnection', tuning],
   ['configSyncPeriod', tuning],
-  ['conntrack', tuning],
   ['oomScoreAdj', tuning],
   ['enableProfiling', debugging],
   ['logging', debugging],
@@ -27,8 +26,14 @@ export function reviewProxyFields(fields: readonly PatchField[], { kubeProxyMode
 
 function impactOf(path: string, value: unknown, { capabilities }: Review): Impact {
   if (!capabilities.realPods) return noPrograms
+  if (path === 'conntrack') return isRecord(value) && Object.entries(value).every(keepsConnections) ? tuning : changesResult
   const hasOnlyPeriods = isRecord(value) && Object.keys(value).every((key) => key === 'syncPeriod' || key === 'minSyncPeriod')
   return harmlessFields.get(path) ?? (hasOnlyPeriods ? tuning : changesResult)
+}
+
+/** The size of the table changes no connection, but a timeout does. A zero value leaves the kernel's setting alone. */
+function keepsConnections([key, value]: [string, unknown]): boolean {
+  return key === 'maxPerCore' || key === 'min' || !value || value === '0s'
 }
 
 /** Reports a mode of kube-proxy that the cluster does not use. */

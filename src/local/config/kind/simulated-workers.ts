@@ -5,29 +5,30 @@ import { checkArgs } from '../../../component-base/components/check-args.js'
 import { changesResult, debugging, type Impact } from '../../../component-base/ignored/ignored-settings.js'
 import { flagDocuments } from '../../../components/kubelet/config-sources.js'
 import { ignoredKubeletFields } from '../../../components/kubelet/ignored-fields.js'
-import { simulatedKubeletFields } from '../layout/simulated-kubelet.js'
-import { withoutContainers } from './container-fields.js'
+import { supportedFields } from '../../../components/kubelet/supported-fields.js'
+import type { ClusterSettings } from '../layout/settings.js'
+import { simulatedKubeletFields, workerResources } from '../layout/simulated-kubelet.js'
+import { isDefaultValue, withoutContainers } from './container-fields.js'
 import { obstacleOf } from './flags.js'
 import { noPrograms, onlySetup } from './impacts.js'
 import type { PatchedArg, PatchField } from './patches.js'
+import type { PlacedNode } from './real-node.js'
 import type { Review } from './review.js'
 
 const reason = 'a simulated worker has no kubelet of its own. Use a lab (--driver docker) or --runtime cri'
+
+const asRequested: Impact = { changesNoResult: 'simulated workers behave that way' }
 
 const harmlessFields = new Map<string, Impact>([
   ['logging', debugging],
   ['fileCheckFrequency', noPrograms],
   ['rotateCertificates', onlySetup],
-  ['serverTLSBootstrap', onlySetup],
   // The review of the other kubelets reports each gate that differs from its default.
   ['featureGates', { changesNoResult: 'the gates have their defaults' }],
 ])
 
-/** The values that describe simulated workers. */
+/** The values that describe simulated workers, in addition to the defaults. */
 const actualFields: Readonly<Record<string, unknown>> = {
-  enableServer: true,
-  enableDebuggingHandlers: true,
-  registerNode: true,
   authentication: { anonymous: { enabled: false }, webhook: { enabled: true }, x509: { clientCAFile: '/etc/kubernetes/pki/ca.crt' } },
   authorization: { mode: 'Webhook' },
 }
@@ -35,8 +36,17 @@ const actualFields: Readonly<Record<string, unknown>> = {
 /** Reports the fields of the KubeletConfiguration that only the control plane nodes get. */
 export function reviewWorkerFields(fields: readonly PatchField[], review: Review): void {
   for (const { field, path, value } of fields)
-    if (review.applied.has(field) && !simulatedKubeletFields.has(path) && !isPartOf(value, actualFields[path]))
+    if (review.applied.has(field) && supportedFields.has(path) && !simulatedKubeletFields.has(path) && !isActual(path, value))
       review.ignore(`${field} (on the workers)`, reason, harmlessFields.get(path) ?? changesResult)
+}
+
+/** Rejects reservations that leave a simulated worker nothing. A kubelet does not start with more reservations than capacity either. */
+export function reviewWorkerResources(settings: ClusterSettings, workers: readonly PlacedNode[], review: Review): void {
+  for (const worker of workers) {
+    const { capacity, allocatable } = workerResources(settings, worker.settings)
+    for (const resource of ['cpu', 'memory'].filter((name) => allocatable?.[name] === '0'))
+      review.reject(worker.field, `the kubelet reserves all of the simulated worker's ${resource} (${capacity?.[resource]}). Reserve less`)
+  }
 }
 
 /** Reports a kubelet flag of a simulated worker. */
@@ -55,9 +65,16 @@ async function flagImpact(arg: PatchedArg, review: Review): Promise<Impact> {
   const [given] = errors.length === 0 ? flagDocuments(flags, definitions) : []
   const [[path, value] = []] = Object.entries(given?.document ?? {})
   if (path === undefined) return changesResult
-  if (isPartOf(value, actualFields[path])) return { changesNoResult: 'simulated workers behave that way' }
+  if (isActual(path, value)) return asRequested
   const [ignored] = ignoredKubeletFields({ [path]: value })
-  return (withoutContainers(path, review) ?? ignored)?.impact ?? harmlessFields.get(path) ?? changesResult
+  const explanation = withoutContainers(path, value, review) ?? ignored
+  if (explanation) return explanation.impact
+  return supportedFields.has(path) ? (harmlessFields.get(path) ?? changesResult) : asRequested
+}
+
+/** Returns whether simulated workers behave as the value asks. */
+function isActual(path: string, value: unknown): boolean {
+  return Object.hasOwn(actualFields, path) ? isPartOf(value, actualFields[path]) : isDefaultValue(path, value)
 }
 
 /** Returns whether every value that `part` sets is the same in `whole`. */

@@ -57,3 +57,27 @@ it('restricts the API of simulated workers as it does that of a kubelet', () => 
   ])
   expect(fleetKubeletFlags({ kubelet: { enableDebuggingHandlers: true, tlsMinVersion: 'VersionTLS10' } })).toEqual([])
 })
+
+it("lowers a worker's allocatable resources by the reservations, whose maps its flags replace", async () => {
+  const reservations = {
+    kubeReserved: { cpu: '1' },
+    evictionHard: { 'memory.available': '4Gi', 'nodefs.available': '100%' },
+    podsPerCore: 2,
+  }
+  const join = { kind: 'JoinConfiguration', nodeRegistration: { kubeletExtraArgs: { 'kube-reserved': 'memory=1Gi' } } }
+  const cluster = await clusterOf([JSON.stringify({ kind: 'KubeletConfiguration', ...reservations })], [JSON.stringify(join)])
+
+  expect(cluster.workers.map(({ settings }) => workerKubelets(cluster)(settings))).toMatchObject([
+    { capacity: { memory: '8Gi', pods: '8' }, allocatable: { cpu: '4', memory: '3Gi', 'ephemeral-storage': String(100 * 2 ** 30) } },
+    { allocatable: { cpu: '3', memory: '4Gi', pods: '8' } },
+  ])
+})
+
+it.each([
+  [{ nodeLeaseDurationSeconds: 8 }, '--node-lease-duration-seconds=8'],
+  [{ nodeStatusUpdateFrequency: '4s' }, '--node-status-report-frequency=4000ms'],
+  [{ nodeStatusUpdateFrequency: '4s', nodeStatusReportFrequency: '1m' }, '--node-status-report-frequency=60000ms'],
+  [{ nodeStatusUpdateFrequency: '0s', nodeStatusReportFrequency: '1s' }, '--node-status-report-frequency=10000ms'],
+])('gives simulated workers the heartbeats of %j', (kubelet, flag) => {
+  expect(fleetKubeletFlags({ kubelet })).toEqual([flag])
+})

@@ -1,12 +1,19 @@
 /** The kubelet settings that simulated workers take. They derive from the stored settings, so they also reach existing clusters. */
 import { isDeepStrictEqual } from 'node:util'
+import { parseFlags } from '../../../component-base/flags/flags.js'
+import { withFlags } from '../../../components/kubelet/config-sources.js'
+import { table } from '../../../components/kubelet/flags.js'
 import { isCipherSuite, isTlsVersion } from '../../../components/tls-limits.js'
-import type { FleetNode } from '../../../kubelet/fleet/fleet-node.js'
+import { defaultReportMs, type GivenFrequencies, statusPeriodMs } from '../../../kubelet/configuration/status-period.js'
+import { defaultCapacity, type FleetNode } from '../../../kubelet/fleet/fleet-node.js'
+import type { NodeResources } from '../../../kubelet/nodes/allocatable.js'
+import { reservationFields, simulatedResources } from '../../../kubelet/nodes/simulated-resources.js'
 import type { StoredLayout } from './differences.js'
 import type { ClusterSettings, NodeSettings } from './settings.js'
 
 /** The fields were validated when the cluster was created. */
-interface SimulatedFields {
+interface SimulatedFields extends GivenFrequencies {
+  readonly nodeLeaseDurationSeconds?: number
   readonly allowedUnsafeSysctls?: readonly string[]
   readonly maxPods?: number
   readonly crashLoopBackOff?: { readonly maxContainerRestartPeriod?: string }
@@ -15,7 +22,11 @@ interface SimulatedFields {
   readonly tlsCipherSuites?: readonly string[]
 }
 
-export const simulatedKubeletFields: ReadonlySet<string> = new Set<keyof SimulatedFields>([
+export const simulatedKubeletFields: ReadonlySet<string> = new Set([
+  ...reservationFields,
+  'nodeLeaseDurationSeconds',
+  'nodeStatusUpdateFrequency',
+  'nodeStatusReportFrequency',
   'allowedUnsafeSysctls',
   'maxPods',
   'crashLoopBackOff',
@@ -24,7 +35,17 @@ export const simulatedKubeletFields: ReadonlySet<string> = new Set<keyof Simulat
   'tlsCipherSuites',
 ])
 
-export const sysctlsFlag = 'allowed-unsafe-sysctls'
+const sysctlsFlag = 'allowed-unsafe-sysctls'
+
+/** The kubelet flags that a simulated worker stores. */
+export const simulatedKubeletFlags: ReadonlySet<string> = new Set([
+  sysctlsFlag,
+  'kube-reserved',
+  'system-reserved',
+  'eviction-hard',
+  'pods-per-core',
+  'local-storage-capacity-isolation',
+])
 
 const fieldsOf = (settings: ClusterSettings | undefined): SimulatedFields => settings?.kubelet ?? {}
 
@@ -32,7 +53,12 @@ const fieldsOf = (settings: ClusterSettings | undefined): SimulatedFields => set
 export function fleetKubeletFlags(settings: ClusterSettings | undefined): string[] {
   const { allowedUnsafeSysctls = [], crashLoopBackOff, enableDebuggingHandlers, tlsMinVersion, tlsCipherSuites = [] } = fieldsOf(settings)
   const restartPeriod = crashLoopBackOff?.maxContainerRestartPeriod
+  const { nodeLeaseDurationSeconds } = fieldsOf(settings)
+  const reportMs = statusPeriodMs(fieldsOf(settings))
   return [
+    ...(nodeLeaseDurationSeconds ? [`--node-lease-duration-seconds=${nodeLeaseDurationSeconds}`] : []),
+    ...(reportMs === defaultReportMs ? [] : [`--node-status-report-frequency=${reportMs}ms`]),
+    ...(settings?.dnsDomain ? [`--cluster-domain=${settings.dnsDomain}`] : []),
     ...allowedUnsafeSysctls.map((pattern) => `--${sysctlsFlag}=${pattern}`),
     ...(restartPeriod ? [`--max-container-restart-period=${restartPeriod}`] : []),
     ...(enableDebuggingHandlers === false ? ['--enable-debugging-handlers=false'] : []),
@@ -42,14 +68,26 @@ export function fleetKubeletFlags(settings: ClusterSettings | undefined): string
 }
 
 /** Returns a function that gives a worker's own settings. As in a kubelet, a flag replaces the field of the KubeletConfiguration. */
-export function workerKubelets(cluster: StoredLayout): (worker?: NodeSettings) => Pick<FleetNode, 'capacity' | 'allowedUnsafeSysctls'> {
-  const { maxPods, allowedUnsafeSysctls = [] } = fieldsOf(cluster.settings)
+export function workerKubelets(
+  cluster: StoredLayout,
+): (worker?: NodeSettings) => Pick<FleetNode, 'capacity' | 'allocatable' | 'allowedUnsafeSysctls'> {
+  const { allowedUnsafeSysctls = [] } = fieldsOf(cluster.settings)
   // A worker without a list of its own would also allow the sysctls of the pods that run on other nodes.
   const differsByNode = [...cluster.controlPlanes, ...cluster.workers].some(({ settings }) => flaggedSysctls(settings))
   return (worker) => ({
-    capacity: maxPods ? { pods: String(maxPods), ...worker?.capacity } : worker?.capacity,
+    ...workerResources(cluster.settings, worker),
     allowedUnsafeSysctls: differsByNode ? (flaggedSysctls(worker) ?? allowedUnsafeSysctls) : undefined,
   })
+}
+
+/** Returns the resources of a worker, where they differ from the defaults. */
+export function workerResources(settings: ClusterSettings | undefined, worker: NodeSettings = {}): Partial<NodeResources> {
+  const { maxPods } = fieldsOf(settings)
+  const capacity = maxPods ? { pods: String(maxPods), ...worker.capacity } : worker.capacity
+  const argv = worker.kubeletArgs?.map(({ name, value }) => `--${name}=${value}`)
+  const fields = settings?.kubelet ?? {}
+  const given = argv ? withFlags(fields, parseFlags(table, argv), table.definitions) : fields
+  return simulatedResources({ ...defaultCapacity, ...capacity }, given) ?? { capacity }
 }
 
 function flaggedSysctls({ kubeletArgs = [] }: NodeSettings = {}): string[] | undefined {
