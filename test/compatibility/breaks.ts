@@ -6,4 +6,10 @@ export interface Break {
   readonly upgradeStep: string
 }
 
-export const breaks: readonly Break[] = []
+export const breaks: readonly Break[] = [
+  {
+    facts:
+      /^(kube-controller-manager knows --concurrent-service-syncs|(kube-proxy|kubelet) knows --(boot|machine)-id-file|kubelet knows --(application-metrics-count-limit|container-hints|containerd|containerd-namespace|enable-load-reader|event-storage-\S+|global-housekeeping-interval|log-cadvisor-usage|storage-driver-\S+))( VALUE)?$/,
+    upgradeStep: 'Remove them from the flags of the kubelet and kube-proxy',
+  },
+]

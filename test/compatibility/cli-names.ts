@@ -4,6 +4,7 @@ import { basename, join } from 'node:path'
 import type { Command, Option } from 'commander'
 import { createProgram } from '../../src/cli/program.js'
 import { componentMain, componentPurposes } from '../../src/component-base/components/mains.js'
+import { flagsWithoutEffect } from '../../src/component-base/ignored/flags-without-effect.js'
 
 /** Returns every command, alias, argument and flag, hidden ones included, with the values that it accepts. */
 export async function commandNames(): Promise<string[]> {
@@ -31,7 +32,7 @@ function formsOf({ short, long, required, optional, argChoices = [], envVar }: O
   return envVar ? [...forms, `$${envVar}`] : forms
 }
 
-/** Returns the flags that components implement, and the upstream flags that they accept at their default. */
+/** Returns the flags that components accept with any value, and the upstream flags that they accept at their default. */
 export async function componentFlags(root: string): Promise<string[]> {
   const form = (type: string | undefined) => (type === undefined || type === 'bool' ? '' : ' VALUE')
   const implemented = Object.keys(componentPurposes).map(async (component) => {
@@ -41,9 +42,11 @@ export async function componentFlags(root: string): Promise<string[]> {
   const tables = join(root, 'src/component-base/flags/data')
   const known = readdirSync(tables).flatMap((file) => {
     const flags = JSON.parse(readFileSync(join(tables, file), 'utf8')) as { name: string; short?: string; type: string }[]
-    return flags.flatMap(({ name, short, type }) =>
-      [`--${name}`, ...(short ? [`-${short}`] : [])].map((flag) => `${basename(file, '.json')} knows ${flag}${form(type)}`),
-    )
+    const component = basename(file, '.json')
+    return flags.flatMap(({ name, short, type }) => [
+      ...[`--${name}`, ...(short ? [`-${short}`] : [])].map((flag) => `${component} knows ${flag}${form(type)}`),
+      ...(Object.hasOwn(flagsWithoutEffect, name) ? [`${component} --${name}${form(type)}`] : []),
+    ])
   })
   return [...(await Promise.all(implemented)).flat(), ...known]
 }

@@ -187,6 +187,7 @@ describe('settings without effect', () => {
         'ClusterConfiguration: apiServer.extraArgs: --allow-privileged=false (for the add-ons)',
         'ClusterConfiguration: scheduler.extraArgs: typo in /scheduler.yaml',
         'ClusterConfiguration: scheduler.extraArgs: profiles[0].plugins.bind in /scheduler.yaml',
+        'KubeletConfiguration: cpuManagerPolicy',
         'KubeletConfiguration: featureGates.KMSv1',
         'KubeProxyConfiguration: typo',
         'KubeProxyConfiguration: ipvs.strictARP',
