@@ -3,8 +3,8 @@ import { ignoreNotFound } from '../../api/status.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { checkSubPaths, hasSubPathExpr } from '../pods/sub-path.js'
+import { checkInlineVolumes } from './inline-volumes.js'
 import { ignoredText, kindNames, MissingReference } from './missing-reference.js'
-import { removedPluginError } from './removed-plugins.js'
 
 /**
  * Checks that a simulated pod's ConfigMaps and Secrets exist. Volumes are checked before the pod starts, and environment sources before
@@ -51,8 +51,7 @@ export class References {
 
   /** Rejects with a RuntimeError whose reason is FailedMount. If permissive, passes an event message to `ignored` instead. */
   async mount(pod: Pod, ignored: (message: string) => void): Promise<void> {
-    const unmountable = this.#options.permissive ? undefined : removedPluginError(pod)
-    if (unmountable) throw unmountable
+    if (!this.#options.permissive) await checkInlineVolumes(pod, this.#client)
     for (const need of volumeNeeds(pod)) {
       const keyText = (key: string) => `references non-existent ${need.kind === 'secret' ? 'secret' : 'config'} key: ${key}`
       const why = await this.#problemOf(need, pod, keyText)

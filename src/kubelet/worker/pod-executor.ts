@@ -10,7 +10,7 @@ import { RuntimeError, type SandboxOptions } from '../runtime.js'
 import { ignoredReferenceReason, withSimulationAdvice } from '../volumes/missing-reference.js'
 import { attachLimitExceeded } from '../volumes/pod-resources.js'
 import { environmentNeeds, volumeNeeds } from '../volumes/references.js'
-import { removedPluginError } from '../volumes/removed-plugins.js'
+import { doubtfulVolumes } from '../volumes/inline-volumes.js'
 import { keepWaiting, knownStatus } from './api-pod.js'
 import { graceMsOf, type StopReason, stopMessages } from './container-stop.js'
 import { showReplacedAsWaiting } from './image-change.js'
@@ -127,7 +127,7 @@ export class PodExecutor {
     const { references, clock } = this.#options
     const { pod, host } = record
     if (!references?.covers(pod) || !host.checksReferences) return true
-    if (volumeNeeds(pod).length === 0 && !removedPluginError(pod)) return true
+    if (volumeNeeds(pod).length === 0 && doubtfulVolumes(pod).length === 0) return true
     const failure = record.startFailures?.get(mountKey)
     if (failure && failure.retryAtMs > nowMs) {
       scheduleSync(record, failure.retryAtMs)

@@ -151,11 +151,10 @@ export const cannotRun = 126
 
 /**
  * Returns the code with which a container exits when its only client detaches, or undefined if it keeps running. `kubectl run`
- * waits for the pod to finish. With `OnFailure`, a failure would restart the container, and kubectl would wait forever.
+ * waits for the pod to finish. With `OnFailure`, the container restarts, and kubectl fails after its timeout.
  */
 export function exitCodeAtDetach({ spec }: Pod): number | undefined {
-  if (spec?.restartPolicy === 'Never') return cannotRun
-  return spec?.restartPolicy === 'OnFailure' ? 0 : undefined
+  return spec?.restartPolicy === 'Never' || spec?.restartPolicy === 'OnFailure' ? cannotRun : undefined
 }
 
 /** These mark pods that deployment tools wait for, such as chart tests and upgrade hooks. */

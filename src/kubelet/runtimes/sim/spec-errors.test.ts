@@ -66,6 +66,18 @@ test.each<[Partial<Container>, Partial<PodSpec>?]>([
   expect(await run(container, spec)).toMatchObject({ isReady: true, warnings: [] })
 })
 
+test.each([
+  [undefined, 'no CSIDriver object'],
+  [['Persistent'], 'only supports ["Persistent"]'],
+  [['Ephemeral'], undefined],
+])('an inline CSI volume needs a CSIDriver with its mode: %j', async (volumeLifecycleModes, message) => {
+  const driver = 'secrets.example.com'
+  if (volumeLifecycleModes)
+    await node.api.client.resource(resources.csiDrivers).create({ metadata: { name: driver }, spec: { volumeLifecycleModes } })
+  const result = await run({ volumeMounts: [{ name: 'keys', mountPath: '/keys' }] }, { volumes: [{ name: 'keys', csi: { driver } }] })
+  expect(result).toMatchObject({ isReady: !message, warnings: message ? [expect.stringContaining(message)] : [] })
+})
+
 test('a liveness probe that cannot run is reported, and restarts nothing', async () => {
   const warnings = [expect.stringContaining('Liveness probe errored')]
   expect(await run({ livenessProbe: named })).toMatchObject({ isReady: true, warnings, status: { restartCount: 0 } })

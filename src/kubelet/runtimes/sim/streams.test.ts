@@ -66,9 +66,9 @@ test('attach names the simulation, and leaves the container running', async () =
 
 test.each([
   ['Never', { state: 'exited', exitCode: 126 }],
-  ['OnFailure', { state: 'exited', exitCode: 0 }],
+  ['OnFailure', { state: 'exited', exitCode: 126 }],
   ['Always', { state: 'running' }],
-] as const)('kubectl run -i --restart=%s does not wait for a pod that never finishes', async (restartPolicy, expected) => {
+] as const)('kubectl run -i --restart=%s does not succeed without running its command', async (restartPolicy, expected) => {
   const { runtime, streams, container } = await start({}, { restartPolicy }, { stdin: true, stdinOnce: true })
   await runtime.attach('p', 'main', { ...streams, stdin: new Incoming() })
   expect(container()).toMatchObject(expected)

@@ -16,6 +16,7 @@ import { attachLimitExceeded, notAttached } from '../pod-resources.js'
 import { setOwnership } from '../files/ownership.js'
 import type { TokenManager } from '../tokens/token-manager.js'
 import { Turns } from '../../../base/turns.js'
+import { lifecycleModeProblem } from '../lifecycle-mode.js'
 import { specName, type VolumeReady, type VolumeRequest, type VolumeSpec, type VolumeType } from '../volume-type.js'
 import { type CsiDriver, mayStillRun } from './driver.js'
 import { type AccessMode, accessModes, nodeCapabilities, type VolumeCapability } from './messages.js'
@@ -134,10 +135,8 @@ async function volumeOf(options: CsiVolumeOptions, { pod, spec, fsGroup }: Volum
     )
   const [object, capabilities] = await Promise.all([driverObject(options.client, source.driver), driver.capabilities()])
   const mode = spec.persistent ? 'Persistent' : 'Ephemeral'
-  const modes = object?.spec?.volumeLifecycleModes ?? ['Persistent']
-  const reason = object ? `only supports [${modes.map((each) => `"${each}"`).join(' ')}]` : 'no CSIDriver object'
-  if (!modes.includes(mode))
-    throw new Error(`kubernetes.io/csi: mounter.SetupAt failed: volume mode "${mode}" not supported by driver ${source.driver} (${reason})`)
+  const unsupported = lifecycleModeProblem(mode, source.driver, object)
+  if (unsupported) throw new Error(unsupported)
   const group = fsGroup && capabilities.has(nodeCapabilities.mountGroup) ? { group: String(fsGroup.id) } : {}
   const mount = { fsType: source.fsType ?? '', flags: spec.persistent?.spec?.mountOptions ?? [], ...group }
   return {
