@@ -98,7 +98,7 @@ export async function simulationProblem(cluster: Snapshot, server: WebhookServer
   const address = refused ?? closedPortIn(body)
   if (!address) return undefined
   return {
-    why: `the pods of Service ${namespace}/${name} are simulated, and ${refused ? 'nothing' : 'no server that a caBundle verifies'} listens on ${address}`,
+    why: `the pods of Service ${namespace}/${name} are simulated, and ${refused ? 'nothing' : 'no trusted server'} listens on ${address}`,
     remedy: `Run the webhook server on ${address}, and put its CA in the caBundle. ${blockedBySimulationAdvice}`,
   }
 }
