@@ -49,7 +49,7 @@ test('a new webhook whose pod is simulated is one finding, unless a server respo
   await addWebhook(patient)
   expect(await causesOf(patient)).toMatchObject([{ cause: expect.stringMatching(/are simulated.*127.0.0.1:9443/), advice }])
   const closed = { status: 503, body: closedPortMessage({ host: '127.0.0.1', port: 9443 }, 'list it') }
-  expect(await causesOf(patient, closed)).toMatchObject([{ cause: expect.stringMatching(/no server that a caBundle verifies.*:9443/) }])
+  expect(await causesOf(patient, closed)).toMatchObject([{ cause: expect.stringMatching(/no trusted server listens on.*:9443/) }])
   expect(await causesOf(patient, { status: 404, body: '' })).toEqual([])
 })
 
