@@ -35,6 +35,7 @@ it('keeps valid objects valid, and keeps the annotations that components read', 
 
 it.each([
   { kind: 'StorageClass', metadata: {}, parameters: { storageAccountType: 'Premium_ZRS' } },
+  { kind: 'IngressClass', metadata: {}, spec: { parameters: { kind: 'Config', name: 'a' } } },
   { kind: 'ResourceSlice', metadata: {}, spec: { devices: [{ attributes: { options: { string: 'a' } } }] } },
   { kind: 'Job', metadata: { annotations: { 'argocd.argoproj.io/hook': 'PreSync', 'helm.sh/hook': 'test' } } },
   {
@@ -61,11 +62,16 @@ const withoutNumbers = (value) => JSON.parse(JSON.stringify(value).replaceAll(/r
 it.each([
   [
     { kind: 'Secret', type: 'kubernetes.io/tls', data: { a: 'x' }, stringData: { b: 'x' } },
-    { type: 'Opaque', data: { a: '' }, stringData: { b: '' } },
+    { data: { a: '' }, stringData: { b: '' } },
   ],
   [
     { kind: 'ConfigMap', data: { a: 'x' }, binaryData: { b: 'x' } },
     { data: { a: '' }, binaryData: { b: '' } },
+  ],
+  [{ kind: 'IngressClass', metadata: { annotations: { a: 'x' } } }, { metadata: { annotations: { a: '*' } } }],
+  [
+    { kind: 'ResourceClaim', status: { devices: [{ device: 'a', data: { attributes: { key: 'x' } } }] } },
+    { status: { devices: [{ device: 'a' }] } },
   ],
   [{ kind: 'Other', type: 'x', data: { a: 'x' } }, {}],
   [{ kind: 'ControllerRevision', data: { a: 'x' } }, { data: undefined }],
@@ -92,7 +98,7 @@ it.each([
     { 'kubectl.kubernetes.io/last-applied-configuration': '{}', a: 'x', b: 'true', c: 'false' },
     { a: '*', b: 'true', c: 'false' },
   ],
-  ['parameters', { kind: 'Config', name: 'a' }, { kind: 'Config', name: 'a' }],
+  ['parameters', { kind: 'x', name: 'x', password: 'x' }, { kind: '*', name: '*', password: '*' }],
   ['parameters', { kind: 'x', zone: 'a', zones: 'a', fsType: 'xfs' }, { kind: '*', zone: 'a', zones: 'a', fsType: 'xfs' }],
   ['parameters', { name: 'x', typeKey: 'x', secretType: 'x' }, { name: '*', typeKey: '*', secretType: '*' }],
   ['volumeAttributes', { kind: 'x', name: 'x' }, { kind: '*', name: '*' }],
@@ -163,6 +169,11 @@ it.each([
     ['--config-key=x', 'x--config', 'x'],
     ['--config-key=*', '*', '*'],
   ],
+  [
+    ['--leader-elect', 'x', '--config={"key":"x"}', '--leader-elect-token=x', '--etcd-servers=https://a?key=x', '--cluster-cidr=x'],
+    ['--leader-elect', '*', '--config=*', '--leader-elect-token=*', '--etcd-servers=*', '--cluster-cidr=*'],
+  ],
+  [['--initial-cluster=a=https://10.0.0.1:2380,b=https://[fd00::1]:2380', '--node-monitor-grace-period', '1m30s']],
   [['--node-eviction-rate=1', '--default-not-ready-toleration-seconds=1', '--leader-elect=true', '--leader-elect-retry-period=1s']],
 ])('a control plane pod with %j keeps only the known values', (args, expected = args) => {
   expect(withoutNumbers(removeValues(pod({ args }, inSystem({ name: 'etcd-a' }))).spec.args)).toEqual(expected)

@@ -1,10 +1,12 @@
 /** Removes the values that can be confidential from built-in objects. Names, labels, images and addresses stay. */
 import { hash } from 'node:crypto'
 import type { UnknownObject } from '../../api/object.js'
+import type { ResourceClaim } from '../../api/types/resource-v1.js'
 import { configMirrorAnnotation } from '../../api/well-known.js'
 import { isRecord } from '../../base/record.js'
 import { keepsAnnotation } from './annotations.js'
 import { ConfigMaps } from './config-maps.js'
+import { removeData } from './data.js'
 import { recordEnforcedSince } from './enforced-since.js'
 import { sleepSeconds } from './sleeps.js'
 import { recordVotes } from './votes.js'
@@ -27,8 +29,16 @@ function placeholderOf(value: unknown): unknown {
 
 const knownParameters = /^(?:type|skuname|storageaccounttype|replication-type|zones?|(?:csi\.storage\.k8s\.io\/)?fstype)$/i
 const controlPlanePods = /^(?:etcd|kube-apiserver|kube-controller-manager|kube-scheduler)-/
-const knownFlags =
-  /^--(?:etcd-servers|initial-cluster|node-monitor-[a-z-]+|[a-z-]+-eviction-rate|large-cluster-size-threshold|unhealthy-zone-threshold|default-[a-z-]+-toleration-seconds|config|service-cluster-ip-range|cluster-cidr|leader-elect[a-z-]*)$/
+/** The flags that a control plane keeps, each with the form of its value. Any static pod can have flags of these names. */
+const knownFlags: readonly (readonly [flag: RegExp, value: RegExp])[] = [
+  [/^--(?:etcd-servers|initial-cluster)$/, /^(?:(?:[\w.-]+=)?(?:\w+:\/\/[\w.:[\]$()-]+|[\w.-]+:\d+)\/?(?:,|$))+$/],
+  [/^--(?:service-cluster-ip-range|cluster-cidr)$/, /^(?:[\da-f.:]+\/\d+(?:,|$))+$/i],
+  [/^--config$/, /^\/[\w./-]+$/],
+  [
+    /^--(?:node-monitor-[a-z-]+|[a-z-]+-eviction-rate|large-cluster-size-threshold|unhealthy-zone-threshold|default-[a-z-]+-toleration-seconds|leader-elect[a-z-]*)$/,
+    /^(?:true|false|[\d.]+|(?:[\d.]+(?:ms|[hms]))+)$/,
+  ],
+]
 
 /** Removes the values of a decoded object or a manifest in place, and returns it. */
 export function removeValues(object: UnknownObject): UnknownObject {
@@ -39,18 +49,16 @@ export function removeValues(object: UnknownObject): UnknownObject {
 export function removeValuesWith(object: UnknownObject, configMaps: ConfigMaps): UnknownObject {
   const { kind, metadata } = object
   recordVotes(object, configMaps)
-  if (kind === 'ConfigMap' || kind === 'Secret') {
-    // The keys stay, because a pod does not start without a key that it refers to.
-    for (const field of ['data', 'binaryData', 'stringData']) replaceMembers(object[field], () => '')
-    // The other types require valid contents.
-    if (object.type) object.type = 'Opaque'
-  }
+  if (kind === 'ConfigMap' || kind === 'Secret') removeData(object)
+  if (kind === 'ResourceClaim')
+    for (const device of (object as Partial<ResourceClaim>).status?.devices ?? []) delete (device as { data?: unknown }).data
   if (kind === 'Namespace' && metadata.uid) recordEnforcedSince(object)
   if (kind === 'ControllerRevision' && !metadata.uid) delete object.data
   const isControlPlane =
     metadata.annotations?.[configMirrorAnnotation] !== undefined ||
     (metadata.namespace === 'kube-system' && (metadata.labels?.tier === 'control-plane' || controlPlanePods.test(metadata.name ?? '')))
-  visit(object, kind === 'Pod' && isControlPlane)
+  // The parameters in the spec of an IngressClass are a reference.
+  visit(kind === 'IngressClass' ? { metadata } : object, kind === 'Pod' && isControlPlane)
   return object
 }
 
@@ -91,8 +99,6 @@ function removeFromMap(name: string, fields: Fields, keepsFlags: boolean): void 
     case 'volumeAttributes':
     case 'attachmentMetadata':
     case 'options':
-      // The parameters of an IngressClass are a reference.
-      if (name === 'parameters' && fields.kind && fields.name) return
       return replaceMembers(fields, (value, key) => (knownParameters.test(key) ? value : placeholderOf(value)))
     case 'attributes':
     case 'capacity':
@@ -125,10 +131,15 @@ function commandLine(words: readonly string[], hasExecutable: boolean, keepsFlag
   return words.map((word, at) => {
     if (at === 0 && hasExecutable && /^[\w./-]+$/.test(word)) return word
     const [, flag, value] = /^(--[a-z][a-z-]*)(?:=(.*))?$/s.exec(word) ?? []
-    if (keepsFlags && knownFlags.test(flag ?? words[at - 1] ?? '')) return word.replace(/\/\/[^/,]*@/g, '//')
+    const withoutUser = (text: string): string => text.replace(/\/\/[^/,]*@/g, '//')
+    if (keepsFlags && isKnownFlag(flag ?? words[at - 1] ?? '', withoutUser(value ?? word))) return withoutUser(word)
     if (flag === undefined) return placeholderOf(word)
     return value === undefined ? flag : `${flag}=${String(placeholderOf(value))}`
   })
+}
+
+function isKnownFlag(flag: string, value: string): boolean {
+  return knownFlags.some(([name, form]) => name.test(flag) && form.test(value))
 }
 
 function replaceMembers(map: unknown, replace: (value: unknown, key: string) => unknown): void {

@@ -49,7 +49,7 @@ function validateJson(errors: FieldErrors, key: string, data: Readonly<Record<st
   if (!isJsonObject(data[key] ?? '')) errors.invalid(`data[${key}]`, '<secret contents redacted>', 'must be a valid JSON object')
 }
 
-function isJsonObject(base64: string): boolean {
+export function isJsonObject(base64: string): boolean {
   try {
     const value: unknown = JSON.parse(new TextDecoder().decode(Uint8Array.from(atob(base64), (char) => char.charCodeAt(0))))
     return typeof value === 'object' && !Array.isArray(value)
