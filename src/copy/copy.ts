@@ -24,6 +24,8 @@ export interface ClusterCopy {
   readonly assumptions?: readonly string[]
   /** The kinds of which the source gave a list, even an empty one. */
   readonly listedKinds?: readonly string[]
+  /** NAMESPACE/NAME of the Services of webhooks that the source lacks, but that its cluster may have. A gap covers each. */
+  readonly unseenServices?: readonly string[]
   /** The Services that the settings of containers named before their values were removed. */
   readonly calls?: readonly ServiceCall[]
   /** The version of a live API server, if Pod Security depends on it and there are no `versionFacts`. */

@@ -64,6 +64,22 @@ export function completenessOf(
   return { gaps, assumptions: [], hasAllOf }
 }
 
+/** Returns a function that says whether the files would contain the Service of a webhook configuration, if the cluster had it. */
+export function showsServices(
+  stored: readonly UnknownObject[],
+  listedKinds: ReadonlySet<string>,
+  { hasAllOf }: Completeness,
+): (namespace: string, configuration: UnknownObject) => boolean {
+  const exported = stored.filter(({ metadata }) => metadata.resourceVersion)
+  const hasWorkloads = exported.some(({ kind = '' }) => workloadKinds.includes(kind))
+  const namespaces = new Set(stored.filter(({ kind }) => kind === 'Service').map(({ metadata }) => metadata.namespace))
+  return (namespace, { metadata }) => {
+    if (!hasWorkloads && !metadata.resourceVersion) return true
+    // A collection tool can list the Services of only some namespaces.
+    return listedKinds.has('Service') ? namespaces.has(namespace) : hasAllOf('Service')
+  }
+}
+
 function gapOf(kinds: readonly string[], effect: string, limit: Limit): Gap {
   const names = new Intl.ListFormat('en-US', { type: 'disjunction' }).format(kinds)
   return {

@@ -4,7 +4,7 @@ import { QuorateError } from '../../base/errors.js'
 import { compactObjects } from '../../client/informers/compact.js'
 import type { ClusterCopy } from '../copy.js'
 import { CallFinder } from './calls.js'
-import { completenessOf } from './completeness.js'
+import { completenessOf, showsServices } from './completeness.js'
 import { ConfigMaps } from './config-maps.js'
 import { asManifest, asPatch, asStored, takeEach } from './decode.js'
 import { withOriginOf, withoutDuplicates } from './duplicates.js'
@@ -20,6 +20,7 @@ import { noObjects, readSavedFiles } from './saved-files.js'
 import { UncopiedObjects } from './uncopied.js'
 import { removeValuesWith } from './values.js'
 import type { Saved, VersionFactFinder } from './versions/finder.js'
+import { unseenServicesOf } from './webhook-services.js'
 
 /** A cluster writes these kinds itself, so a copy does not miss them. */
 const regeneratedKinds = new Set(['Event', 'Lease', 'Endpoints', 'IPAddress', 'ComponentStatus'])
@@ -62,12 +63,14 @@ export async function readFileCopy(
   objects.forEach(compactObjects())
   if (all.length === 0) throw noObjects(source, gaps)
   const completeness = completenessOf(objects, manifests, listedKinds)
+  const unseen = unseenServicesOf(all, showsServices(objects, listedKinds, completeness))
   return {
     source,
     takenAtMs,
     objects,
     manifests: asNewObjects(manifests, objects, gaps),
-    gaps: [...gaps.list(), ...completeness.gaps, ...missingReferences(all, completeness.hasAllOf)],
+    gaps: [...gaps.list(), ...completeness.gaps, ...missingReferences(all, completeness.hasAllOf), ...unseen.gaps],
+    unseenServices: unseen.keys,
     assumptions: completeness.assumptions,
     listedKinds: [...listedKinds],
     calls: calls.callsTo(all),

@@ -18,6 +18,7 @@ import { olderVersionsOf } from './older-versions.js'
 import { removeValues } from './values.js'
 import type { VersionFactFinder } from './versions/finder.js'
 import { liveVersionFacts, readServerVersion } from './versions/live-facts.js'
+import { unseenServicesOf } from './webhook-services.js'
 
 export interface LiveSource {
   /** The name of the kubeconfig context. */
@@ -58,6 +59,8 @@ export async function readLiveCopy(source: LiveSource): Promise<ClusterCopy> {
     manifests: [],
     gaps: ledger.gaps.list(),
     listedKinds,
+    // A list that failed has its own gap.
+    unseenServices: unseenServicesOf(objects, () => listedKinds.includes('Service')).keys,
     calls: calls.callsTo(objects),
     ...(await readVersions(source, objects, listedKinds)),
   }

@@ -2,7 +2,7 @@
  * Infers the objects without which the API server would reject a replacement pod or assign an address twice. If the source lists a kind
  * completely, an object that it lacks is really missing, and stays so.
  */
-import type { UnknownObject } from '../../api/object.js'
+import { splitKey, type UnknownObject } from '../../api/object.js'
 import type { Namespace, Pod, Service } from '../../api/types/core-v1.js'
 import { ipAddressObject } from '../../apiserver/allocators/cluster-ip.js'
 import { type Draft, typeOf } from './draft.js'
@@ -19,6 +19,12 @@ export function seedPrerequisites(draft: Draft, manifests: readonly UnknownObjec
     spec,
   } of draft.list<Service>('v1/Service'))
     for (const address of addressesOf(spec)) draft.infer(ipAddressObject(address, { namespace, name }))
+}
+
+/** The stand-in of a webhook admits every request if its Service is an external name. */
+export function inferWebhookServices(draft: Draft, keys: readonly string[]): void {
+  const spec = { type: 'ExternalName', externalName: 'stand-in.invalid', sessionAffinity: 'None' }
+  for (const key of keys) draft.infer({ apiVersion: 'v1', kind: 'Service', metadata: splitKey(key), spec })
 }
 
 function inferServiceAccounts(draft: Draft, manifests: readonly UnknownObject[]): void {

@@ -4,7 +4,7 @@ import type { AdmissionDeps } from '../../apiserver/admission/plugin.js'
 import { PolicyRun } from '../../apiserver/admission/policies/policy-run.js'
 import { VersionedObjects } from '../../apiserver/admission/policies/versioned-objects.js'
 import { shouldCallHook } from '../../apiserver/admission/webhooks/dispatch.js'
-import { isDown } from '../../apiserver/admission/webhooks/stand-in.js'
+import { failureOf } from '../../apiserver/admission/webhooks/stand-in.js'
 import { type MatchedHook, WebhookSource } from '../../apiserver/admission/webhooks/webhook-source.js'
 import { missingInputOf } from '../../copy/policies/expressions.js'
 
@@ -32,8 +32,7 @@ export class MutatingWebhooks {
     for (const matched of this.#source.matching(request)) {
       if (!(await this.#mayMatch(matched, request))) continue
       const { name, clientConfig } = matched.hook.webhook
-      const { service } = clientConfig
-      if (service && (await isDown(service.namespace, service.name, this.#deps.access))) states.down.push(name)
+      if (await failureOf(clientConfig, this.#deps.access)) states.down.push(name)
       else states.up.push(name)
     }
     return states

@@ -133,7 +133,7 @@ describe('copied storage', { timeout: 60_000 }, () => {
 })
 
 describe.each(['Validating', 'Mutating'])('a copied %sWebhookConfiguration', { timeout: 60_000 }, (type) => {
-  it('fails only while the pods of its Service are not ready, as its failurePolicy says', async () => {
+  it('fails only while its Service is missing or has no ready pod, as its failurePolicy says', async () => {
     const hook = (name: string, clientConfig: object, failurePolicy = 'Fail') => ({
       name: `${name}.example.com`,
       clientConfig,
@@ -147,7 +147,7 @@ describe.each(['Validating', 'Mutating'])('a copied %sWebhookConfiguration', { t
     const at = (name: string) => ({ service: { namespace: 'default', name } })
     const webhooks = [
       hook('url', { url: 'https://127.0.0.1:1/token' }),
-      hook('missing', at('missing')),
+      hook('late', at('late')),
       hook('manual', at('manual')),
       hook('open', at('policy'), 'Ignore'),
       hook('closed', at('policy')),
@@ -165,6 +165,13 @@ describe.each(['Validating', 'Mutating'])('a copied %sWebhookConfiguration', { t
     await services.create({ metadata: { namespace: 'default', name: 'policy' }, spec: { ports, selector: { app: 'policy' } } })
     await clock.advance(5_000)
     const create = () => client.resource(resources.secrets).create({ metadata: { namespace: 'default', name: 'a' } })
+    await expect(create()).rejects.toThrow('service "late" not found')
+    await services.create({ metadata: { namespace: 'default', name: 'late' }, spec: { ports: [{ port: 80 }] } })
+    await clock.advance(1_000)
+    await expect(create()).rejects.toThrow('no service port 443 found for service "late"')
+    await services.delete('default', 'late')
+    await services.create({ metadata: { namespace: 'default', name: 'late' }, spec: { type: 'ExternalName', externalName: 'a.invalid' } })
+    await clock.advance(1_000)
     await expect(create()).rejects.toThrow(
       'failed calling webhook "closed.example.com": failed to call webhook: Post "https://policy.default.svc:443/?timeout=10s": no endpoints available for service "policy"',
     )

@@ -8,21 +8,28 @@ import { readyEndpoints } from '../../kubelet-connector/proxy-targets.js'
 import { urlOf, type WebhookAddress } from '../../webhooks/call-webhook.js'
 import type { ReviewResponse } from './review.js'
 
-/** Returns a response that admits the request unchanged. Throws if none of the pods behind the webhook's Service is ready. */
+/** Returns a response that admits the request unchanged. Throws if the call would not reach a ready pod. */
 export async function callStandIn(address: WebhookAddress, access: ServerAccess): Promise<ReviewResponse> {
-  const { service } = address
-  if (service && (await isDown(service.namespace, service.name, access)))
-    throw new Error(`Post ${JSON.stringify(urlOf(address))}: no endpoints available for service ${JSON.stringify(service.name)}`)
+  const failure = await failureOf(address, access)
+  if (failure) throw new Error(`Post ${JSON.stringify(urlOf(address))}: ${failure}`)
   return { allowed: true, warnings: [], auditAnnotations: {} }
 }
 
-/** Returns true if the Service selects pods and none of them is ready. */
-export async function isDown(namespace: string, name: string, access: ServerAccess): Promise<boolean> {
+/** Returns why a call fails: the Service or its port is missing, or it selects pods and none of them is ready. */
+export async function failureOf({ service }: Pick<WebhookAddress, 'service'>, access: ServerAccess): Promise<string | undefined> {
+  if (!service) return undefined
+  const { namespace, name, port = 443 } = service
   const services = access.lister<Service>(resources.services)
   const slices = access.lister<EndpointSlice>(resources.endpointSlices)
   await Promise.all([services.synced(), slices.synced()])
-  if (Object.keys(services.get(`${namespace}/${name}`)?.spec?.selector ?? {}).length === 0) return false
+  const found = services.get(`${namespace}/${name}`)
+  if (!found) return `service ${JSON.stringify(name)} not found`
+  const { type, ports = [], selector = {} } = found.spec ?? {}
+  if (type === 'ExternalName') return undefined
+  if (!ports.some((each) => each.port === port)) return `no service port ${port} found for service ${JSON.stringify(name)}`
+  if (Object.keys(selector).length === 0) return undefined
   const own = slices.list(namespace).filter(({ metadata }) => metadata.labels?.[serviceNameLabel] === name)
   // Even a Service without pods gets an EndpointSlice. Until then, its state is unknown.
-  return own.length > 0 && readyEndpoints(own).every(({ endpoints }) => !endpoints?.length)
+  const isDown = own.length > 0 && readyEndpoints(own).every(({ endpoints }) => !endpoints?.length)
+  return isDown ? `no endpoints available for service ${JSON.stringify(name)}` : undefined
 }

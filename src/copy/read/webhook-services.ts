@@ -1,0 +1,41 @@
+/** Finds the Services of webhooks that the source does not show, although its cluster may have them. */
+import { keyOf, type UnknownObject } from '../../api/object.js'
+import type { ValidatingWebhook } from '../../api/types/admissionregistration-v1.js'
+import { type Gap, objectsOfKind } from '../copy.js'
+import { onlyInRehearsal } from './completeness.js'
+import { Gaps } from './gaps.js'
+
+export interface UnseenServices {
+  /** NAMESPACE/NAME of each Service. */
+  readonly keys: readonly string[]
+  readonly gaps: readonly Gap[]
+}
+
+/** `isReallyMissing` returns whether the source would show the Service of that configuration in that namespace, if there were one. */
+export function unseenServicesOf(
+  objects: readonly UnknownObject[],
+  isReallyMissing: (namespace: string, configuration: UnknownObject) => boolean,
+): UnseenServices {
+  const present = new Set(objectsOfKind<UnknownObject>(objects, 'v1', 'Service').map(keyOf))
+  const keys = new Set<string>()
+  const gaps = new Gaps()
+  for (const configuration of objects.filter(({ kind }) => kind?.endsWith('WebhookConfiguration'))) {
+    for (const webhook of (configuration.webhooks ?? []) as (ValidatingWebhook | null)[]) {
+      const { namespace, name } = webhook?.clientConfig?.service ?? {}
+      const key = `${namespace}/${name}`
+      if (!namespace || !name || present.has(key) || isReallyMissing(namespace, configuration)) continue
+      keys.add(key)
+      const part = { subject: `Service ${key}` }
+      // A webhook that fails open admits a request either way, but a rehearsal reports the sidecars that it then misses.
+      const effect = webhook?.failurePolicy === 'Ignore' ? { ...part, limit: onlyInRehearsal } : part
+      gaps.add(
+        'Service',
+        'The files do not show whether these Services of webhooks are available',
+        key,
+        'Export them with their pods.',
+        effect,
+      )
+    }
+  }
+  return { keys: [...keys], gaps: gaps.list() }
+}
