@@ -2,6 +2,7 @@
  * Scales the target of each HorizontalPodAutoscaler according to its metrics and bounds, once every sync period. It uses only the scale
  * subresource, so it supports any kind that has one.
  */
+import { isAtRest } from '../../api/at-rest.js'
 import { ignoreNotFound } from '../../api/status.js'
 import type {
   HorizontalPodAutoscaler,
@@ -107,12 +108,14 @@ class AutoscalerSync {
 
   async reconcileAutoscaler(): Promise<void> {
     const { view, targets } = this.#deps
-    const { scaleTargetRef } = this.#autoscaler.spec
+    const { scaleTargetRef, minReplicas = 1, maxReplicas } = this.#autoscaler.spec
     const namespace = this.#autoscaler.metadata.namespace ?? ''
     let scale: Scale
     try {
       scale = await targets.read(view.client, namespace, scaleTargetRef)
     } catch (error) {
+      // A copy lacks the targets that are custom resources.
+      if (isAtRest(this.#autoscaler)) return
       this.#recordEvent('Warning', 'FailedGetScale', messageOf(error))
       this.#condition(
         'AbleToScale',
@@ -124,6 +127,8 @@ class AutoscalerSync {
     }
     this.#condition('AbleToScale', 'True', 'SucceededGetScale', "the HPA controller was able to get the target's current scale")
     const current = scale.spec?.replicas ?? 0
+    // A copy lacks the load of its source, but the limits hold at any load.
+    if (isAtRest(this.#autoscaler) && current >= minReplicas && current <= maxReplicas) return
     const { replicas, reason, metrics } = await this.#decide(scale, current)
     const seen = { currentReplicas: current, currentMetrics: metrics?.length ? [...metrics] : undefined }
     if (replicas === undefined) return this.#write(seen)

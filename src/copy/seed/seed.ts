@@ -13,8 +13,9 @@ import { annotated } from './inferred.js'
 import { seedNodes, simulatedNode } from './nodes.js'
 import { checkPodLimit } from './pod-limit.js'
 import { seedPods } from './pods.js'
-import { seedPrerequisites } from './prerequisites.js'
+import { inferWebhookServices, seedPrerequisites } from './prerequisites.js'
 import { seedReplicaSets } from './replica-sets.js'
+import { atRest } from './rest.js'
 import { seedRevisions } from './revisions.js'
 import { selectObjects } from './select.js'
 import { seedVolumes } from './volumes.js'
@@ -46,11 +47,12 @@ export function seedOf(copy: ClusterCopy, { keepsAllPolicies = false }: SeedOpti
   seedReplicaSets(draft)
   seedRevisions(draft)
   seedPods(draft)
+  inferWebhookServices(draft, copy.unseenServices ?? [])
   seedPrerequisites(draft, manifests, copy.listedKinds ?? [])
   const drafted = draft.all()
   memory.reserve(drafted.length * writingBytesPerObject)
   return {
-    objects: withStandIns(withUncopiedOwners(drafted)),
+    objects: withStandIns(withUncopiedOwners(drafted.map(atRest))),
     manifests: withStandIns(manifests).map((object) => (typeOf(object) === 'v1/Node' ? simulatedNode(object) : object)),
     gaps,
   }

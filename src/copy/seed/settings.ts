@@ -16,10 +16,7 @@ export interface SeedSettings {
 /** Each of these controllers is disabled if the copy has a stored object of that kind. */
 const restlessControllers = {
   'coredns-spread-controller': 'Pod',
-  'cronjob-controller': 'CronJob',
-  'horizontal-pod-autoscaler-controller': 'HorizontalPodAutoscaler',
   'node-ipam-controller': 'Node',
-  'ttl-after-finished-controller': 'Job',
   'ttl-controller': 'Node',
 }
 

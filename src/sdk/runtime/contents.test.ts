@@ -59,6 +59,27 @@ test.each<[Platform, string, RegExp]>([
   expect(added.map((pod) => [pod.metadata.generateName, pod.spec?.priority, isReady(pod)])).toEqual([['web-7d9-', 1000, true]])
 })
 
+test('a copy enforces the limits of an autoscaler, and acts on the CronJobs and Job TTLs that a user edits', async () => {
+  const shop = { namespace: 'shop' }
+  const objects = exportOf('eks')
+  const conditions = [{ type: 'Complete', status: 'True', lastTransitionTime: '2020-01-01T00:00:00Z' }]
+  const spec = { ...(objects.find(({ kind }) => kind === 'Job')?.spec as object), ttlSecondsAfterFinished: 1 }
+  const done = stored('batch/v1/Job', { ...shop, name: 'done' }, { spec, status: { conditions } })
+  const { client, advance, waitFor } = await start([...objects, done])
+  const edit = (changes: object) => ({ type: 'merge', body: { spec: changes } }) as const
+  const jobs = async () => (await client.resource(resources.jobs).list()).items.map(({ metadata }) => metadata.name)
+  await client.resource(resources.deployments).patch('shop', 'web', edit({ replicas: 10 }))
+  await advance('30s')
+  await waitFor('deployment/web', { spec: { replicas: 9 } }, shop)
+  expect(await jobs()).toEqual(['done', 'report-1'])
+
+  await client.resource(resources.cronJobs).patch('shop', 'report', edit({ schedule: '* * * * *' }))
+  await client.resource(resources.jobs).patch('shop', 'done', edit({ ttlSecondsAfterFinished: 2 }))
+  await advance('70s')
+  expect(await jobs()).not.toContain('done')
+  expect(await jobs()).toContainEqual(expect.stringMatching(/^report-\d{8}$/))
+})
+
 const schema = { openAPIV3Schema: { type: 'object' } }
 const crd = stored(
   'apiextensions.k8s.io/v1/CustomResourceDefinition',

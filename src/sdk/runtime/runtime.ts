@@ -25,6 +25,7 @@ import { InProcessNodes, numberedNodes } from '../../components/in-process/nodes
 import { selectControllers } from '../../controllers/names.js'
 import type { ControllerOptions } from '../../controllers/options.js'
 import type { Seed } from '../../copy/seed/seed.js'
+import { releasedTo } from '../../copy/seed/rest.js'
 import { settingsOf } from '../../copy/seed/settings.js'
 import { writeObjects } from '../../copy/seed/write.js'
 import type { FleetNode, KwokPower } from '../../kubelet/fleet/fleet-node.js'
@@ -93,7 +94,14 @@ function withSeedSettings(options: RuntimeOptions): RuntimeOptions {
   if (!options.contents) return options
   const settings = settingsOf(options.contents)
   const { nodes = settings.hasNodes ? 0 : 1, ipFamily = settings.ipFamily, controllers = [] } = options
-  return { ...options, nodes, ipFamily, controllers: [...(controllers.length > 0 ? controllers : ['*']), ...settings.controllers] }
+  const contents = { ...options.contents, objects: releasedTo(controllers, options.contents.objects) }
+  return {
+    ...options,
+    contents,
+    nodes,
+    ipFamily,
+    controllers: [...(controllers.length > 0 ? controllers : ['*']), ...settings.controllers],
+  }
 }
 
 export class Runtime {
