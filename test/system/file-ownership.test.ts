@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, expect, it } from 'vitest'
@@ -54,18 +54,20 @@ it('config load-balancer saves the configuration that it replaces', async () => 
 it.skipIf(!canMount)(
   "a cluster's commands keep linked, mounted and unrelated files (needs user namespaces)",
   async () => {
-    const data = 'clusters/kind/nodes/worker-1/data'
+    const data = 'clusters/kind/nodes/kind-worker/data'
     const whileMounted = (script: string, target = data): ReturnType<typeof run> =>
       shell(`mkdir -p ${target}; mount --bind mine ${target}; ${script}`, ['unshare', '-rm'])
     const rejected = { code: 1, stderr: expect.stringContaining('that are mounted at') }
+    const config = '{ kind: Cluster, apiVersion: kind.x-k8s.io/v1alpha4, nodes: [{ role: control-plane }, { role: worker }] }'
     plant('mine/status.json')
 
     try {
-      expect(await shell('quorate up kind --control-planes 1 --workers 1; ln -s "$PWD/mine" clusters/kind/link')).toMatchObject({ code: 0 })
+      expect(await shell(sh`echo ${config} > kind.yaml; quorate up kind --config kind.yaml`)).toMatchObject({ code: 0 })
+      symlinkSync(join(dir, 'mine'), join(dir, 'clusters/kind/link'))
       expect(await shell('quorate kind export logs mine')).toMatchObject({ code: 1 })
       expect(await shell('quorate kind export logs logs; quorate kind export logs logs; quorate down')).toMatchObject({ code: 0 })
 
-      expect(await whileMounted('quorate node remove worker-1')).toMatchObject(rejected)
+      expect(await whileMounted('quorate node remove kind-worker')).toMatchObject(rejected)
       expect(await whileMounted('quorate delete kind')).toMatchObject(rejected)
       expect(await whileMounted('quorate delete other', 'clusters/.deleted.old/data')).toMatchObject({ code: 0 })
     } finally {

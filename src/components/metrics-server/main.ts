@@ -47,7 +47,7 @@ const definitions: readonly FlagDefinition[] = [
   {
     name: 'print-manifests',
     type: 'bool',
-    help: 'Print the manifests that install this component in a cluster, and exit. With --through-api-server, the manifests only register a metrics-server that you run on the same host as the API servers.',
+    help: 'Print the manifests that install this component in a cluster, and exit. With --through-api-server, the manifests only register a metrics-server that you run on the same host as the API servers. A simulated cluster needs its port in --allow-local-ports.',
   },
   verbosityFlag,
   loggingFormatFlag,

@@ -71,8 +71,10 @@ spec:
 
 describe.skipIf(!isOnPath('kubectl'))('kubectl (skipped where it is not on the PATH)', () => {
   let cluster: TestCluster
+  let metricsPort: number
   beforeAll(async () => {
-    cluster = await upCluster('kubectl')
+    metricsPort = await freePort()
+    cluster = await upCluster('kubectl', `--allow-local-ports=${metricsPort}`)
   })
   afterAll(async () => cluster?.remove())
   const kubectl = (...args: string[]) => cluster.kubectl(...args)
@@ -229,7 +231,7 @@ describe.skipIf(!isOnPath('kubectl'))('kubectl (skipped where it is not on the P
   })
 
   it('shows node usage from a metrics server outside the cluster', async () => {
-    const flags = ['metrics-server', '--through-api-server', `--secure-port=${await freePort()}`]
+    const flags = ['metrics-server', '--through-api-server', `--secure-port=${metricsPort}`]
     const manifests = await cluster.quorate(...flags, '--print-manifests')
     const server = spawn(process.execPath, [command, ...flags, '--metric-resolution=1s', `--kubeconfig=${cluster.kubeconfig}`], {
       stdio: ['ignore', 'ignore', 'inherit'],

@@ -21,6 +21,11 @@ const { value } = fc.letrec<{ value: string }>((tie) => ({
   ),
 }))
 
+/** Go reads half of a surrogate pair as U+FFFD. JSON.stringify escapes only such halves. */
+function asGoReads(parsed: unknown): unknown {
+  return JSON.parse(JSON.stringify(parsed).replace(/\\\\|\\ud[89a-f]../g, (escape) => (escape === '\\\\' ? escape : '\ufffd')))
+}
+
 export const target: Target = {
   run(bytes) {
     const text = bytes.toString()
@@ -32,7 +37,7 @@ export const target: Target = {
     if (actual === rejected) return assert.throws(() => parseJsonBody(text), /cannot unmarshal number|exceeded max depth/)
     assertPlainData(actual)
     const written = stringifyJson(actual)
-    assert.equal(JSON.stringify(JSON.parse(written)), JSON.stringify(expected))
+    assert.equal(JSON.stringify(JSON.parse(written)), JSON.stringify(asGoReads(expected)))
     assert.equal(stringifyJson(parseJsonBody(written)), stringifyJson(parseJson(written)))
     assert.deepEqual(
       duplicateKeys(text, actual),
