@@ -1,12 +1,12 @@
 import { expect, it, vi } from 'vitest'
 import { reportGaps } from './copy-gaps.js'
 
-const rejected = { kind: 'Deployment', message: 'Cannot apply Deployment a/web.' }
-const harmless = { kind: 'ServiceMonitor', message: 'Cannot apply ServiceMonitor a/web.' }
+const rejected = { kind: 'Deployment', message: 'Cannot apply Deployment a/web.', omitted: [{ subject: 'Deployment a/web' }] }
+const harmless = { kind: 'ServiceMonitor', message: 'Cannot apply ServiceMonitor a/web.', reason: { changesNoResult: 'no pod uses it' } }
 
 function report(gaps: object[], bestEffort?: true): string[] {
   const progress = { done: vi.fn() }
-  reportGaps(gaps, (gap) => gap === rejected, { progress, bestEffort })
+  reportGaps(gaps, { progress, bestEffort })
   return progress.done.mock.calls.flat()
 }
 

@@ -12,6 +12,7 @@ export const criticalPaths = {
     'src/local/config/layout/mount-paths.ts',
     'src/local/home/discard.ts',
     'src/local/home/foreign-files.ts',
+    'src/local/implied-cluster.ts',
     'src/local/incomplete-copy.ts',
     'src/local/providers/hosts/drivers/containers/vanished.ts',
     'src/local/providers/hosts/user-mounts.ts',
@@ -49,6 +50,8 @@ export const criticalPaths = {
     'src/apiserver/authz/rbac/rule.ts',
     'src/apiserver/authz/union.ts',
     'src/apiserver/authz/webhook/webhook.ts',
+    'src/component-base/local-ports/guarded-dial.ts',
+    'src/pki/verify/verify.ts',
   ],
   'Prints a secret': ['src/copy/read/values.ts', 'src/doctor/redaction/replacer.ts', 'src/doctor/redaction/report.ts'],
   'Passes an outage or a harmful fix': [
