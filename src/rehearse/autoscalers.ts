@@ -1,10 +1,10 @@
 /** A copy has no load to scale by, but the limits of a HorizontalPodAutoscaler hold at any load. */
-import type { UnknownObject } from '../api/object.js'
+import { parseApiVersion, type UnknownObject } from '../api/object.js'
+import { builtinResources } from '../api/registry.js'
 import { ignoreNotFound } from '../api/status.js'
 import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
 import type { Gap } from '../copy/copy.js'
-import { builtinOf } from '../copy/read/kinds.js'
 import type { PodController } from './inventory.js'
 
 const kind = 'HorizontalPodAutoscaler'
@@ -17,7 +17,9 @@ export async function applyAutoscalerLimits(client: Client, manifests: readonly 
     const autoscaler = await ignoreNotFound(client.resource(resources.horizontalPodAutoscalers).get(namespace, metadata.name ?? ''))
     if (!autoscaler?.spec) continue
     const { scaleTargetRef: ref, minReplicas = 1, maxReplicas } = autoscaler.spec
-    const info = builtinOf({ apiVersion: ref.apiVersion ?? 'apps/v1', kind: ref.kind })
+    // The controller finds its target by group and kind, whatever version the reference has.
+    const { group } = parseApiVersion(ref.apiVersion ?? 'apps/v1')
+    const info = builtinResources().find((each) => each.group === group && each.kind === ref.kind)
     const targets = info && client.resource<PodController>(info)
     const target = targets && (await ignoreNotFound(targets.get(namespace, ref.name)))
     if (!target)

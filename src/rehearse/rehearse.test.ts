@@ -59,8 +59,8 @@ test('a change that the API server rejects is an error, and one that cannot roll
   expect(omissions).toMatchObject([{ subject: 'Deployment default/web' }])
 })
 
-test("a change of an autoscaler's minimum scales its workload", async () => {
-  const spec = { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' }, minReplicas: 2, maxReplicas: 5 }
+test.each(['apps/v1', 'apps/v1beta2'])("a change of an autoscaler's minimum scales its workload of %s", async (apiVersion) => {
+  const spec = { scaleTargetRef: { apiVersion, kind: 'Deployment', name: 'web' }, minReplicas: 2, maxReplicas: 5 }
   const changes = [{ apiVersion: 'autoscaling/v2', kind: 'HorizontalPodAutoscaler', metadata: { name: 'web' }, spec }]
   expect((await play([...nodes, app('web', spread('web'))], { lose: ['zone=a'], changes })).of.web.outcome).toBe('degraded')
 })
