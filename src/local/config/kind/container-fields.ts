@@ -9,8 +9,8 @@ import type { Review } from './review.js'
 
 const reason = 'it has an effect only on pods that run in containers. Use a lab (--driver docker) or --runtime cri'
 
-/** With these, a node that shuts down terminates its pods and reports that, which simulated pods would show too. */
-const shutdownFields = new Set(['shutdownGracePeriod', 'shutdownGracePeriodByPodPriority'])
+/** With these, a node terminates pods and reports that, which simulated pods would show too. */
+const terminatingFields = new Set(['evictionSoft', 'shutdownGracePeriod', 'shutdownGracePeriodByPodPriority'])
 
 /** Returns why the field has no effect on the nodes of this runtime, or undefined if the runtime is no obstacle. */
 export function withoutContainers(field: string, value: unknown, { runtime }: Review): Explanation | undefined {
@@ -19,7 +19,7 @@ export function withoutContainers(field: string, value: unknown, { runtime }: Re
     return isAffected ? { reason, impact: { chosenWith: '--runtime process, which isolates nothing' } } : undefined
   }
   if (runtime !== 'sim' || !runtimeFields.has(field)) return undefined
-  return { reason, impact: shutdownFields.has(field) && !isDefaultValue(field, value) ? changesResult : noPrograms }
+  return { reason, impact: terminatingFields.has(field) && !isDefaultValue(field, value) ? changesResult : noPrograms }
 }
 
 /** Returns whether a kubelet has this value of the field anyway. */

@@ -1,4 +1,5 @@
 /** Decides which additional flags of a kind configuration a component gets. */
+import { isIP } from 'node:net'
 import { checkArgs } from '../../../component-base/components/check-args.js'
 import { privilegedAddOns } from '../../../component-base/ignored/ignored-flags.js'
 import { changesResult, type Explanation, tuning } from '../../../component-base/ignored/ignored-settings.js'
@@ -81,6 +82,7 @@ export async function obstacleOf(component: string, arg: Arg, review: Review): P
   if (plumbing.has(name)) return { reason: 'Quorate sets this flag itself', impact: onlySetup }
   if (reserved.has(name) || (component === 'kubelet' && name === 'config'))
     return { reason: 'Quorate sets this flag itself', impact: changesResult }
+  if (name === 'bind-address' && !isIP(value)) return { reason: 'the value must be an IP address', impact: changesResult }
   if (name === 'bind-address' && !review.capabilities.hosts)
     return { reason: "it would open the component to this machine's network", impact: onlyMetrics }
   if (review.isUpstream(component)) return undefined

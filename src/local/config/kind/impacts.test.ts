@@ -52,6 +52,8 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['sim', kubelet({ authorization: { mode: 'AlwaysAllow' } })],
     ['sim', kubelet({ serverTLSBootstrap: true })],
     ['sim', kubelet({ shutdownGracePeriod: '30s' })],
+    ['sim', kubelet({ evictionSoft: { 'memory.available': '90%' }, evictionSoftGracePeriod: { 'memory.available': '1s' } })],
+    ['sim', managerFlags({ 'bind-address': 'typo' })],
     ['sim', workerFlags({ 'rotate-server-certificates': 'true' })],
     ['sim', { runtimeConfig: { 'api/all': 'true' } }],
     ['sim', etcdFlags({ 'auto-compaction-retention': '10s' })],
