@@ -95,6 +95,12 @@ describe('a server in place of a pod', async () => {
     expect(await dialWith({ ...objects, ...slices(port) }, port)).toBe(port)
   })
 
+  it('is reached by a host name', async () => {
+    const { port } = await serve(leaf)
+    const dial = guardedDial(networkWith({ ...webhookWith(clientConfig), ...slices(port) }))
+    expect(await portOf(dial('localhost', port))).toBe(port)
+  })
+
   it('is reached through an ExternalName Service only on the port that the webhook names', async () => {
     const { port } = await serve(leaf)
     const services = [{ metadata: service, spec: { type: 'ExternalName' } }]
