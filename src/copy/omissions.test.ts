@@ -89,6 +89,8 @@ it.each([
   ['a removed version of an Ingress', manifest('extensions/v1beta1', 'Ingress', {}), ['cluster']],
   ['a removed version of an exported Ingress', manifest('extensions/v1beta1', 'Ingress', {}, { uid: 'a' }), []],
   ['an invalid CSIDriver', manifest('storage.k8s.io/v1', 'CSIDriver', { attachRequired: 1 }), ['cluster', 'loss']],
+  ['the manifest of a CRD', manifest('apiextensions.k8s.io/v1', 'CustomResourceDefinition', {}), ['cluster']],
+  ['an exported CRD', manifest('apiextensions.k8s.io/v1', 'CustomResourceDefinition', {}, { uid: 'a' }), []],
   ['a custom resource with the name of a built-in kind', custom('NetworkPolicy', {}), []],
 ])('%s is an omission of some uses, and a warning of the others', async (_, object, uses) => {
   const { gaps } = await readFileCopy([fileWith(node), fileWith(object)])

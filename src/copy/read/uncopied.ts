@@ -4,7 +4,8 @@ import { builtinResources } from '../../api/registry.js'
 import { removedApi, successorOf } from '../../api/removals/removals.js'
 import { kubernetesMinor } from '../../api/version.js'
 import { isRecord } from '../../base/record.js'
-import { asOmission, canDecideOutcome, decidingKindLike, effectOfObject, notCopied } from '../omissions.js'
+import type { Effect } from '../copy.js'
+import { asOmission, canDecideOutcome, decidingKindLike, effectOfObject, notCopied, onlyInCluster } from '../omissions.js'
 import { builtinOf } from './kinds.js'
 import { irrelevant, type Ledger, unread } from './ledger.js'
 
@@ -86,11 +87,18 @@ export class UncopiedObjects {
       'It has only the built-in kinds that affect pods, in the API versions of v1.31 and later.',
     ]
     this.#ledger.record('object', `${kind} (${apiVersion})`, irrelevant(reason))
-    // An export can have an object in several versions, but no cluster accepts a manifest in a version that it does not serve.
-    const { group } = parseApiVersion(apiVersion ?? '')
-    const isUnserved = !object.metadata.uid && (!group.includes('.') || builtinResources().some((info) => info.group === group))
-    this.#ledger.gaps.add(kind, reason, `${kind} (${apiVersion})`, remedy, isUnserved ? effectOfObject(object) : notCopied)
+    this.#ledger.gaps.add(kind, reason, `${kind} (${apiVersion})`, remedy, effectOfRoutine(object))
   }
+}
+
+function effectOfRoutine(object: KubeObject): Effect {
+  if (object.metadata.uid) return notCopied
+  // The cluster would serve the kind, and list no such object although the user has asked for it.
+  if (builtinOf(object)) return { ...asOmission(object), limit: onlyInCluster }
+  // An export can have an object in several versions, but no cluster accepts a manifest in a version that it does not serve.
+  const { group } = parseApiVersion(object.apiVersion ?? '')
+  const isUnserved = !group.includes('.') || builtinResources().some((info) => info.group === group)
+  return isUnserved ? effectOfObject(object) : notCopied
 }
 
 /** Returns the problem and the remedy for an object in an API version that Kubernetes has removed. */
