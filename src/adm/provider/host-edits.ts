@@ -23,7 +23,9 @@ check_node() {
   [ -e "$1/node" ] || return 0
   local found
   found=$("$1/node" --version || true)
-  if [[ $found == v* ]] && printf '%s\\n' v${oldestNode} "$found" | sort -CV && PATH=$1:$PATH command -v npm > /dev/null; then return; fi
+  case $found in
+    v*) if printf '%s\\n' v${oldestNode} "$found" | sort -CV && PATH=$1:$PATH command -v npm > /dev/null; then return; fi ;;
+  esac
   echo "cannot install Quorate with $1/node ($found): it needs Node.js ${oldestNode} or later, and npm. Upgrade or remove that Node.js." >&2
   return 1
 }
