@@ -1,5 +1,5 @@
 /** Migrates a compact cluster of 0.4.0 to 0.6.0, whose nodes share one token for each add-on. That token is in a Secret, and never expires. */
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Secret } from '../../api/types/core-v1.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
@@ -30,10 +30,10 @@ export async function replaceSharedTokens(admin: Client, renewOnAllNodes: () => 
   await ensureObjects(admin, shared.flatMap(hostedAddonObjects))
   if (!(await renewOnAllNodes())) return
   for (const addon of shared) {
-    await admin.resource(resources.secrets).delete(namespace, secretOf(addon)).catch(unlessNotFound)
+    await ignoreNotFound(admin.resource(resources.secrets).delete(namespace, secretOf(addon)))
     // The Role goes last, so that an interrupted migration is repeated.
     for (const resource of [resources.roleBindings, resources.roles])
-      await admin.resource(resource).delete(namespace, readerRoleOf(addon)).catch(unlessNotFound)
+      await ignoreNotFound(admin.resource(resource).delete(namespace, readerRoleOf(addon)))
   }
 }
 
@@ -41,10 +41,5 @@ const readerRoleOf = (addon: HostedAddon): string => `quorate:compact-nodes:${se
 
 /** The Role distinguishes Quorate's Secret from a user's of the same name. */
 async function isSharedByQuorate(admin: Client, addon: HostedAddon): Promise<boolean> {
-  return (await admin.resource(resources.roles).get(namespace, readerRoleOf(addon)).catch(unlessNotFound)) !== undefined
-}
-
-function unlessNotFound(error: unknown): undefined {
-  if (hasReason(error, 'NotFound')) return undefined
-  throw error
+  return (await ignoreNotFound(admin.resource(resources.roles).get(namespace, readerRoleOf(addon)))) !== undefined
 }

@@ -37,7 +37,7 @@ export async function downloadPins(context: LocalContext, pins: readonly Pin[], 
       if (!(result.reason instanceof SourceError)) throw result.reason
       progress.done(
         warningLine(
-          warning(`${result.reason.message}`, {
+          warning(result.reason.message, {
             changesNoResult: 'the build takes the program from a mirror or fails, and `up` reports its version',
           }),
         ),

@@ -1,7 +1,7 @@
 /** Determines where a node process connects to for an address of the cluster. */
 import type { HostedDeps, LocalPorts } from '../../../../client/hosted.js'
 import { routeToLoopback } from '../../../../component-base/simulated-networks.js'
-import { blockSize } from '../../../home/port-allotment.js'
+import { isInBlock } from '../../../home/port-allotment.js'
 import { connectThrough, isOutsideTunnel } from '../../../linux/container-host/tunnel.js'
 
 /** The tunnel to the node of `--runtime cri`. */
@@ -23,7 +23,7 @@ export interface LocalPortsConfig {
 
 export function localPortsOf({ cluster, portBlock, listed, processNode }: LocalPortsConfig): LocalPorts {
   return {
-    isOpen: (port) => (port >= portBlock && port < portBlock + blockSize) || listed.includes(port),
+    isOpen: (port) => isInBlock(port, portBlock) || listed.includes(port),
     howToOpen: (port) => `run "quorate up ${cluster} --allow-local-ports ${[...listed, port].join(',')}"`,
     processNode,
   }

@@ -112,7 +112,7 @@ export async function restoreMembers(
   const members = membersOf(cluster).map(({ name, peerUrl }) => ({ name, peerUrl, dataDir: join(staging, name) }))
   try {
     const warn = (message: string): void =>
-      progress.done(warningLine(warning(`${message}`, { changesNoResult: 'the next start tries the data, and the replaced data is kept' })))
+      progress.done(warningLine(warning(message, { changesNoResult: 'the next start tries the data, and the replaced data is kept' })))
     await unpackSnapshot({ programs, snapshot: snapshot.file, revision, members, workDir: staging, clock, warn })
     // The next start makes this check too, after it has downloaded the cluster's etcd again if that is missing.
     if (programs.etcd !== undefined || !cluster.state.etcdRelease)
