@@ -3,7 +3,8 @@ import { type Command, Option } from 'commander'
 import { kubernetesVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 import { withExamples } from '../../component-base/help-examples.js'
-import { hasEntriesOf, removeContexts } from '../../local/api/user-kubeconfig.js'
+import { hasEntriesOf } from '../../local/api/current-context.js'
+import { removeContexts } from '../../local/api/user-kubeconfig.js'
 import { runtimes } from '../../local/capabilities.js'
 import { openCluster, removeCluster } from '../../local/clusters.js'
 import { kindEntriesOwner } from '../../local/config/kind/context-entries.js'
@@ -11,7 +12,6 @@ import { driverKinds } from '../../local/config/options.js'
 import { Engine } from '../../local/engine/engine.js'
 import { canRunLab } from '../../local/engine/info.js'
 import { type CommonState, hasLabFormat, listClusterNames } from '../../local/home/cluster-state.js'
-import { clusterPaths } from '../../local/home/paths.js'
 import { missingNeeds, thisContainerMachine } from '../../local/linux/container-needs.js'
 import type { DistributionFlags } from '../../local/upstream/choice.js'
 import { removeIfVanished } from '../../local/vanished.js'
@@ -137,7 +137,7 @@ async function deleteClusters(names: readonly string[], { kubeconfig }: KindFlag
   const context = localContext()
   for (const name of names) checkKindCluster(context, name)
   for (const name of names) {
-    const hasOwnEntries = kubeconfig && hasEntriesOf(kubeconfig, name, clusterPaths(context.home, name))
+    const hasOwnEntries = kubeconfig && hasEntriesOf(context, kubeconfig, name)
     const existed = await removeCluster(context, name)
     if (hasOwnEntries) await removeContexts(context, name, [kubeconfig])
     inform(command, existed ? `Deleted cluster "${name}".` : `Cluster "${name}" does not exist.`)

@@ -36,6 +36,13 @@ export function readUserKubeconfig(context: LocalContext, given: string | undefi
   }
 }
 
+/** Returns whether the file has entries with a cluster's names, and all of them lead to it, as in a copy of the user's kubeconfig. */
+export function hasEntriesOf(context: LocalContext, file: string, cluster: string): boolean {
+  const names = [kindContextName(cluster), contextName(cluster)]
+  const entries = readUserKubeconfig(context, file)?.clusters.filter(({ name }) => names.includes(name)) ?? []
+  return entries.length > 0 && entries.every(({ value }) => value['certificate-authority-data'] && leadsTo(value, context, cluster))
+}
+
 /** Returns the port of a server on this machine. */
 export function loopbackPort({ server = '' }: Cluster): number | undefined {
   const [, port] = /^https:\/\/(?:localhost|127(?:\.\d+){3}|0\.0\.0\.0|\[::1?]):(\d+)/.exec(server) ?? []

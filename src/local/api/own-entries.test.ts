@@ -3,10 +3,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { clusterPaths } from '../home/paths.js'
-import { hasEntriesOf } from './user-kubeconfig.js'
+import { thisPlatform } from '../home/platform.js'
+import { hasEntriesOf } from './current-context.js'
 
-function kubeconfigWith(authorities: Record<string, string>): string {
-  const clusters = Object.entries(authorities).map(([name, ca]) => ({ name, cluster: { 'certificate-authority-data': btoa(ca) } }))
+function kubeconfigWith(authorities: Record<string, string>, port = 20_000): string {
+  const server = `https://127.0.0.1:${port}`
+  const clusters = Object.entries(authorities).map(([name, ca]) => ({ name, cluster: { server, 'certificate-authority-data': btoa(ca) } }))
   return JSON.stringify({ clusters })
 }
 
@@ -20,11 +22,16 @@ it.each([
   const home = mkdtempSync(join(tmpdir(), 'quorate-entries-'))
   onTestFinished(() => rmSync(home, { recursive: true }))
   const paths = clusterPaths(home, 'dev')
+  const context = { home, platform: thisPlatform() }
   const file = join(home, 'saved')
   writeFileSync(file, kubeconfigWith(authorities))
-  expect(hasEntriesOf(file, 'dev', paths)).toBe(false)
+  expect(hasEntriesOf(context, file, 'dev')).toBe(false)
 
   mkdirSync(paths.dir, { recursive: true })
   writeFileSync(paths.kubeconfig, kubeconfigWith({ 'quorate-dev': 'own' }))
-  expect(hasEntriesOf(file, 'dev', paths)).toBe(expected)
+  expect(hasEntriesOf(context, file, 'dev')).toBe(expected)
+
+  // A restored copy in another home has the same CA.
+  writeFileSync(file, kubeconfigWith(authorities, 20_100))
+  expect(hasEntriesOf(context, file, 'dev')).toBe(false)
 })

@@ -105,18 +105,6 @@ export async function removeContexts({ clock }: LocalContext, cluster: string, f
   }
 }
 
-/** Returns whether the file has entries with a cluster's names, and all of them have its CA, as in a copy of the user's kubeconfig. */
-export function hasEntriesOf(file: string, cluster: string, paths: ClusterPaths): boolean {
-  const names = [kindContextName(cluster), contextName(cluster)]
-  const authoritiesIn = (path: string): unknown[] =>
-    names
-      .filter((name) => defines(path, name))
-      .map((name) => entryNamed(loadKubeconfig(path).clusters, name)?.value['certificate-authority-data'])
-  const [own] = authoritiesIn(paths.kubeconfig)
-  const found = authoritiesIn(file)
-  return own !== undefined && found.length > 0 && found.every((authority) => authority === own)
-}
-
 function defines(file: string, name: string): boolean {
   try {
     const { clusters, users, contexts } = loadKubeconfig(file)
