@@ -62,6 +62,23 @@ it.each([
   expect(await saveCluster(context, 'dev', file, { ...work, bestEffort }).then(() => messages.join(), String)).toMatch(expected)
 })
 
+it.each([
+  ['on', 'cp-1', true, [['find', '-H', '/tmp/db', '-type', 'f', '-print', '-quit']]],
+  ['paused', 'cp-1', true, []],
+  ['off', 'cp-1', false, []],
+  ['on', 'worker-1', false, []],
+])('with a node that is %s and a hostPath in memory on %s, fails: %s', async (power, nodeName, fails, commands) => {
+  const spec = {
+    nodeName,
+    volumes: [{ name: 'db', hostPath: { path: '/tmp/db' } }],
+    containers: [{ volumeMounts: [{ name: 'db', mountPath: '/db' }] }],
+  }
+  const { save, exec } = saving({ nodes: [{ ...lab.nodes[0], power }] }, { pods: [pod('db', { spec })] })
+  exec.mockResolvedValue({ code: 0, stdout: '/tmp/db/rows\n' })
+  expect(await save().then(() => '', String)).toMatch(fails ? /would not come back: \/tmp\/db/ : /^$/)
+  expect(exec.mock.calls.map(([command]) => command)).toEqual(commands)
+})
+
 it('warns of mounts, mounted claims and pods that will not come back', async () => {
   const persistentvolumes = [{ metadata: {}, spec: { accessModes: ['ReadWriteOnce'], hostPath: { path: '/data/db' } } }]
   const { save, messages } = saving(mounting('/data'), { persistentvolumes, pods: [pod('once', { spec: { restartPolicy: 'Never' } })] })
