@@ -9,7 +9,7 @@ export type WarningReason =
   /** The user still gets the requested result. The value says why. */
   | { readonly changesNoResult: string }
   /** The named program also continues in this case, with the same outcome. */
-  | { readonly sameAs: 'Kubernetes' | 'kubeadm' | 'kubectl' | 'kind' }
+  | { readonly sameAs: 'Kubernetes' | 'kubeadm' | 'kubectl' | 'kind' | 'etcdctl' }
   /** The user has accepted this outcome explicitly. The value names the flag, variable or option. */
   | { readonly chosenWith: string }
 

@@ -95,7 +95,7 @@ it.each([memberServicePath, memberManifestPath])('swaps the data, keeps the old,
     true,
     `[tag] Moved the previous etcd data to ${join(root, 'data', aside)}`,
   ])
-  await host.start(async () => void calls.push(host.unfinishedNote()))
+  await host.start({ required: async () => undefined, last: async () => void calls.push(host.unfinishedNote()) })
   expect([calls, host.unfinishedNote(), entries()]).toEqual([['stop', 'start', 'note'], undefined, ['member', aside]])
 })
 
@@ -122,13 +122,13 @@ it('finishes a swap that was interrupted between its renames', async () => {
   expect(host.unfinishedNote()).toBeUndefined()
   renameSync(join(root, 'data/member'), join(root, 'data/member-until-earlier'))
   expect(host.unfinishedNote()).toBe('note')
-  await host.start(async () => undefined)
+  await host.start({ required: async () => undefined })
   expect([calls, read('data/member/wal/0.wal')]).toEqual([['stop', 'start'], 'new'])
 })
 
 it('does not swap in data that has no note', async () => {
   const { host, calls, entries } = setUp(staged)
-  await host.start(async () => undefined)
+  await host.start({ required: async () => undefined })
   expect([calls, entries()]).toEqual([['start'], []])
 })
 
@@ -151,8 +151,17 @@ it('reports a member that does not start, and forgets the run', async () => {
   const { host, etcd } = setUp({ ...oldData, [`data/${note}`]: 'note' })
   Object.assign(etcd, { runs: false, ignoresService: true })
   const afterStart = vi.fn()
-  await expect(host.start(afterStart)).rejects.toMatchObject({ code: 'EtcdDown' })
+  await expect(host.start({ required: afterStart })).rejects.toMatchObject({ code: 'EtcdDown' })
   expect([afterStart.mock.calls, host.unfinishedNote()]).toEqual([[], undefined])
+})
+
+it.each([
+  ['required', 'note'],
+  ['last', undefined],
+])('after a failure of the %s step, the note is %s', async (step, expected) => {
+  const { host } = setUp({ ...oldData, [`data/${note}`]: 'note' })
+  await expect(host.start({ required: async () => undefined, [step]: () => Promise.reject(new Error('full')) })).rejects.toThrow('full')
+  expect(host.unfinishedNote()).toBe(expected)
 })
 
 it('sets the data aside, and starts a learner with the current members', async () => {

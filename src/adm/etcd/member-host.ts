@@ -3,7 +3,7 @@ import { fileDigest } from '../../base/node/file-digest.js'
 import { readStoredView, type StoredView } from '../../storage/etcd/fence/history.js'
 import { readSnapshot, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
 import { type MemberMachine, type MemberSettings, memberSettings, setDataAside, setMemberFlags, stopMember } from './member-machine.js'
-import { commitData, stageData, startWithNewData, unfinishedNote, withStaging } from './replace-data.js'
+import { commitData, stageData, startWithNewData, type StepsAfterStart, unfinishedNote, withStaging } from './replace-data.js'
 import { ownDirectory, type SurvivorDirectory } from './survivor-directory.js'
 import type { Member, SurveyOptions } from './survey.js'
 
@@ -21,8 +21,8 @@ export interface MemberHost extends MemberSettings {
   stage(snapshot: string, lastRevision: number, prepare: (client: Member) => Promise<void>): Promise<void>
   /** Stops the member, sets its data aside, and puts the staged data and a note in its place. */
   commit(note: string): Promise<void>
-  /** Starts the member with the committed data, runs `afterStart`, and removes the note. */
-  start(afterStart: () => Promise<void>): Promise<void>
+  /** Starts the member with the committed data, runs the steps, and removes the note. */
+  start(steps: StepsAfterStart): Promise<void>
   /** Stops the member, and sets its data aside. */
   discardData(): Promise<void>
   /** Starts the member without data, as a part of these members. Each is NAME=PEER_URL. */
@@ -45,7 +45,7 @@ export function memberHost(untagged: MemberMachine, tag: string): MemberHost {
     withStaging: (use) => withStaging(machine, use),
     stage: (snapshot, lastRevision, prepare) => stageData(machine, snapshot, lastRevision, prepare),
     commit: (note) => commitData(machine, note),
-    start: (afterStart) => startWithNewData(machine, afterStart),
+    start: (steps) => startWithNewData(machine, steps),
     async discardData() {
       print('Stopping the etcd member and any control plane components on this host')
       await stopMember(machine)

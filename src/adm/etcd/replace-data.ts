@@ -96,16 +96,27 @@ async function swap(machine: MemberMachine): Promise<void> {
   if (aside.path) print(`Moved the previous etcd data to ${aside.path}`)
 }
 
-/** Starts the member with the new data, runs `afterStart`, and removes the note. */
-export async function startWithNewData(machine: MemberMachine, afterStart: () => Promise<void>): Promise<void> {
+export interface StepsAfterStart {
+  /** If this step fails, the note stays, so that the next run repeats it. */
+  required(): Promise<void>
+  readonly last?: (() => Promise<void>) | undefined
+}
+
+/** Starts the member with the new data, runs the steps, and removes the note. */
+export async function startWithNewData(machine: MemberMachine, { required, last }: StepsAfterStart): Promise<void> {
+  const removeNote = (): void => machine.files.remove(inDataDir(machine, noteFile))
   if (isHalfSwapped(machine)) await swap(machine)
   machine.files.remove(inDataDir(machine, stagingDir))
+  machine.print('Starting the etcd member')
+  await startMember(machine).catch((error: unknown) => {
+    // The next run must not continue with data that does not start.
+    removeNote()
+    throw error
+  })
+  await required()
   try {
-    machine.print('Starting the etcd member')
-    await startMember(machine)
-    await afterStart()
+    await last?.()
   } finally {
-    // After a reported failure, the next run starts from the beginning.
-    machine.files.remove(inDataDir(machine, noteFile))
+    removeNote()
   }
 }

@@ -311,7 +311,7 @@ it('fences the old cluster after an interruption, even from the host of a former
   expect(s.serving()).toBe('a')
 })
 
-it('reports that it cannot store its record, and continues', async () => {
+it('fails if it cannot store its record, and stores it in the next run', async () => {
   const s = await situation()
   s.off('ab')
   const shell = s.patch(s.on('c'), 'c', () => ({
@@ -320,8 +320,9 @@ it('reports that it cannot store its record, and continues', async () => {
   const { stage } = shell.memberHost
   shell.memberHost.stage = (file, revision, prepare) =>
     stage(file, revision, () => prepare({ view: () => Promise.reject(new Error('full')) }))
-  await shell.restore('backup')
-  expect([shell.printed.at(-1), shell.changes.at(-1)]).toEqual([expect.stringMatching(/^Failed to record.*space exceeded/), 'wait'])
+  await expect(shell.restore('backup')).rejects.toMatchObject({ code: 'RestoreFailed', message: expect.stringContaining('space exceeded') })
+  await s.on('c').restore('backup')
+  expect(s.state('c').records.recovery).toMatchObject({ formerEndpoints: urls('cab') })
 })
 
 it('rejects a snapshot of the embedded store', async () => {

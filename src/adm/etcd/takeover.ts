@@ -89,16 +89,19 @@ export function stageNewCluster(host: MemberHost, snapshot: string, lastRevision
 
 /** Starts the member with the committed data, and runs `afterStart`. It is safe to repeat. */
 export function startNewCluster(host: MemberHost, history: History, afterStart: (() => Promise<void>) | undefined): Promise<void> {
-  return host.start(async () => {
-    // The data lacks the history if it could not be tried, and the last check can have changed it.
-    await withMember(host.clientUrl, host.survey, (client) => storeHistory(client, history, host)).catch((error: unknown) =>
-      // The new member list already fences the old cluster in the usual case.
-      host.print(
-        `Failed to record which cluster was replaced: ${messageOf(error)}. Start the old members one at a time, and let each rejoin`,
-      ),
-    )
-    await afterStart?.()
-  })
+  // The data lacks the history if it could not be tried, and the last check can have changed it.
+  const record = (): Promise<void> =>
+    withMember(host.clientUrl, host.survey, (client) => storeHistory(client, history, host)).catch((cause: unknown) => {
+      throw new QuorateError(
+        'RestoreFailed',
+        `etcd runs with the new data, but cannot record which cluster it replaces: ${messageOf(cause)}`,
+        {
+          remedy: 'Keep the old members turned off. Run "quorate etcd status" to find the cause, fix it, and run this command again.',
+          cause,
+        },
+      )
+    })
+  return host.start({ required: record, last: afterStart })
 }
 
 async function storeHistory(client: Member, history: History, { survey }: MemberHost): Promise<void> {

@@ -46,8 +46,7 @@ async function runSave(file: string, { output, ...access }: AccessFlags & { outp
     ...(saved.hasQuorum ? [] : ['etcd has no quorum, so the snapshot may be missing the most recent writes']),
     ...(saved.skipped ?? []).map((line) => `skipped ${line}`),
   ]
-  // etcdctl, with which Kubernetes clusters are backed up, also saves a member that has no quorum.
-  for (const problem of problems) printWarning(warning(problem, { sameAs: 'Kubernetes' }))
+  for (const problem of problems) printWarning(warning(problem, { sameAs: 'etcdctl' }))
   if (output === 'json') return console.log(JSON.stringify({ file, ...saved }))
   console.log(`Saved a snapshot of ${saved.member} to ${file}: revision ${saved.revision}, ${bytesText(saved.sizeBytes)}`)
 }

@@ -142,10 +142,11 @@ export class Shell {
         await setAside('swap')
         Object.assign(host, { disk: { ...staged, note }, bootstraps: false })
       },
-      async start(afterStart) {
+      async start({ required, last }) {
         await gate('start')
         startMember(world, host)
-        await afterStart()
+        await required()
+        await last?.()
         host.disk.note = undefined
       },
       discardData: () => setAside('set aside'),
