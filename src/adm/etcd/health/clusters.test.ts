@@ -7,7 +7,7 @@ const listing = (...hosts) => ({ members: hosts.map((host) => listed(host)) })
 const unread = (report) => ({ ...report, lineage: undefined })
 const pair = [responding(1, listing(1, 2)), responding(2, listing(1, 2))]
 const fenced = { kubernetesUid: 'a', replacement: { clusterId: '7', successorId: '6', endpoint: 'https://cp-6:2379' } }
-const recovery = { clusterId: '9', timeMs: 1, replaced: [], formerEndpoints: listed(1).clientUrls }
+const recovery = { clusterId: '9', timeMs: 1, replaced: [], formerEndpoints: [1, 2, 3].flatMap((host) => listed(host).clientUrls) }
 /** A member of a cluster that shares neither hosts nor data with the others. */
 const unrelated = (host, more = {}) =>
   responding(host, { clusterId: '8', leaderId: '4', ...listing(4, 5), ...more }, { kubernetesUid: 'b' })

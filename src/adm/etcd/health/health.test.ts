@@ -10,6 +10,10 @@ function summaryOf(...args: Parameters<typeof etcdHealthOf>): string {
 }
 
 const two = [responding(1), responding(2)]
+const restored = alone(3, {
+  kubernetesUid: 'a',
+  recovery: { clusterId: '8', timeMs: 1, replaced: [], formerEndpoints: [3, 1, 2].map((host) => silent(host).url) },
+})
 const leaderless = { leaderId: '0' }
 const pair = { members: [listed(1), listed(2)] }
 const forced = { leaderId: '3', members: [listed(3)] }
@@ -28,7 +32,8 @@ it.each<[string, EtcdReport[], string]>([
   ['a member has missed a join', [responding(1), responding(2, { ...pair, ...leaderless }), responding(3)], '2 of 3'],
   ['a member has missed its removal', [responding(1, pair), responding(2, pair), responding(3, leaderless)], '2 of 2, cp-3 removed'],
   ['the last node was restored', [silent(1), silent(2), alone(3)], '1 of 1, cp-1 unlisted, cp-2 unlisted'],
-  ['the old majority has returned', [...two, alone(3)], '1 of 1, cp-1 replaced, cp-2 replaced, split'],
+  ['the old majority has returned', [...two, restored], '1 of 1, cp-1 replaced, cp-2 replaced, split'],
+  ['nobody chose a restored member', [...two, alone(3)], '2 of 3, cp-3 replaced, split'],
   ['only the old majority runs', [responding(1, {}, fenced), responding(2), silent(3)], '0 of 1, cp-1 replaced, cp-2 replaced'],
   ['a member has started empty', [...two, alone(3, {})], '2 of 3, cp-3 stray, split'],
   ['an empty member has kept its IDs', [...two, responding(3, forced, { kubernetesUid: 'b' })], '2 of 3, cp-3 stray, split'],
@@ -40,13 +45,13 @@ it.each<[string, EtcdReport[], string]>([
 })
 
 it('describes the selected cluster, even if another one has replaced it', () => {
-  expect(summaryOf([...two, alone(3)], [listed(1), listed(2), listed(3)])).toBe('2 of 3, cp-3 rival, split')
+  expect(summaryOf([...two, restored], [listed(1), listed(2), listed(3)])).toBe('2 of 3, cp-3 rival, split')
 })
 
 it('reports each alarm of the current cluster once', () => {
   const full = [1, 2].map((host) => responding(host, { alarms: [{ memberId: '2', alarm: 'NOSPACE' }] }))
   expect(etcdHealthOf(full).alarms).toEqual([{ member: 'cp-2', alarm: 'NOSPACE' }])
-  expect(etcdHealthOf([...full, alone(3)]).alarms).toEqual([])
+  expect(etcdHealthOf([...full, restored]).alarms).toEqual([])
 })
 
 it('keeps the alarms of different members and kinds apart', () => {
@@ -112,7 +117,7 @@ it.each([
   ['one of its members has a leader', [responding(2, leaderless), responding(1)], true],
   ['it has no leader', [responding(2, leaderless), responding(1, leaderless)], false],
 ])('describes the replaced side of a split if %s', (_, old, hasLeader) => {
-  expect(etcdHealthOf([...old, alone(3)]).split).toMatchObject([
+  expect(etcdHealthOf([...old, restored]).split).toMatchObject([
     { clusterId: '8', nodes: ['cp-3'], hasLeader: true, isReplaced: false },
     { clusterId: '7', nodes: ['cp-1', 'cp-2'], hasLeader, isReplaced: true },
   ])

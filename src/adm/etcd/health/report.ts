@@ -17,7 +17,7 @@ export interface EtcdReport {
 }
 
 /** The stored facts that show where a member's data came from. */
-export type Lineage = Pick<MemberView, 'kubernetesUid' | 'recovery' | 'replacement' | 'reinstatement'>
+export type Lineage = Pick<MemberView, 'kubernetesUid' | 'recovery' | 'replacement' | 'reinstatement' | 'membership'>
 
 /** IDs are decimal, as in etcd's API. */
 export interface EtcdStatus {

@@ -276,8 +276,9 @@ test('a member that does not respond is stale only if its Node is gone', async (
 const uidOf = (digit: string) => [8, 4, 4, 4, 12].map((length) => digit.repeat(length)).join('-')
 
 /** The responses of a member whose kube-system namespace has a UID of this digit. `count` is for kubeadm's ConfigMap. */
-function stored(digit: string, count?: string): Setup {
+function stored(digit: string, count?: string, recovery?: object): Setup {
   const kvs = [{ key: namespaceRange.key, value: btoa(`${uidOf(digit)} private annotation`) }]
+  if (recovery) kvs.push({ key: btoa('quorate_fencing/recovery'), value: btoa(JSON.stringify(recovery)) })
   return { programs: { '/v3/kv/range': JSON.stringify({ header: {}, kvs, count }) } }
 }
 
@@ -328,8 +329,9 @@ describe('a restored member with a wrong peer URL', () => {
 
 describe('after a restore on cp-3', () => {
   const own = { members: [{ ...memberOf(3), ID: '9' }], status: { header: { cluster_id: '8', member_id: '9' }, leader: '9' } }
-  const restored = controlPlane(3, { ...own, ...stored('a', '1') })
-  const old = (number: number, setup: Setup = {}) => controlPlane(number, { members: three, ...stored('a', '1'), ...setup })
+  const recovery = { clusterId: '8', timeMs: 1, replaced: [], formerEndpoints: [3, 1, 2].map((host) => `https://10.0.0.${host}:2379`) }
+  const restored = controlPlane(3, { ...own, ...stored('a', '1', recovery) })
+  const old = (number: number, setup: Setup = {}) => controlPlane(number, { members: three, ...stored('a', '1', recovery), ...setup })
   const off = (number: number): Host => ({
     ...old(number, { down: 'etcd' }),
     view: undefined,
@@ -343,7 +345,7 @@ describe('after a restore on cp-3', () => {
   })
   const cutOff: Host = { ...old(2, { down: 'etcd' }), isolation: { how: 'partitioned', undoCommand: 'heal' } }
   const unstarted = { ID: '5', peerURLs: memberOf(2).peerURLs, isLearner: true }
-  const interrupted = controlPlane(3, { ...own, ...stored('a', '1'), members: [...own.members, unstarted] })
+  const interrupted = controlPlane(3, { ...own, ...stored('a', '1', recovery), members: [...own.members, unstarted] })
   const causesIn = async (hosts: readonly Host[]) => (await diagnoseHosts(checks, hosts, { cluster: 'dev' })).causes
   const brief = (command: string) =>
     command.replace(/^quorate ssh (\S+) .* rejoin --endpoints https:..10.0.0.3:2379'$/, 'rejoin $1').replace(/^\((.*) \|\| true\)$/, '$1')

@@ -11,7 +11,7 @@ import { cluster, urlOf } from './testdata/views.js'
 
 const whole = cluster('1', 'abc')
 const old = cluster('1', 'ab', { lists: 'abc' })
-const split = [...old, ...cluster('2', 'c')]
+const split = [...old, ...cluster('2', 'c', { recovered: { at: 9 } })]
 const fencedBy = (id, host) => cluster('1', 'a', { lists: 'abc', fencedBy: { id, host } })
 
 /** A host responds after its delay, and one without a view refuses connections. */
@@ -161,22 +161,31 @@ it.each([
   [
     'a lifted fence',
     'a',
-    [split, [...cluster('1', 'ab', { lists: 'abc', reinstated: { round: 1, over: ['2'] } }), ...cluster('2', 'c')]],
+    [
+      split,
+      [...cluster('1', 'ab', { lists: 'abc', reinstated: { round: 1, over: ['2'] } }), ...cluster('2', 'c', { recovered: { at: 9 } })],
+    ],
     ['1 fenced by 2', '1'],
     ['error', 'info'],
   ],
   [
     'a lagging member that catches up',
     'a',
-    [[old[0], ...cluster('2', 'c')], cluster('1', 'abd')],
+    [[old[0], ...cluster('2', 'c', { recovered: { at: 9 } })], cluster('1', 'abd')],
     ['1 fenced by 2', '1'],
     ['error', 'info'],
   ],
-  ['a later recovery', 'a', [split, [...old, ...cluster('3', 'c')]], ['1 fenced by 2', '1 fenced by 3'], ['error', 'error']],
+  [
+    'a later recovery',
+    'a',
+    [split, [...old, ...cluster('3', 'c', { recovered: { at: 50 } })]],
+    ['1 fenced by 2', '1 fenced by 3'],
+    ['error', 'error'],
+  ],
   [
     'a later recovery after the stored one',
     'a',
-    [fencedBy('2', 'c'), [...fencedBy('2', 'c'), ...cluster('3', 'c')], fencedBy('2', 'c')],
+    [fencedBy('2', 'c'), [...fencedBy('2', 'c'), ...cluster('3', 'c', { recovered: { at: 50 } })], fencedBy('2', 'c')],
     ['1 fenced by 2', '1 fenced by 3'],
     ['error', 'error'],
   ],
@@ -199,7 +208,7 @@ it('moves to the successor as soon as it responds, without waiting for the next 
 })
 
 it('takes no old view for a witness', async () => {
-  const recovered = { at: 9, former: 'c', voters: 3 }
+  const recovered = { at: 9, former: 'ac', voters: 3 }
   const earlier = cluster('2', 'c', { recovered: { at: 5 } })
   const { clock, network, changes } = start(at('a'), [...cluster('1', 'a', { recovered }), ...earlier], { c: 100 })
   await clock.advance(1_000)
@@ -212,7 +221,7 @@ it('takes no old view for a witness', async () => {
 it.each([
   ['once while a write is in flight', split, { putMs: 20_000 }, ['a'], 0],
   ['again after a failure', split, { putMs: 1_000, putError: new Error('no quorum') }, ['a', 'a'], 2],
-  ['nowhere if it is stored', [...fencedBy('2', 'c'), ...cluster('2', 'c')], {}, [], 0],
+  ['nowhere if it is stored', [...fencedBy('2', 'c'), ...cluster('2', 'c', { recovered: { at: 9 } })], {}, [], 0],
 ])('stores the fence %s', async (_, views, behavior, puts, warnings) => {
   const { clock, network, logged } = start(at('a'), views)
   Object.assign(network, behavior)
@@ -226,7 +235,7 @@ it('stores the fence at no endpoint that has stopped responding', async () => {
   await clock.advance(1_000)
   network.views = five.filter(({ url }) => url !== urlOf('b'))
   await clock.advance(5_000)
-  network.views = [...network.views, ...cluster('2', 'c')]
+  network.views = [...network.views, ...cluster('2', 'c', { recovered: { at: 9 } })]
   await clock.advance(1_000)
   expect(new Set(network.puts)).toEqual(new Set(['a']))
 })

@@ -2,7 +2,7 @@
 import { quorumOf } from '../../../base/quorum.js'
 import type { EtcdMember } from '../members.js'
 import type { MemberView } from './member-view.js'
-import { isEndpoint, type Recovery, type Reinstatement, type Replacement } from './records.js'
+import { isEndpoint, type Membership, type Recovery, type Reinstatement, type Replacement } from './records.js'
 
 /** The views of one cluster's members. */
 export type Cluster = readonly MemberView[]
@@ -10,6 +10,11 @@ export type Cluster = readonly MemberView[]
 /** Returns the views of one cluster. */
 export function clusterIn(views: readonly MemberView[], clusterId: string | undefined): Cluster {
   return views.filter((view) => view.clusterId === clusterId)
+}
+
+/** Returns the ID of a cluster, or "0" if it has no views. */
+export function idOf([view]: Cluster): string {
+  return view?.clusterId ?? '0'
 }
 
 /** Returns the member that reported a view. */
@@ -82,9 +87,36 @@ export function isWhole(list: Pick<MemberView, 'members'>, recovery: Recovery): 
   return recovery.wasWhole === true || votersOf(list).length >= wholeSizeOf(recovery)
 }
 
+/** Returns the record that a cluster's snapshot brought from another cluster. */
+export function inheritedMembership(cluster: Cluster): Membership | undefined {
+  return cluster.find(({ clusterId, membership }) => membership && membership.clusterId !== clusterId)?.membership
+}
+
+/** Returns the origin of a cluster that etcd's own tools restored on a member's host, until an API server has recorded that restore. */
+export function unrecordedOrigin(cluster: Cluster): Membership | undefined {
+  const origin = inheritedMembership(cluster)
+  if (!origin || recoveryOf(cluster)) return undefined
+  const listed = clientUrlsOf(cluster)
+  const kept = origin.endpoints.filter((url) => listed.includes(url))
+  return kept.length > 0 && kept.length < origin.endpoints.length ? origin : undefined
+}
+
 /** Returns the client URLs of the members, and of the former members that the cluster has not forgotten. Its API servers query these. */
 export function watchedUrls(cluster: Cluster): string[] {
   const recovery = recoveryOf(cluster)
   const isRemembered = recovery && !cluster.some((view) => isWhole(view, recoveryOf([view]) ?? recovery))
-  return [...clientUrlsOf(cluster), ...(isRemembered ? recovery.formerEndpoints : [])]
+  return [...clientUrlsOf(cluster), ...(isRemembered ? recovery.formerEndpoints : (unrecordedOrigin(cluster)?.endpoints ?? []))]
+}
+
+/** Returns whether a member of `cluster` responds on a host that `other` lists. */
+export function runsOnHostOf(cluster: Cluster, other: Cluster): boolean {
+  const responding = cluster.flatMap((view) => selfOf(view) ?? [])
+  return listsAny(other, responding)
+}
+
+/** Without flags, etcd's restore tools give a member a peer URL on localhost, so its client URLs count too. */
+export function listsAny(cluster: Cluster, members: readonly EtcdMember[]): boolean {
+  const urlsOf = ({ peerUrls, clientUrls }: EtcdMember): string[] => [...peerUrls, ...clientUrls]
+  const listed = new Set(membersOf(cluster).flatMap(urlsOf))
+  return members.some((member) => urlsOf(member).some((url) => listed.has(url)))
 }

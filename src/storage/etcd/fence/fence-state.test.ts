@@ -1,18 +1,20 @@
 import { expect, it } from 'vitest'
 import { FenceState } from './fence-state.js'
-import { cluster, urlOf } from './testdata/views.js'
+import { cluster, urlOf, urlsOf } from './testdata/views.js'
 
 const old = cluster('1', 'ab', { lists: 'abc' })
 const successor = cluster('2', 'c', { recovered: { at: 9 } })
+
+const checkAt = (ms) => ({ startMs: ms, endMs: ms, timeOfDayMs: 1_000 + ms })
 
 /** The hosts in `stale` responded long ago. */
 function stateOf(endpoints, views, stale = '') {
   const known = { views }
   const at = (url) => known.views.find((view) => view.url === url)
   const responded = (url, withinMs) => at(url) !== undefined && (withinMs === undefined || !stale.split('').map(urlOf).includes(url))
-  const state = new FenceState(endpoints.split('').map(urlOf), { at, all: () => known.views, responded })
+  const state = new FenceState(endpoints.split('').map(urlOf), { at, all: () => known.views, responded }, 8)
   state.evaluate()
-  state.choose()
+  state.choose(checkAt(0))
   const records = () => state.evaluate().records.map(({ url, key, record }) => [new URL(url).hostname, key.split('/')[1], record])
   return { state, known, records }
 }
@@ -118,4 +120,77 @@ it('does not take the member list of a new cluster with the same ID for its own'
 it("is fenced by a restore of another cluster's snapshot on a member's host", () => {
   const restored = cluster('2', 'c', { uid: 'other', recovered: { at: 9, former: 'abc' } })
   expect(stateOf('a', [...old, ...restored]).records()).toEqual([['a', 'replacement', fence]])
+})
+
+const stored = (records) => records.map(({ url, key, record }) => [new URL(url).hostname, key.split('/')[1], record])
+const membership = (hosts, absent = '') => [['a', 'membership', { clusterId: '1', endpoints: urlsOf(hosts), absent: urlsOf(absent) }]]
+
+it.each([
+  ['all members respond', cluster('1', 'cba'), '', membership('abc')],
+  ['a member is silent', old, '', membership('abc', 'c')],
+  ['a member responded only before the check', cluster('1', 'abc', { recorded: {} }), 'c', membership('abc', 'c')],
+  ['a member is back', cluster('1', 'abc', { recorded: { absent: 'c' } }), '', membership('abc')],
+  ['the cluster has shrunk to one', cluster('1', 'a', { recorded: { hosts: 'ab' } }), '', membership('a')],
+  ['all members were restored together', cluster('1', 'abc', { recorded: { of: '7' } }), '', membership('abc')],
+  ['the record is current', cluster('1', 'abc', { recorded: {} }), '', []],
+  ['only a minority responds', [old[0]], '', []],
+  ['its own member is silent', cluster('1', 'abc'), 'a', []],
+  ['the cluster has one member', cluster('1', 'a'), '', []],
+  ['a copy has one member', cluster('1', 'a', { recorded: { of: '7', hosts: 'bc' } }), '', []],
+  ['the cluster is fenced', [...old, ...successor], '', []],
+])('if %s, it records the members as expected', (_, views, stale, expected) => {
+  expect(stored(stateOf('a', views, stale).state.choose(checkAt(1)))).toEqual(expected)
+})
+
+const ofEtcdctl = cluster('2', 'c', { recorded: { of: '1', hosts: 'abc' } })
+const yielded = { clusterId: '2', successorId: '1', endpoint: urlOf('a'), hasYielded: true }
+
+it("uses data from etcd's own tools only after the old cluster has had time to notice", () => {
+  const { state } = stateOf('c', ofEtcdctl)
+  expect([state.targets(), state.choose(checkAt(7)), state.clusterId]).toEqual([urlsOf('cab'), [], undefined])
+  const recovery = { clusterId: '2', timeMs: 1_008, replaced: [], formerEndpoints: urlsOf('abc'), voters: 3, isUnconfirmed: true }
+  expect([stored(state.choose(checkAt(8))), state.clusterId]).toEqual([[['c', 'recovery', recovery]], '2'])
+})
+
+it.each([
+  ["data from etcd's own tools", ofEtcdctl],
+  ['a test copy', cluster('2', 'c', { recovered: { at: 9, former: 'c' }, recorded: { of: '1', hosts: 'ab' } })],
+])('yields before it serves %s, if the old cluster has its quorum', (_, views) => {
+  const { state, records } = stateOf('c', [...old, ...views])
+  expect([state.replacement, records(), state.choose(checkAt(9))]).toEqual([yielded, [['c', 'replacement', yielded]], []])
+})
+
+it.each([
+  ['a majority responds', old, '', true],
+  ['the majority responded long ago', old, 'b', false],
+  ['its own member responded long ago', old, 'a', false],
+  [
+    'its own cluster is fenced',
+    [...cluster('1', 'abe', { lists: 'abcde' }), ...cluster('3', 'd', { recovered: { at: 9, former: 'dabce' } })],
+    '',
+    false,
+  ],
+])('if %s, it delivers the fence to a restored member as expected', (_, views, stale, isDelivered) => {
+  const delivered = stateOf('a', [...views, ...cluster('2', 'c')], stale)
+    .records()
+    .filter(([host]) => host === 'c')
+  expect(delivered).toEqual(isDelivered ? [['c', 'replacement', yielded]] : [])
+})
+
+it('serves again when it learns that its cluster went on without an unconfirmed restore', () => {
+  const restored = cluster('2', 'c', { recovered: { at: 9, voters: 3, isUnconfirmed: true } })
+  const { state, known } = stateOf('a', [...cluster('1', 'a', { lists: 'abc', recorded: {} }), ...restored])
+  expect(state.replacement).toEqual(fence)
+  known.views = [...cluster('1', 'ab', { lists: 'abc', recorded: { absent: 'c' } }), ...restored]
+  state.evaluate()
+  expect(state.replacement).toBeUndefined()
+})
+
+it('moves to a restored member among its endpoints once its own cluster is down', () => {
+  const views = [...old, ...cluster('2', 'c')]
+  const responded = (url) => url === urlOf('c')
+  const state = new FenceState(urlsOf('abc'), { at: (url) => views.find((view) => view.url === url), all: () => views, responded }, 8)
+  state.evaluate()
+  state.choose(checkAt(0))
+  expect(state.clusterId).toBe('2')
 })

@@ -3,6 +3,7 @@ import { chooseCluster } from './choose-cluster.js'
 import {
   clientUrlsOf,
   clusterIn,
+  inheritedMembership,
   isLifted,
   isMajority,
   isWhole,
@@ -10,9 +11,12 @@ import {
   reinstatementOf,
   selfOf,
   storedReplacement,
+  unrecordedOrigin,
   watchedUrls,
 } from './cluster-views.js'
+import { isUnconfirmed } from './consent.js'
 import type { MemberView } from './member-view.js'
+import { dueRecord } from './membership.js'
 import { isEndpoint, type KeyedRecord, recoveryKey, type Replacement, replacementKey } from './records.js'
 import { replacementOf } from './succession.js'
 
@@ -27,18 +31,35 @@ export interface KnownViews {
 /** A record to store through the endpoint at `url`. */
 export type PendingRecord = KeyedRecord & { readonly url: string }
 
+export interface CheckTimes {
+  /** By the monotonic clock. */
+  readonly startMs: number
+  readonly endMs: number
+  readonly timeOfDayMs: number
+}
+
 /** An older view cannot prove a replacement, because its host may have joined another cluster since. */
 const witnessMs = 1_000
+
+/** Returns the hosts that a member's cluster watches, and those of the cluster that its data came from. */
+function queriedUrls(view: MemberView): string[] {
+  return [...watchedUrls([view]), ...(inheritedMembership([view])?.endpoints ?? [])]
+}
 
 export class FenceState {
   readonly #endpoints: readonly string[]
   readonly #views: KnownViews
+  readonly #noticeMs: number
+  /** By the ID of the restored cluster. */
+  readonly #restoresSeenAtMs = new Map<string, number>()
   /** The replaced clusters among the endpoints, by ID. */
   #replaced = new Map<string, Replacement>()
   #clusterId: string | undefined
   #replacement: Replacement | undefined
 
-  constructor(endpoints: readonly string[], views: KnownViews) {
+  /** Every running API server completes a check within `noticeMs`. */
+  constructor(endpoints: readonly string[], views: KnownViews, noticeMs: number) {
+    this.#noticeMs = noticeMs
     this.#endpoints = endpoints
     this.#views = views
   }
@@ -57,7 +78,7 @@ export class FenceState {
   targets(): string[] {
     const views = this.#endpointViews()
     const aliases = views.flatMap((view) => selfOf(view)?.clientUrls ?? [])
-    const watched = views.flatMap((view) => watchedUrls([view]))
+    const watched = views.flatMap(queriedUrls)
     const recovered = this.#views.all().filter((view) => watched.includes(view.url) && recoveryOf([view]))
     const urls = [...watched, ...clientUrlsOf(recovered)]
     // A server without TLS cannot prove that it holds the cluster's credentials.
@@ -92,15 +113,40 @@ export class FenceState {
     return { records, needsCheck: hasChanged || clusterIn(this.#endpointViews(), this.#clusterId).length === 0 }
   }
 
-  /** Chooses the cluster to use. Call it after every target has responded or timed out. */
-  choose(): void {
-    const endpoints = this.#endpointViews().map((view) => ({
+  /** Chooses the cluster to use, and returns the records that follow from silence. Call it after every target has responded or timed out. */
+  choose(check: CheckTimes): PendingRecord[] {
+    const usable = this.#endpointViews().filter((view) => !this.#mustWait(view, check))
+    const endpoints = usable.map((view) => ({
       view,
       responds: this.#views.responded(view.url),
-      replacement: this.#replaced.get(view.clusterId) ?? replacementOf(view.clusterId, this.#endpointViews()),
+      replacement: this.#replaced.get(view.clusterId) ?? this.#lastReplacementOf(view),
     }))
     const [replacedId] = this.#replaced.keys()
     this.#use(chooseCluster(endpoints, this.#clusterId) ?? replacedId ?? this.#clusterId)
+    const responds = ({ url }: MemberView): boolean => this.#views.responded(url, check.endMs - check.startMs)
+    const unfenced = usable.filter((view) => responds(view) && !this.#replaced.has(view.clusterId))
+    const firstOfEach = unfenced.filter((view) => clusterIn(unfenced, view.clusterId)[0] === view)
+    return firstOfEach.flatMap((own) => {
+      const record = dueRecord(own, clusterIn(this.#viewsFor(own).views, own.clusterId).filter(responds), check.timeOfDayMs)
+      return record ? [{ ...record, url: own.url }] : []
+    })
+  }
+
+  /**
+   * After a restore with etcd's own tools, one check that misses the old quorum proves nothing. If the old cluster runs, its API servers
+   * need this time to record that it serves without the restored host.
+   */
+  #mustWait(view: MemberView, { endMs }: CheckTimes): boolean {
+    if (!unrecordedOrigin([view])) return false
+    const sinceMs = this.#restoresSeenAtMs.get(view.clusterId) ?? endMs
+    this.#restoresSeenAtMs.set(view.clusterId, sinceMs)
+    return endMs - sinceMs < this.#noticeMs
+  }
+
+  /** A successor counts even if it has stopped responding, but the last views of a cluster do not show that it still has its quorum. */
+  #lastReplacementOf({ clusterId }: MemberView): Replacement | undefined {
+    const replacement = replacementOf(clusterId, this.#endpointViews())
+    return replacement?.hasYielded ? undefined : replacement
   }
 
   #endpointViews(): MemberView[] {
@@ -119,11 +165,14 @@ export class FenceState {
     const { views, fresh } = this.#viewsFor(own)
     const cluster = clusterIn(views, clusterId)
     // A member that was cut off can still list a host that has left since. A cluster there is only a copy.
-    const watchLists = clusterIn(fresh, clusterId).map((view) => watchedUrls([view]))
+    const watchLists = clusterIn(fresh, clusterId).map(queriedUrls)
     const isWatched = (url: string): boolean => this.#endpoints.includes(url) || watchLists.every((urls) => urls.includes(url))
     const witnesses = fresh.filter((view) => clusterIn(fresh, view.clusterId).some(({ url }) => isWatched(url)))
     const found = replacementOf(clusterId, views, witnesses)
     if (!known || isLifted(known, cluster) || !isWatched(known.endpoint)) return found
+    // A restore that nobody confirmed replaces the cluster only while the records allow it. A member that was cut off has old ones.
+    const successor = clusterIn(views, known.successorId)
+    if (isUnconfirmed(successor) && !replacementOf(clusterId, views)) return found
     const isLater = found && ![storedReplacement(cluster), known].some((each) => each?.successorId === found.successorId)
     return isLater ? found : known
   }
@@ -142,16 +191,20 @@ export class FenceState {
     return undefined
   }
 
-  /** Returns the fences that `unfence --force` could not store. The rejected cluster may no longer query this one. */
+  /** Returns the fences of clusters that must give way to this one, which they may not query. */
   #undeliveredFences(): PendingRecord[] {
     const [own] = clusterIn(this.#endpointViews(), this.#clusterId)
-    const rejected = own && reinstatementOf([own])?.replaced
-    if (!rejected) return []
+    if (!own) return []
+    const rejected = reinstatementOf([own])?.replaced ?? []
+    if (this.#views.all().every(({ clusterId }) => clusterId === own.clusterId)) return []
     const { views, fresh } = this.#viewsFor(own)
     return fresh.flatMap(({ url, clusterId, kubernetesUid }) => {
-      const isDue = rejected.includes(clusterId) && kubernetesUid === own.kubernetesUid && !storedReplacement(clusterIn(views, clusterId))
-      const record = isDue ? replacementOf(clusterId, views, [own]) : undefined
-      return record ? [{ url, key: replacementKey, record }] : []
+      if (clusterId === own.clusterId || kubernetesUid !== own.kubernetesUid || storedReplacement(clusterIn(views, clusterId))) return []
+      // `unfence --force` could not store the fence in a cluster that it rejected.
+      const wasRejected = rejected.includes(clusterId)
+      const record = replacementOf(clusterId, views, wasRejected ? [own] : clusterIn(fresh, own.clusterId))
+      const isDue = record && (wasRejected || (record.hasYielded && !this.#replacement))
+      return isDue ? [{ url, key: replacementKey, record }] : []
     })
   }
 

@@ -17,7 +17,7 @@ afterEach(() => void vi.restoreAllMocks())
 
 const whole = cluster('1', 'abc')
 const old = cluster('1', 'ab', { lists: 'abc' })
-const split = [...old, ...cluster('2', 'c')]
+const split = [...old, ...cluster('2', 'c', { recovered: { at: 9 } })]
 
 /** A host without a view hangs. */
 function connect(hosts: string, views: MemberView[], { delayOfC = 0, recordsError = 0 } = {}) {

@@ -1,8 +1,8 @@
 /**
  * Ties an API server to one etcd cluster, and fences it when a restore or recovery has replaced that cluster. It queries the cluster's
  * current and former members before the first use, periodically, and after the process was suspended. It cannot detect a successor that it
- * cannot reach. It writes to another cluster only after `unfence`, so a restored copy cannot fence the original from another address. This file has the
- * timers and the I/O, and fence-state.ts has the decisions.
+ * cannot reach. It writes to another cluster only after `unfence`, or if that cluster runs on the host of one of its members. This file has
+ * the timers and the I/O, and fence-state.ts has the decisions.
  */
 import type { Cancel } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
@@ -53,7 +53,7 @@ export class Fence {
   constructor(options: FenceOptions) {
     this.#options = options
     this.#views = new MemberViews(options, () => this.#evaluate())
-    this.#state = new FenceState(options.endpoints, this.#views)
+    this.#state = new FenceState(options.endpoints, this.#views, fenceNoticeMs())
   }
 
   /** The ID of the cluster in use. It is undefined until a check has found one. */
@@ -149,7 +149,9 @@ export class Fence {
   }
 
   async #queryAndChoose(): Promise<void> {
-    this.#checkedAtMs = this.#options.clock.monotonic()
+    const { clock } = this.#options
+    const startMs = clock.monotonic()
+    this.#checkedAtMs = startMs
     const queried = new Set<string>()
     // The responses can name more members.
     while (this.#cancelTick) {
@@ -157,7 +159,7 @@ export class Fence {
       const urls = targets.filter((url) => !queried.has(url))
       this.#views.retain(targets)
       if (urls.length === 0) {
-        this.#state.choose()
+        for (const record of this.#state.choose({ startMs, endMs: clock.monotonic(), timeOfDayMs: clock.now() })) void this.#store(record)
         return this.#publish()
       }
       for (const url of urls) queried.add(url)
@@ -213,7 +215,13 @@ export class Fence {
 }
 
 function describe(replacement: Replacement): string {
-  const { clusterId, successorId } = replacement
+  const { clusterId, successorId, endpoint, hasYielded } = replacement
+  if (hasYielded)
+    return (
+      `this node is fenced, because its etcd member has restored data, while the etcd cluster at ${endpoint} has kept its quorum. ` +
+      'To replace that cluster with the restored data, run "quorate etcd unfence" on the host of this member. ' +
+      `Otherwise, run there: ${rejoinCommand(replacement)}`
+    )
   return (
     `this node is fenced, because a restore or recovery replaced its etcd cluster ${hex(clusterId)} with ${hex(successorId)}. ` +
     'The old data is kept. If that was a mistake, see "quorate etcd unfence --help". ' +

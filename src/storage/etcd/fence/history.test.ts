@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { scratchDirectory } from '../../../base/testdata/scratch.js'
-import { historyOf, isSameHistory, mergeHistories, readStoredView } from './history.js'
+import { historyOf, isSameHistory, mergeHistories, readStoredView, withRecordedMembers } from './history.js'
 import { storedDatabase } from './testdata/databases.js'
 import { cluster, urlOf } from './testdata/views.js'
 
@@ -11,12 +11,17 @@ const recovered = { at: 9, replaced: ['7'], former: 'abe', voters: 3 }
 it.each([
   ['an original cluster', { lists: 'abc', unstarted: 'd' }, [], 'abc', 3],
   ['a recovered cluster that waits for members', { recovered }, ['1', '7'], 'aabe', 3],
-  ['a recovered cluster that is whole', { lists: 'abcd', recovered }, ['1', '7'], 'abcd', 4],
-  ['a recovered cluster that has shrunk again', { recovered: { ...recovered, wasWhole: true } }, ['1', '7'], 'a', 1],
+  ['a recovered cluster that is whole', { lists: 'abcd', recovered }, ['1', '7'], 'abcd', 4, 'abe'],
+  ['a recovered cluster that has shrunk again', { recovered: { ...recovered, wasWhole: true } }, ['1', '7'], 'a', 1, 'abe'],
   ['a fenced cluster', { fencedBy: { id: '2', host: 'c' } }, ['2'], 'ac', 1],
   ['a reinstated cluster', { reinstated: { round: 1, over: ['2', '3'] } }, ['2', '3'], 'a', 1],
-])('takes the history of %s', (_, facts, replaced, hosts, voters) => {
-  expect(historyOf(cluster('1', 'a', facts)[0])).toEqual({ replaced, formerEndpoints: urls(hosts), voters })
+])('takes the history of %s', (_, facts, replaced, hosts, voters, retired) => {
+  expect(historyOf(cluster('1', 'a', facts)[0])).toEqual({
+    replaced,
+    formerEndpoints: urls(hosts),
+    retiredEndpoints: retired && urls(retired),
+    voters,
+  })
 })
 
 it('keeps no URL that is unsafe to print in a command', () => {
@@ -32,6 +37,23 @@ it('merges histories without repetitions, and keeps the largest size', () => {
   expect(merged).toEqual({ replaced: ['1', '2'], formerEndpoints: urls('abc'), voters: 5 })
   const others = [mergeHistories([second, first]), { ...merged, replaced: ['1'] }, { ...merged, formerEndpoints: urls('ab') }]
   expect(others.map((other) => isSameHistory(merged, other))).toEqual([true, false, false])
+})
+
+it('keeps the hosts that earlier recoveries gave up, unless they are members again', () => {
+  const own = historyOf(cluster('1', 'a', { recovered: { at: 9, former: 'ab', retired: 'de' } })[0])
+  const merged = mergeHistories([own, { replaced: [], formerEndpoints: urls('d'), voters: 1 }])
+  expect([merged.formerEndpoints, merged.retiredEndpoints]).toEqual([urls('abd'), urls('e')])
+})
+
+it.each([
+  ['a survivor', { recorded: { hosts: 'abc' } }, 'abc'],
+  ['a survivor of a recovered cluster', { recorded: { hosts: 'abc' }, recovered: { at: 9 } }, 'abc'],
+  ['a copy with the record of its origin', { recorded: { hosts: 'abc', of: '7' }, recovered: { at: 9 } }, 'a'],
+  ['a member that the record lacks', { recorded: { hosts: 'bc' } }, 'a'],
+  ['a cluster of several', { lists: 'ab', recorded: { hosts: 'abc' } }, 'ab'],
+  ['a member without a record', {}, 'a'],
+])('the snapshot of %s has its recorded members', (_, facts, names) => {
+  expect(withRecordedMembers(cluster('1', 'a', facts)[0]).members.map(({ name }) => name)).toEqual([...names])
 })
 
 it('reads the members, the UID and the last version of each record from a database', () => {

@@ -10,7 +10,7 @@ import { boundedList, isEndpoint, jsonFields, parseRecords, type Recovery, recor
 export type StoredView = Omit<MemberView, 'url' | 'clusterId' | 'memberId'>
 
 /** The part of a recovery's record that is settled before the data is replaced. */
-export type History = Required<Pick<Recovery, 'replaced' | 'formerEndpoints' | 'voters'>>
+export type History = Required<Pick<Recovery, 'replaced' | 'formerEndpoints' | 'voters'>> & Pick<Recovery, 'retiredEndpoints'>
 
 const namespaceKey = '/registry/namespaces/kube-system'
 
@@ -19,18 +19,41 @@ export function historyOf(view: StoredView): History {
   const { recovery, replacement, reinstatement } = view
   const unfinished = recovery && !isWhole(view, recovery) ? recovery : undefined
   const members = clientUrlsOf([view])
+  const retired = [recovery?.retiredEndpoints, unfinished ? [] : recovery?.formerEndpoints].flatMap((urls) => urls ?? [])
   return {
     replaced: [replacement?.successorId, recovery?.clusterId, recovery?.replaced, reinstatement?.replaced].flatMap((ids) => ids ?? []),
     formerEndpoints: [members, replacement?.endpoint, unfinished?.formerEndpoints].flatMap((urls) => urls ?? []).filter(isEndpoint),
+    ...(retired.length > 0 ? { retiredEndpoints: retired } : {}),
     voters: Math.max(votersOf(view).length, unfinished ? wholeSizeOf(unfinished) : 0),
   }
 }
 
+/** The snapshot of a survivor's data directory lists only the survivor. Returns it with the members that its API servers recorded. */
+export function withRecordedMembers(view: StoredView): StoredView {
+  const { members, membership } = view
+  const listed = clientUrlsOf([view])
+  if (members.length !== 1 || !membership?.endpoints.some((url) => listed.includes(url))) return view
+  const recovered = view.recovery?.clusterId
+  // A cluster of one keeps the record of the cluster that it was restored from.
+  if (recovered !== undefined && recovered !== membership.clusterId) return view
+  const memberAt = (url: string): EtcdMember => ({
+    id: '0',
+    name: new URL(url).hostname,
+    peerUrls: [],
+    clientUrls: [url],
+    isLearner: false,
+  })
+  return { ...view, members: [...members, ...membership.endpoints.filter((url) => !listed.includes(url)).map(memberAt)] }
+}
+
 /** Earlier histories take precedence if a list is too long. */
 export function mergeHistories(histories: readonly History[]): History {
+  const former = boundedList(histories.flatMap(({ formerEndpoints }) => formerEndpoints))
+  const retired = boundedList(histories.flatMap(({ retiredEndpoints = [] }) => retiredEndpoints).filter((url) => !former.includes(url)))
   return {
     replaced: boundedList(histories.flatMap(({ replaced }) => replaced)),
-    formerEndpoints: boundedList(histories.flatMap(({ formerEndpoints }) => formerEndpoints)),
+    formerEndpoints: former,
+    ...(retired.length > 0 ? { retiredEndpoints: retired } : {}),
     voters: Math.max(1, ...histories.map(({ voters }) => voters)),
   }
 }

@@ -7,11 +7,12 @@ const parse = (name, value) => {
   return parseRecords((key) => (key === `quorate_fencing/${name}` ? bytes : undefined))[name]
 }
 
-// These are the records as Quorate 0.5.0 stores them, except for the reinstatement, which it lacks.
+// These are the records as Quorate 0.5.0 stores them, except for the last two, which it lacks.
 const records = {
   recovery: { clusterId: '1', timeMs: 5, replaced: ['2'], formerEndpoints: [urlOf('a')] },
   replacement: { clusterId: '18446744073709551615', successorId: '2', endpoint: urlOf('c') },
   reinstatement: { clusterId: '1', round: 1, replaced: ['2'] },
+  membership: { clusterId: '1', endpoints: [urlOf('a'), urlOf('b')], absent: [urlOf('b')] },
 }
 
 it.each([
@@ -19,7 +20,10 @@ it.each([
   ['recovery', { voters: 3, wasWhole: true }],
   ['replacement', {}],
   ['replacement', { round: 2 }],
+  ['recovery', { retiredEndpoints: [urlOf('b')], isUnconfirmed: true }],
+  ['replacement', { hasYielded: true }],
   ['reinstatement', {}],
+  ['membership', {}],
 ])('reads a %s with %j', (name, fields) => {
   expect(parse(name, { ...records[name], ...fields })).toStrictEqual({ ...records[name], ...fields })
 })
@@ -27,7 +31,9 @@ it.each([
 it.each([
   ['recovery', { voters: 0, wasWhole: 'yes' }],
   ['recovery', { voters: 1.5 }],
-  ['replacement', { round: '2' }],
+  ['recovery', { retiredEndpoints: 'b', isUnconfirmed: 1 }],
+  ['replacement', { round: '2', hasYielded: 1 }],
+  ['membership', { endpoints: [urlOf('a'), ';', urlOf('b')], absent: [7, urlOf('b')] }],
 ])('reads a %s without its invalid fields %j', (name, fields) => {
   expect(parse(name, { ...records[name], ...fields })).toStrictEqual(records[name])
 })

@@ -7,6 +7,7 @@ export const recordsPrefix = 'quorate_fencing/'
 export const recoveryKey = `${recordsPrefix}recovery`
 export const replacementKey = `${recordsPrefix}replacement`
 export const reinstatementKey = `${recordsPrefix}reinstatement`
+export const membershipKey = `${recordsPrefix}membership`
 /** The maximum length of each list in a record. */
 const listMax = 32
 
@@ -19,10 +20,23 @@ export interface Recovery {
   readonly replaced: readonly string[]
   /** The client URLs of the members before the recovery. */
   readonly formerEndpoints: readonly string[]
+  /** The client URLs of the members that earlier recoveries gave up, and that the cluster no longer queries. Absent if there are none. */
+  readonly retiredEndpoints?: readonly string[]
   /** The number of voting members before the recovery. Records of Quorate 0.5.0 lack it. */
   readonly voters?: number
   /** Set once the cluster has had that many members again. */
   readonly wasWhole?: true
+  /** Set if an API server wrote the record after a restore with etcd's own tools. No operator has confirmed that the members are lost. */
+  readonly isUnconfirmed?: true
+}
+
+/** Stored by the API servers of a cluster with several members. In a snapshot, it tells the restored cluster where it came from. */
+export interface Membership {
+  readonly clusterId: string
+  /** The client URLs of the voting members. */
+  readonly endpoints: readonly string[]
+  /** The ones among them without which the cluster has kept its quorum. */
+  readonly absent: readonly string[]
 }
 
 /** Stored in a cluster that has been replaced. It keeps that cluster fenced while its successor is unreachable. */
@@ -33,6 +47,8 @@ export interface Replacement {
   readonly endpoint: string
   /** The highest round of a reinstatement that was known on either side. Absent if there was none. */
   readonly round?: number
+  /** Set if the cluster is restored data that nobody chose, and the successor is the cluster that kept its quorum. */
+  readonly hasYielded?: true
 }
 
 /** Stored in a cluster whose fence an operator has lifted. It overrules every replacement and reinstatement of a lower round. */
@@ -48,6 +64,7 @@ export interface FenceRecords {
   readonly recovery?: Recovery | undefined
   readonly replacement?: Replacement | undefined
   readonly reinstatement?: Reinstatement | undefined
+  readonly membership?: Membership | undefined
 }
 
 /** A record, and the key to store it under. */
@@ -55,6 +72,7 @@ export type KeyedRecord =
   | { readonly key: typeof recoveryKey; readonly record: Recovery }
   | { readonly key: typeof replacementKey; readonly record: Replacement }
   | { readonly key: typeof reinstatementKey; readonly record: Reinstatement }
+  | { readonly key: typeof membershipKey; readonly record: Membership }
 
 /** A missing or malformed record is undefined. */
 export function parseRecords(valueOf: (key: string) => Uint8Array | undefined): FenceRecords {
@@ -62,24 +80,33 @@ export function parseRecords(valueOf: (key: string) => Uint8Array | undefined): 
     recovery: parseRecovery(jsonFields(valueOf(recoveryKey))),
     replacement: parseReplacement(jsonFields(valueOf(replacementKey))),
     reinstatement: parseReinstatement(jsonFields(valueOf(reinstatementKey))),
+    membership: parseMembership(jsonFields(valueOf(membershipKey))),
   }
 }
 
-function parseRecovery({ clusterId, timeMs, replaced, formerEndpoints, voters, wasWhole }: Record<string, unknown>): Recovery | undefined {
+function parseRecovery(fields: Record<string, unknown>): Recovery | undefined {
+  const { clusterId, timeMs, replaced, formerEndpoints, retiredEndpoints, voters, wasWhole, isUnconfirmed } = fields
   if (!isId(clusterId) || typeof timeMs !== 'number' || !Array.isArray(replaced) || !Array.isArray(formerEndpoints)) return undefined
   return {
     clusterId,
     timeMs,
     replaced: replaced.filter(isId).slice(0, listMax),
     formerEndpoints: formerEndpoints.filter(isEndpoint).slice(0, listMax),
+    ...(Array.isArray(retiredEndpoints) ? { retiredEndpoints: boundedList(retiredEndpoints.filter(isEndpoint)) } : {}),
     ...(isCount(voters) ? { voters } : {}),
     ...(wasWhole === true ? { wasWhole } : {}),
+    ...(isUnconfirmed === true ? { isUnconfirmed } : {}),
   }
 }
 
-function parseReplacement({ clusterId, successorId, endpoint, round }: Record<string, unknown>): Replacement | undefined {
+function parseMembership({ clusterId, endpoints, absent }: Record<string, unknown>): Membership | undefined {
+  if (!isId(clusterId) || !Array.isArray(endpoints) || !Array.isArray(absent)) return undefined
+  return { clusterId, endpoints: boundedList(endpoints.filter(isEndpoint)), absent: boundedList(absent.filter(isEndpoint)) }
+}
+
+function parseReplacement({ clusterId, successorId, endpoint, round, hasYielded }: Record<string, unknown>): Replacement | undefined {
   if (!isId(clusterId) || !isId(successorId) || !isEndpoint(endpoint)) return undefined
-  return { clusterId, successorId, endpoint, ...(isCount(round) ? { round } : {}) }
+  return { clusterId, successorId, endpoint, ...(isCount(round) ? { round } : {}), ...(hasYielded === true ? { hasYielded } : {}) }
 }
 
 function parseReinstatement({ clusterId, round, replaced }: Record<string, unknown>): Reinstatement | undefined {

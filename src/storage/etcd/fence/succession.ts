@@ -2,23 +2,29 @@
  * Decides which of two etcd clusters replaced the other. Given the same views, two clusters never replace each other. If the evidence
  * conflicts, neither is replaced, because fencing the wrong cluster is worse than reporting a split.
  */
-import type { EtcdMember } from '../members.js'
 import {
   type Cluster,
   clientUrlsOf,
   clusterIn,
   endpointOf,
+  idOf,
   isMajority,
+  listsAny,
   membersOf,
   recoveryOf,
   reinstatementOf,
   roundOf,
+  runsOnHostOf,
   selfOf,
   storedReplacement,
   watchedUrls,
 } from './cluster-views.js'
+import { mayReplace, mustYield } from './consent.js'
 import type { MemberView } from './member-view.js'
 import type { Replacement } from './records.js'
+
+/** Why one cluster replaces another. */
+type Grounds = 'choice' | 'restore' | 'kept-quorum'
 
 /**
  * Returns the replacement of a cluster, or undefined if these views do not show one. A replaced cluster is fenced, even if it has a quorum.
@@ -30,14 +36,17 @@ export function replacementOf(
   witnesses: readonly MemberView[] = views,
 ): Replacement | undefined {
   const own = clusterIn(views, clusterId)
-  const successors = witnesses.filter((view) => view.clusterId !== clusterId && replaces(clusterIn(witnesses, view.clusterId), own))
+  const groundsFor = ({ clusterId: id }: MemberView): Grounds | undefined =>
+    id === clusterId ? undefined : groundsToReplace(clusterIn(witnesses, id), own)
+  const successors = witnesses.filter(groundsFor)
   const storedIn = (view: MemberView): Replacement | undefined => storedReplacement(clusterIn(views, view.clusterId))
   const naming = (successorId: string, endpoint: string): Replacement => {
     const round = Math.max(roundOf(own), roundOf(clusterIn(views, successorId)))
     return { clusterId, successorId, endpoint, ...(round > 0 ? { round } : {}) }
   }
   const current = successors.find((view) => !storedIn(view))
-  if (current) return naming(current.clusterId, endpointOf(current))
+  if (current)
+    return { ...naming(current.clusterId, endpointOf(current)), ...(groundsFor(current) === 'kept-quorum' ? { hasYielded: true } : {}) }
   // A successor that has been replaced in turn names the cluster to join, unless that is this one or the operator has rejected it.
   const rejected = [clusterId, ...(reinstatementOf(own)?.replaced ?? [])]
   const next = successors.flatMap((view) => storedIn(view) ?? []).find(({ successorId }) => !rejected.includes(successorId))
@@ -49,38 +58,41 @@ export function tookOverHost(next: Cluster, old: Cluster): boolean {
   return isRelated(next, old) && runsOnHostOf(next, old)
 }
 
-function replaces(next: Cluster, old: Cluster): boolean {
+/** The first rule that applies decides. */
+function groundsToReplace(next: Cluster, old: Cluster): Grounds | undefined {
   const [nextRound, oldRound] = [roundAgainst(next, old), roundAgainst(old, next)]
-  if (nextRound + oldRound > 0) return isLater([nextRound, next], [oldRound, old])
-  if (!isRelated(next, old) || hasRetired(old, next)) return false
+  if (nextRound + oldRound > 0) return isLater([nextRound, next], [oldRound, old]) ? 'choice' : undefined
+  if (succeeds(next, old)) return 'restore'
+  return isRelated(old, next) && mustYield(old, next) && !succeeds(old, next) ? 'kept-quorum' : undefined
+}
+
+/** Returns whether `next` is a restore or recovery that takes the place of `old`. */
+function succeeds(next: Cluster, old: Cluster): boolean {
+  if (!isRelated(next, old) || !mayReplace(next, old)) return false
   // A copy that does not query the cluster is left alone.
-  if (hasRetired(next, old)) return clientUrlsOf(next).some((url) => watchedUrls(old).includes(url))
-  if (descendsFrom(old, next)) return false
+  const isQueried = clientUrlsOf(next).some((url) => watchedUrls(old).includes(url))
+  if (hasRetired(next, old)) return isQueried
+  if (!mayReplace(old, next)) return descendsFrom(next, old) || (isQueried && !hasStoredFence(next, old))
+  if (hasRetired(old, next) || descendsFrom(old, next)) return false
   return descendsFrom(next, old) || isNewer(next, old)
 }
 
-/** Orders two clusters that do not know of each other. */
+function hasStoredFence(cluster: Cluster, successor: Cluster): boolean {
+  return storedReplacement(cluster)?.successorId === idOf(successor)
+}
+
+/** Orders two recoveries that each gave up the other's hosts, and do not know of each other. */
 function isNewer(next: Cluster, old: Cluster): boolean {
-  const [nextRecovery, oldRecovery] = [recoveryOf(next), recoveryOf(old)]
-  if (storedReplacement(next)?.successorId === idOf(old)) return false
-  if (nextRecovery && !oldRecovery) return runsOnHostOf(next, old)
-  if (storedReplacement(next) || (oldRecovery && !nextRecovery)) return false
-  // A recovery starts a new member list, while the old cluster still lists the recovered host. This needs no record and no clock.
+  if (storedReplacement(next)) return false
+  // A recovery starts a new member list, while the old cluster still lists the recovered host. This needs no clock.
   if (listsAny(old, membersOf(next))) return runsOnHostOf(next, old) && !runsOnHostOf(old, next)
-  if (!nextRecovery || !oldRecovery || membersOf(next).length === 0) return false
-  // A recovery that does not know the other's hosts did not look for a quorum there, and may be a test of an old backup.
-  if (!clientUrlsOf(old).some((url) => nextRecovery.formerEndpoints.includes(url))) return false
   // Both sides compute the same order, even from wrong clocks.
-  return isLater([nextRecovery.timeMs, next], [oldRecovery.timeMs, old])
+  return isLater([recoveryOf(next)?.timeMs ?? 0, next], [recoveryOf(old)?.timeMs ?? 0, old])
 }
 
 /** The IDs break a tie. */
 function isLater([position, cluster]: [number, Cluster], [otherPosition, other]: [number, Cluster]): boolean {
   return position === otherPosition ? idOf(cluster) > idOf(other) : position > otherPosition
-}
-
-function idOf([view]: Cluster): string {
-  return view?.clusterId ?? '0'
 }
 
 /** Returns the round in which an operator chose `cluster` over `other`, or 0. */
@@ -108,19 +120,5 @@ function hasRetired(cluster: Cluster, other: Cluster): boolean {
 }
 
 function descendsFrom(next: Cluster, old: Cluster): boolean {
-  const own = recoveryOf(next)
-  if (own) return own.replaced.includes(idOf(old))
-  // After a restore with etcd's own tools, the snapshot's record names the origin. Only on a member's host is that more than a copy.
-  const origins = next.flatMap(({ recovery }) => (recovery ? [recovery.clusterId, ...recovery.replaced] : []))
-  return origins.includes(idOf(old)) && runsOnHostOf(next, old)
-}
-
-function runsOnHostOf(cluster: Cluster, other: Cluster): boolean {
-  const responding = cluster.flatMap((view) => selfOf(view) ?? [])
-  return listsAny(other, responding)
-}
-
-function listsAny(cluster: Cluster, members: readonly EtcdMember[]): boolean {
-  const listed = new Set(membersOf(cluster).flatMap(({ peerUrls }) => peerUrls))
-  return members.some(({ peerUrls }) => peerUrls.some((url) => listed.has(url)))
+  return recoveryOf(next)?.replaced.includes(idOf(old)) === true
 }

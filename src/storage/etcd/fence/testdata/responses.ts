@@ -1,7 +1,7 @@
 /** Encodes the responses from which a client reads a member's view. */
 import * as rpc from '../../rpc.js'
 import type { MemberView } from '../member-view.js'
-import { recordsPrefix, recoveryKey, reinstatementKey, replacementKey } from '../records.js'
+import { membershipKey, recordsPrefix, recoveryKey, reinstatementKey, replacementKey } from '../records.js'
 
 const idOf = (id: string): string => String(Number.parseInt(id, 36))
 const bytesOf = (texts: readonly string[]): Buffer[] => texts.map((text) => Buffer.from(text))
@@ -10,7 +10,7 @@ export function responseOf(view: MemberView, path: string, request: Uint8Array =
   const header = { clusterId: view.clusterId, memberId: idOf(view.memberId) }
   const members = view.members.map(({ id, peerUrls, clientUrls }) => ({ id: idOf(id), peerUrls: bytesOf(peerUrls), clientUrls: bytesOf(clientUrls) }))
   if (path === rpc.methods.memberList) return Buffer.from(rpc.memberListResponse.encode({ header, members }))
-  const records = Object.entries({ [recoveryKey]: view.recovery, [replacementKey]: view.replacement, [reinstatementKey]: view.reinstatement })
+  const records = Object.entries({ [recoveryKey]: view.recovery, [replacementKey]: view.replacement, [reinstatementKey]: view.reinstatement, [membershipKey]: view.membership })
     .filter(([, record]) => record)
     .map(([key, record]) => ({ key: Buffer.from(key), value: Buffer.from(JSON.stringify(record)) }))
   const namespace = { value: Buffer.from(`0000000${view.kubernetesUid?.length}-0000-0000-0000-000000000000`) }
