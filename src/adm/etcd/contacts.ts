@@ -4,15 +4,18 @@
  */
 import { quorumOf } from '../../base/quorum.js'
 import { votersOf, watchedUrls } from '../../storage/etcd/fence/cluster-views.js'
+import type { MemberView } from '../../storage/etcd/fence/member-view.js'
 import type { MemberStatus } from '../../storage/etcd/member-client.js'
 import { type EtcdReport, type EtcdStatus, hasLeader, viewsOf } from './health/report.js'
-import { errorAt, type SurveyOptions, withMember } from './survey.js'
+import { errorAt, type Member, type SurveyOptions, withMember } from './survey.js'
 
 export interface Contact extends EtcdReport {
   readonly status?: (EtcdStatus & MemberStatus) | undefined
   /** The reason why there is no status. It includes the URL. */
   readonly error?: string
 }
+
+const viewAttempts = 3
 
 /** Returns the URLs at which a member knows of other members of its cluster, or of that cluster's successor or predecessor. */
 export function urlsNamedBy(report: EtcdReport): string[] {
@@ -40,8 +43,7 @@ export async function contactMembers(urls: readonly string[], survey: SurveyOpti
 async function query(url: string, survey: SurveyOptions): Promise<Contact> {
   try {
     return await withMember(url, survey, async (client) => {
-      // A learner rejects the view and the list, and a member with a CORRUPT alarm rejects the view.
-      const [status, view] = await Promise.all([client.status(), client.view().catch(() => undefined)])
+      const [status, view] = await Promise.all([client.status(), viewOf(client)])
       const members = view?.members ?? (await client.members().catch(() => []))
       const node = members.find(({ id }) => id === status.memberId)?.name
       return { url, node, status: { ...status, members }, lineage: view }
@@ -49,6 +51,15 @@ async function query(url: string, survey: SurveyOptions): Promise<Contact> {
   } catch (error) {
     return { url, error: errorAt(url, error) }
   }
+}
+
+/** A learner and a member with a CORRUPT alarm always reject the request. Any other failure must not hide a fence, so it is repeated. */
+async function viewOf(client: Member): Promise<MemberView | undefined> {
+  for (let attempt = 0; attempt < viewAttempts; attempt++) {
+    const view = await client.view().catch(() => undefined)
+    if (view) return view
+  }
+  return undefined
 }
 
 /** A member names a dead leader until its election timeout. A read without quorum takes longer than that to fail. */

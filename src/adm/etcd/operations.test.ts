@@ -21,13 +21,13 @@ function recording(s, shell, methods, failing = '') {
 it.each([
   ['keeps the history', undefined, undefined, []],
   ['keeps the history during another alarm', 'CORRUPT', undefined, []],
-  ['compacts a full database', 'NOSPACE', undefined, [1, 2, 3]],
-  ['compacts on request', undefined, { compacts: true }, [1, 2, 3]],
+  ['compacts a full database', 'NOSPACE', undefined, [2, 3, 4]],
+  ['compacts on request', undefined, { compacts: true }, [2, 3, 4]],
 ])('defragments the leader last, and %s', async (_, alarm, options, revisions) => {
   const s = await situation()
   await unstarted(s)
   if (alarm) s.raise('a', alarm)
-  const { survey, calls } = recording(s, s.patch(s.on('a'), 'b', withStatus({ revision: 1 })), ['compact', 'defragment'])
+  const { survey, calls } = recording(s, s.patch(s.on('a'), 'b', withStatus({ revision: 2 })), ['compact', 'defragment'])
   const done = vi.fn()
   expect(await defragment(survey, done, options)).toBe(0)
   expect(done.mock.calls).toEqual('bca'.split('').map((name) => [name, { beforeBytes: 2, afterBytes: 2 }]))

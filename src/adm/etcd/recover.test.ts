@@ -60,12 +60,12 @@ it('does not take a member with an untrusted certificate for lost', async () => 
 it('uses the most recent survivor, and names the hosts that it fences', async () => {
   const s = await unevenSurvivors()
   const shell = s.on('a')
-  expect(await shell.recover()).toEqual({ member: 'b', revision: 4, toRejoin: urls('bc'), resumed: false })
+  expect(await shell.recover()).toEqual({ member: 'b', revision: 6, toRejoin: urls('bc'), resumed: false })
   expect(shell.printed).toEqual(
     expect.arrayContaining([
       `No response from ${url('c')}: connection refused`,
       'These hosts will be fenced until they rejoin: b (b), c (c)',
-      'a has revision 3',
+      'a has revision 4',
     ]),
   )
   expect([shell.changes, s.state('a').writes]).toEqual([
@@ -208,7 +208,7 @@ it.each([
   s.off('ab')
   await s.interrupt('c', 'wait', (shell) => shell.recover())
   const shell = s.on('c')
-  expect(await shell.recover()).toEqual({ member: 'c', revision: 3, toRejoin: urls('ab'), resumed: true })
+  expect(await shell.recover()).toEqual({ member: 'c', revision: 4, toRejoin: urls('ab'), resumed: true })
   expect(shell.changes).toEqual(['start', 'wait'])
   expect(disk.state.records.recovery).toMatchObject({ replaced: [], formerEndpoints: urls('cab'), voters: 3 })
 })

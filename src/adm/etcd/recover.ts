@@ -6,8 +6,18 @@ import { join } from 'node:path'
 import { QuorateError } from '../../base/errors.js'
 import { type History, mergeHistories } from '../../storage/etcd/fence/history.js'
 import { rejoinCommand, type Replacement } from '../../storage/etcd/fence/records.js'
-import { type Finding, findCurrentCluster, type FoundCluster, unclearError } from './current-cluster.js'
+import { type Finding, type FoundCluster, unclearError } from './current-cluster.js'
 import { hasLeader, reportName } from './health/report.js'
+import {
+  assertNoneServes,
+  confirmLost,
+  type ConsentOptions,
+  dataToReplace,
+  lostFlag,
+  ownViews,
+  type SilentHost,
+  silentHosts,
+} from './lost-hosts.js'
 import type { MemberHost } from './member-host.js'
 import { noteText, parseNote, type Recovery } from './note.js'
 import { saveNewest } from './survivor-snapshot.js'
@@ -20,12 +30,13 @@ import {
   separateOwnCluster,
   stageNewCluster,
   startNewCluster,
+  surveyCluster,
 } from './takeover.js'
 import { fencedAtEndpoints, respondsAt } from './verdict.js'
 
 export type { Recovery }
 
-export interface RecoverOptions {
+export interface RecoverOptions extends ConsentOptions {
   /** Runs the checks, chooses the survivor and tries its data, but changes nothing. */
   readonly dryRun: boolean
 }
@@ -42,13 +53,19 @@ export async function recoverCluster(host: MemberHost, options: RecoverOptions, 
   return recovery
 }
 
-async function replaceWithNewest(host: MemberHost, { dryRun }: RecoverOptions): Promise<Plan> {
+async function replaceWithNewest(host: MemberHost, options: RecoverOptions): Promise<Plan> {
+  const { dryRun } = options
   const { print, survey, directory } = host
   print('Checking that no etcd member has quorum')
   const found = await checkQuorumLost(host)
   for (const { error } of found.silent) print(`No response from ${error}`)
   const history = historyToRecord(host, found)
   announceFence(host, history, found)
+  const silentIn = (finding: Finding): SilentHost[] =>
+    silentHosts(fencedUrls(historyToRecord(host, finding), host), finding, ownViews(finding))
+  const lost = dryRun ? [] : await confirmLost(silentIn(found), options)
+  if (dryRun && silentIn(found).length > 0)
+    print(`Without --dry-run, confirm that the silent hosts are lost with ${lostFlag(silentIn(found))}`)
   return host.withStaging(async (dir) => {
     const file = join(dir, 'survivor.db')
     print('Reading the data of the survivors')
@@ -58,7 +75,7 @@ async function replaceWithNewest(host: MemberHost, { dryRun }: RecoverOptions): 
     await stageNewCluster(host, file, revision, history)
     if (dryRun) return plan
     // Those steps take time, in which a failed host can return.
-    await checkQuorumLost(host)
+    await confirmLost(silentIn(await checkQuorumLost(host)), { ...options, lost })
     await host.commit(noteText({ kind: 'recover', ...plan }))
     return plan
   })
@@ -77,7 +94,7 @@ async function interruptedRecovery(host: MemberHost): Promise<Plan | undefined> 
 }
 
 async function checkQuorumLost(host: MemberHost, moreUrls?: readonly string[]): Promise<Finding> {
-  const found = await findCurrentCluster(host.survey, moreUrls)
+  const { found, servers } = await surveyCluster(host, moreUrls)
   const replacement = fencedAtEndpoints(found)[0]?.replacement ?? found.cluster?.replacement
   if (replacement) throw alreadyRecovered(replacement)
   const separate = separateOwnCluster(found, host)
@@ -89,6 +106,7 @@ async function checkQuorumLost(host: MemberHost, moreUrls?: readonly string[]): 
   if (separate)
     throw hasQuorumError(separate, 'Nothing was changed. This host lacks the data of the other members. Recover on one of them.')
   assertNotRetired(found, host)
+  assertNoneServes(servers, dataToReplace(found), found)
   return found
 }
 

@@ -56,7 +56,7 @@ it('replaces a cluster without quorum, and first names the hosts that it fences'
   s.off('ab')
   const lines = []
   const shell = s.on('c', { gate: async () => void lines.push(fenceLines(shell)) })
-  expect(await shell.restore('backup')).toEqual({ revision: 2, toRejoin: urls('ab') })
+  expect(await shell.restore('backup')).toEqual({ revision: 3, toRejoin: urls('ab') })
   expect([lines[0], fenceLines(shell)]).toEqual(Array(2).fill(['These hosts will be fenced until they rejoin: a (a), b (b)']))
   expect(shell.printed.join()).not.toContain('separate copy')
   expect(s.state('c').records.recovery).toMatchObject({ replaced: [], formerEndpoints: urls('cab'), voters: 3 })

@@ -3,11 +3,19 @@
  * (`rejoin`). Hosts therefore never need to agree on a snapshot, and an old member that returns is rejected.
  */
 import { QuorateError } from '../../base/errors.js'
-import { type History, historyOf, isSameHistory, type StoredView } from '../../storage/etcd/fence/history.js'
+import {
+  type History,
+  historyOf,
+  isSameHistory,
+  mergeHistories,
+  type StoredView,
+  withRecordedMembers,
+} from '../../storage/etcd/fence/history.js'
 import { assertSnapshotOf, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
 import { clusterStateOf } from './cluster-state.js'
-import { type Finding, findCurrentCluster, seenText, splitError, unclearError } from './current-cluster.js'
-import { reportName } from './health/report.js'
+import { type Finding, seenText, splitError, unclearError } from './current-cluster.js'
+import { reportName, viewsOf } from './health/report.js'
+import { assertNoneServes, confirmLost, type ConsentOptions, dataToReplace, ownViews, silentHosts } from './lost-hosts.js'
 import type { MemberHost } from './member-host.js'
 import { removeMember } from './membership.js'
 import { noteText, parseNote } from './note.js'
@@ -22,12 +30,14 @@ import {
   separateOwnCluster,
   stageNewCluster,
   startNewCluster,
+  surveyCluster,
 } from './takeover.js'
+import { isServing, respondsAt } from './verdict.js'
 
 /** After the leader is removed, the next request can still go to it and hang until its own timeout. This leaves time to repeat it. */
 const removalTimeoutMs = 30_000
 
-export interface RestoreOptions {
+export interface RestoreOptions extends ConsentOptions {
   readonly file: string
   /** Restores even if the cluster has or may have quorum, which discards all writes since the snapshot. */
   readonly force: boolean
@@ -41,6 +51,12 @@ export interface Restored {
   readonly toRejoin: readonly string[]
 }
 
+interface Checked {
+  readonly found: Finding
+  readonly history: History
+  readonly lost: readonly string[]
+}
+
 interface Snapshot {
   readonly info: SnapshotInfo
   readonly digest: string
@@ -52,8 +68,9 @@ interface Snapshot {
  * the last step of the restore. If an interrupted run has already replaced the data, this one keeps that data, which may have new writes.
  */
 export async function restoreCluster(host: MemberHost, options: RestoreOptions, afterStart?: () => Promise<void>): Promise<Restored> {
-  const snapshot = await host.readSnapshot(options.file, options)
-  assertSnapshotOf('etcd', snapshot.info, options.file)
+  const read = await host.readSnapshot(options.file, options)
+  assertSnapshotOf('etcd', read.info, options.file)
+  const snapshot = { ...read, view: withRecordedMembers(read.view) }
   const note = parseNote(host.unfinishedNote())
   const isInterrupted = note?.kind === 'restore' && note.digest === snapshot.digest
   const history = await (isInterrupted ? resume(host, snapshot, options, note.history) : replaceData(host, snapshot, options))
@@ -64,8 +81,11 @@ export async function restoreCluster(host: MemberHost, options: RestoreOptions, 
 async function resume(host: MemberHost, snapshot: Snapshot, options: RestoreOptions, noted: History | undefined): Promise<History> {
   const history = noted ?? historyOf(snapshot.view)
   // While this member was stopped, the others may have regained quorum.
-  if (!(await responds(host.clientUrl, host.survey)))
-    assertReplaceable(host, await findCurrentCluster(host.survey, history.formerEndpoints), snapshot, options)
+  if (!(await responds(host.clientUrl, host.survey))) {
+    const { found, servers } = await surveyCluster(host, history.formerEndpoints)
+    assertReplaceable(host, found, snapshot, options)
+    if (!options.force) assertNoneServes(servers, [...dataToReplace(found), snapshot.view], found)
+  }
   host.print(
     'Resuming an interrupted restore of this snapshot. Writes made since then are kept. To discard them, restore again with --force',
   )
@@ -74,12 +94,7 @@ async function resume(host: MemberHost, snapshot: Snapshot, options: RestoreOpti
 
 async function replaceData(host: MemberHost, snapshot: Snapshot, options: RestoreOptions): Promise<History> {
   const { info, digest, view } = snapshot
-  const check = async (earlier?: History): Promise<{ found: Finding; history: History }> => {
-    const found = await findCurrentCluster(host.survey, historyOf(view).formerEndpoints)
-    assertReplaceable(host, found, snapshot, options)
-    return { found, history: historyToRecord(host, found, view, earlier) }
-  }
-  const first = await check()
+  const first = await checkCluster(host, snapshot, options)
   const original = originalOf(view, first.found).map(reportName)
   if (original.length > 0) host.print(`The snapshot's cluster keeps running on ${original.join(', ')}. This host gets a separate copy`)
   announceFence(host, first.history, first.found)
@@ -87,12 +102,31 @@ async function replaceData(host: MemberHost, snapshot: Snapshot, options: Restor
     host.print(`Restoring revision ${info.revision} to ${host.dataDir}`)
     await stageNewCluster(host, options.file, info.revision, first.history)
     // Unpacking takes time, in which the cluster can regain quorum.
-    const { found, history } = await check(first.history)
+    const { found, history } = await checkCluster(host, snapshot, { ...options, lost: first.lost }, first.history)
     if (!isSameHistory(history, first.history)) announceFence(host, history, found)
     await removeOthers(host, found)
     await host.commit(noteText({ kind: 'restore', digest, history }))
     return history
   })
+}
+
+/** Throws unless this host may replace the cluster. Returns what the restore replaces, and the hosts that are confirmed as lost. */
+async function checkCluster(host: MemberHost, snapshot: Snapshot, options: RestoreOptions, earlier?: History): Promise<Checked> {
+  const { view } = snapshot
+  const { found, servers } = await surveyCluster(host, historyOf(view).formerEndpoints)
+  assertReplaceable(host, found, snapshot, options)
+  const history = historyToRecord(host, found, view, earlier)
+  // --force gives up the cluster of this host. It says nothing about another one that only the snapshot names.
+  const givenUp = options.force ? ownMemberUrls(host, found) : []
+  const urls = fencedUrls(history, host).filter((url) => !givenUp.includes(url))
+  if (!options.force || urls.length > 0) assertNoneServes(servers, options.force ? [view] : [...dataToReplace(found), view], found)
+  return { found, history, lost: await confirmLost(silentHosts(urls, found, [...ownViews(found), view]), options) }
+}
+
+/** Returns the current and former members of the cluster that this host serves, or else of any that it belongs to. */
+function ownMemberUrls(host: MemberHost, found: Finding): readonly string[] {
+  const own = found.clusters.find((cluster) => isServing(cluster) && respondsAt(cluster, [host.clientUrl]))
+  return (own ? mergeHistories(viewsOf(own.reports).map(historyOf)) : historyToRecord(host, found)).formerEndpoints
 }
 
 /** --force settles whether the cluster has a quorum, but not which of two clusters the user means. */

@@ -32,6 +32,15 @@ export interface OwnHost {
   storedView(): StoredView
   /** Returns the client URLs that the member's flags and the Kubernetes API name. It never rejects. */
   otherUrls(): Promise<string[]>
+  /** Returns the API servers that etcd still serves, among those that this host knows or that run beside these members. It never rejects. */
+  servingApis(memberUrls: readonly string[]): Promise<ServingApi[]>
+}
+
+/** An API server that has completed a request for which etcd needs a quorum. */
+export interface ServingApi {
+  readonly url: string
+  /** The UID of its kube-system namespace, if this host may read it. */
+  readonly kubernetesUid?: string | undefined
 }
 
 export type Member = Pick<MemberClient, keyof MemberClient>

@@ -3,12 +3,22 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import { recoveryOf, watchedUrls } from '../../storage/etcd/fence/cluster-views.js'
 import { type History, historyOf, isSameHistory, mergeHistories, type StoredView } from '../../storage/etcd/fence/history.js'
 import { recoveryKey } from '../../storage/etcd/fence/records.js'
-import { type Finding, type FoundCluster, hostsOf, seenText } from './current-cluster.js'
+import { type Finding, findCurrentCluster, type FoundCluster, hostsOf, seenText } from './current-cluster.js'
 import { viewsOf } from './health/report.js'
+import { ownViews } from './lost-hosts.js'
 import type { MemberHost } from './member-host.js'
 import { parseNote } from './note.js'
-import { type Member, withMember } from './survey.js'
+import { type Member, type ServingApi, withMember } from './survey.js'
 import { isServing, respondsAt, sharesMembers } from './verdict.js'
+
+/** Queries etcd's members and the API servers together, because each of them can take its whole timeout. */
+export async function surveyCluster(
+  { survey }: MemberHost,
+  moreUrls: readonly string[] = [],
+): Promise<{ found: Finding; servers: ServingApi[] }> {
+  const [found, servers = []] = await Promise.all([findCurrentCluster(survey, moreUrls), survey.host?.servingApis(moreUrls)])
+  return { found, servers }
+}
 
 /** Returns the cluster that this host's member serves, if that is not the current one and is not fenced. */
 export function separateOwnCluster({ clusters, cluster: current }: Finding, { clientUrl }: MemberHost): FoundCluster | undefined {
@@ -35,18 +45,17 @@ export function assertNotRetired(found: Finding, { clientUrl }: MemberHost): voi
  * result of an earlier check.
  */
 export function historyToRecord(host: MemberHost, found: Finding, snapshot?: StoredView, earlier?: History): History {
-  const own: StoredView[] = found.clusters.flatMap(({ reports }) => viewsOf(reports))
-  if (found.scope.stored) own.push(found.scope.stored)
-  const { replaced, formerEndpoints, voters } = mergeHistories([
+  const own = ownViews(found)
+  const history = mergeHistories([
     { replaced: [], formerEndpoints: [host.clientUrl], voters: 1 },
     ...own.map(historyOf),
     ...[earlier, parseNote(host.unfinishedNote())?.history, snapshot && inheritedFrom(snapshot, own, found)].flatMap((each) => each ?? []),
   ])
   const bystanders = viewsOf(found.bystanders)
   return {
-    replaced: replaced.filter((id) => !bystanders.some(({ clusterId }) => clusterId === id)),
-    formerEndpoints: formerEndpoints.filter((endpoint) => !bystanders.some(({ url }) => url === endpoint)),
-    voters,
+    ...history,
+    replaced: history.replaced.filter((id) => !bystanders.some(({ clusterId }) => clusterId === id)),
+    formerEndpoints: history.formerEndpoints.filter((endpoint) => !bystanders.some(({ url }) => url === endpoint)),
   }
 }
 
@@ -55,7 +64,7 @@ function inheritedFrom(snapshot: StoredView, own: readonly StoredView[], found: 
   const history = historyOf(snapshot)
   const isKnown = own.some(({ kubernetesUid }) => kubernetesUid === snapshot.kubernetesUid) || originalOf(snapshot, found).length > 0
   const isOwn = history.formerEndpoints.some((url) => url === found.scope.ownUrl)
-  return isOwn && !isKnown ? history : { ...history, formerEndpoints: [], voters: 0 }
+  return isOwn && !isKnown ? history : { replaced: history.replaced, formerEndpoints: [], voters: 0 }
 }
 
 /** Returns the running members of the cluster that a snapshot was taken from, if that cluster has nothing to do with this host. */
@@ -107,6 +116,6 @@ export function startNewCluster(host: MemberHost, history: History, afterStart: 
 async function storeHistory(client: Member, history: History, { survey }: MemberHost): Promise<void> {
   const view = await client.view()
   const stored = recoveryOf([view])
-  if (stored && isSameHistory(stored, history)) return
+  if (stored && !stored.isUnconfirmed && isSameHistory(stored, history)) return
   await client.store({ key: recoveryKey, record: { clusterId: view.clusterId, timeMs: survey.clock.now(), ...history } })
 }

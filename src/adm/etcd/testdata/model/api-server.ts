@@ -1,14 +1,19 @@
 /** An API server that is only its fence. A check takes the steps of `Fence`, without timers. */
 import { type Random, shuffled } from '../../../../base/random.js'
-import { FenceState, type KnownViews } from '../../../../storage/etcd/fence/fence-state.js'
+import { FenceState, type KnownViews, type PendingRecord } from '../../../../storage/etcd/fence/fence-state.js'
 import type { MemberView } from '../../../../storage/etcd/fence/member-view.js'
 import { type Host, type RunningApiServer, type State, viewOfMember, withRecord } from './host.js'
 
 interface Network {
   readonly random: Random
+  readonly nowMs: number
+  failsOnce(): boolean
   reach(from: Host, url: string): Host | undefined
   commit(host: Host, change: (state: State) => Partial<State>): void
 }
+
+/** The time of a model's API server is the number of its checks. */
+const noticeMs = 2
 
 export class ApiServer implements KnownViews, RunningApiServer {
   readonly state: FenceState
@@ -20,7 +25,7 @@ export class ApiServer implements KnownViews, RunningApiServer {
     readonly host: Host,
     readonly endpoints: readonly string[],
   ) {
-    this.state = new FenceState(endpoints, this)
+    this.state = new FenceState(endpoints, this, noticeMs)
   }
 
   at(url: string): MemberView | undefined {
@@ -56,22 +61,26 @@ export class ApiServer implements KnownViews, RunningApiServer {
         hasChanged = this.#read(url) || hasChanged
       }
     }
-    this.state.choose()
-    return hasChanged
+    const times = { startMs: this.#checks, endMs: this.#checks, timeOfDayMs: this.world.nowMs + this.host.clockOffsetMs }
+    return this.#store(this.state.choose(times)) || hasChanged
   }
 
   #read(url: string): boolean {
-    const member = this.world.reach(this.host, url)
+    const member = this.world.failsOnce() ? undefined : this.world.reach(this.host, url)
     const last = this.at(url)
     const view = member && viewOfMember(member)
     this.#views.set(url, view ? { view, respondedInCheck: this.#checks } : { view: last })
     if (!view) return false
-    const stored = this.state.evaluate().records.map(({ url: endpoint, ...record }) => {
+    return this.#store(this.state.evaluate().records) || view !== last
+  }
+
+  #store(records: readonly PendingRecord[]): boolean {
+    const stored = records.map(({ url: endpoint, ...record }) => {
       const own = this.world.reach(this.host, endpoint)
       if (!own?.hasLeader || own.disk.state.alarms.length > 0) return false
       this.world.commit(own, (state) => withRecord(state, record))
       return true
     })
-    return view !== last || stored.includes(true)
+    return stored.includes(true)
   }
 }

@@ -41,8 +41,23 @@ export function reinstall(world: World, host: Host): void {
   world.replicate()
 }
 
-/** Separates these hosts from all others. */
+/** Replaces the member's data as `etcdctl snapshot restore` does, with the member's own name and peer URL. */
+export function restoreWithEtcdctl(world: World, host: Host, file: string): void {
+  powerOff(world, host)
+  if (host.disk) host.setAside.push(host.disk)
+  const memberId = world.nextId()
+  const members = [world.newMember(host.name, memberId)]
+  host.disk = { memberId, state: { ...world.snapshots.get(file), raft: world.newRaft(), index: 1, members, alarms: [] } }
+  powerOn(world, host)
+}
+
+export function closeEtcdPorts(world: World, host: Host): void {
+  host.hasFirewall = true
+  world.replicate()
+}
+
+/** Separates these hosts from all others, and opens every firewall. */
 export function partition(world: World, names: string): void {
-  for (const host of [...world.hosts, ...world.apiHosts]) host.side = names.includes(host.name) ? 1 : 0
+  for (const host of [...world.hosts, ...world.apiHosts]) Object.assign(host, { side: names.includes(host.name) ? 1 : 0, hasFirewall: false })
   world.replicate()
 }

@@ -7,12 +7,32 @@ export class Violation extends Error {}
 const stateOf = ({ disk }: Host): State => disk.state
 const lists = ({ members }: State, { url }: Host): boolean => members.some(({ clientUrls }) => clientUrls.includes(url))
 
+const namesOf = (state: State): string[] => state.members.filter(({ name, isLearner }) => name && !isLearner).map(({ name }) => name)
+
+/** What an operator said and did when a cluster was restored or recovered. */
+interface Takeover {
+  readonly host: Host
+  /** The hosts that the operator gave up, by name or with --force. */
+  readonly givenUp: readonly string[]
+  /** The clusters whose data it continues, and all of whose other hosts the operator named as lost. It must not yield to them. */
+  readonly replaces: readonly Raft[]
+}
+
+export interface Command {
+  readonly force: boolean
+  readonly lost: readonly string[]
+  /** The snapshot, if any, and then the data that the host had. */
+  readonly data: readonly State[]
+}
+
 export class Guarantees {
-  /** Each entry "X Y" says that X may stop for Y, because an operator chose that, or could not see X. */
-  readonly #excuses = new Set<string>()
-  /** The clusters that were restored as a test, on a host that ran another Kubernetes cluster. */
-  readonly #copies = new Set<Raft>()
-  readonly #known = new Set<Raft>()
+  /** Each entry "X Y" says that an operator chose the cluster with the ID Y over the cluster of age X. */
+  readonly #choices = new Set<string>()
+  readonly #takeovers = new Map<Raft, Takeover>()
+  readonly #ofEtcdctl = new Set<Raft>()
+  readonly #grown = new Set<Raft>()
+  /** The last state of each cluster. */
+  readonly #states = new Map<Raft, State>()
   /** The cluster that each API server served after the last step. */
   #served = new Map<RunningApiServer, Raft>()
 
@@ -22,65 +42,95 @@ export class Guarantees {
 
   /** Returns the state of each cluster with a quorum that a host can reach. */
   healthyFrom(host: Host): State[] {
-    return [...new Set(this.world.hosts.filter((each) => each.hasLeader && each.side === host.side).map(stateOf))]
+    return [...new Set(this.world.hosts.filter((each) => each.hasLeader && each.reaches(host)).map(stateOf))]
   }
 
-  /**
-   * Call it at the last moment at which a restore or recovery can still stop. The result takes the cluster that it then creates. A cluster
-   * is out of sight if it is cut off, or if neither the host nor the snapshot names its hosts.
-   */
-  beforeTakeover(host: Host, isForced: boolean, snapshot: State | undefined): (created: Raft) => void {
-    const sources = [snapshot ?? [], host.disk && !host.disk.isDamaged ? stateOf(host) : []].flat()
-    const isNamed = (other: Host): boolean => host.initialCluster.includes(other.name) || sources.some((state) => lists(state, other))
-    const inSight = this.world.hosts.filter((each) => each.responds && each.side === host.side && isNamed(each))
-    const visible = inSight.map((each) => stateOf(each).raft)
-    const healthy = inSight.filter(({ hasLeader }) => hasLeader).map(stateOf)
-    const own = host.hasLeader ? stateOf(host) : undefined
-    const isTest = own !== undefined && (own.kubernetesUid !== production || this.#copies.has(own.raft))
-    const serving = [...this.#served.values()]
-    return (created) => {
-      const isProtected = (raft: Raft): boolean => serving.includes(raft) && healthy.some((state) => state.raft === raft)
-      if (isTest) this.#copies.add(created)
-      for (const raft of this.#known) {
-        if (!isProtected(raft) || (isForced && (!isTest || raft === own.raft))) this.#excuse(raft, created)
-        // If two clusters never saw each other, either can be the one that stops.
-        if (!visible.includes(raft)) this.#excuse(created, raft)
-      }
-    }
+  /** Call it at the last moment at which a restore or recovery can still stop. The result takes the cluster that it then creates. */
+  beforeTakeover(host: Host, { force, lost, data }: Command): (created: Raft) => void {
+    const own = [...data, ...[host.disk ?? [], host.setAside].flat().map(({ state }) => state)]
+    if (!force) this.#assertNoApiServes(host, own)
+    const isTest = host.hasLeader && stateOf(host).kubernetesUid !== production
+    const visible = this.world.hosts.filter((each) => each.responds && each.reaches(host))
+    const sources = [...own, ...visible.map(stateOf)]
+    // --force on a test cluster says nothing about the cluster of the backup.
+    const forced = isTest ? namesOf(stateOf(host)) : [...sources.flatMap(namesOf), ...host.initialCluster]
+    const givenUp = [
+      ...lost,
+      ...(force ? forced : []),
+      // A member that responds without a quorum has no majority to protect, and an earlier choice stands.
+      ...visible.filter(({ hasLeader }) => !hasLeader).map(({ name }) => name),
+      ...sources.flatMap(({ raft }) => this.#takeovers.get(raft)?.givenUp ?? []),
+    ]
+    const isAllNamed = (state: State): boolean => namesOf(state).every((name) => name === host.name || lost.includes(name))
+    const replaces = data
+      .filter((state) => lists(state, host) && isAllNamed(state))
+      .flatMap(({ raft }) => [raft, ...(this.#takeovers.get(raft)?.replaces ?? [])])
+    return (created) => this.#takeovers.set(created, { host, givenUp, replaces })
+  }
+
+  #assertNoApiServes(host: Host, [data]: readonly State[]): void {
+    const served = this.world.apiServers().flatMap((api) => (api.host.side === host.side ? (api.member() ?? []) : []))
+    if (served.map(stateOf).some((state) => state.kubernetesUid === data?.kubernetesUid && lists(state, host)))
+      throw new Violation('a command without --force replaced a cluster whose API server it could reach')
+  }
+
+  /** Call it after a restore with etcd's own tools, which gives up no other host. */
+  restoredWithoutChoice(host: Host): void {
+    this.#takeovers.set(stateOf(host).raft, { host, givenUp: [], replaces: [] })
+    this.#ofEtcdctl.add(stateOf(host).raft)
   }
 
   /** Call it when an operator chooses a cluster over all others. */
   chosen(raft: Raft): void {
-    for (const other of this.#known) this.#excuse(other, raft)
+    for (const other of this.#states.keys()) this.#choices.add(`${other.age} ${raft.id}`)
   }
 
-  #excuse(stops: Raft, other: Raft): void {
-    this.#excuses.add(`${stops.age} ${other.id}`)
+  /** Call it when an operator lets a host join a cluster. That confirms a restore with etcd's own tools. */
+  joined(raft: Raft): void {
+    if (this.#ofEtcdctl.has(raft)) this.#grown.add(raft)
   }
 
   afterStep(): void {
     const { world } = this
-    const members = world.serving()
-    for (const { disk } of world.hosts) if (disk) this.#known.add(disk.state.raft)
-    this.assertOneServes(members)
+    for (const { disk } of world.hosts)
+      if (disk && disk.state.index >= (this.#states.get(disk.state.raft)?.index ?? 0)) this.#states.set(disk.state.raft, disk.state)
+    this.assertOneServes()
+    const hasQuorum = (raft: Raft): boolean => world.hosts.some((each) => each.hasLeader && stateOf(each).raft === raft)
     for (const [{ state, host }, raft] of this.#served)
-      if (state.clusterId === raft.id && state.replacement && !this.#isExcused(raft, state.replacement.successorId))
-        throw new Violation(`a healthy cluster was fenced on ${host.name}, without an operator's choice or a partition`)
+      if (state.clusterId === raft.id && state.replacement && hasQuorum(raft) && !this.#mayStopFor(raft, state.replacement.successorId))
+        throw new Violation(`a healthy majority was fenced on ${host.name}, without an operator's choice`)
     this.#served = new Map(world.apiServers().flatMap((api) => (api.member() ? [[api, stateOf(api.member()).raft]] : [])))
   }
 
-  #isExcused(stopped: Raft, successorId: string): boolean {
-    if (this.#excuses.has(`${stopped.age} ${successorId}`)) return true
+  #mayStopFor(stopped: Raft, successorId: string): boolean {
+    const all = [...this.#states.keys()]
     // A fence names the successor of a cluster that was itself replaced.
-    const isBetween = (raft: Raft): boolean => this.#excuses.has(`${stopped.age} ${raft.id}`) && this.#excuses.has(`${raft.age} ${successorId}`)
-    return [...this.#known].some(isBetween)
+    const isBetween = (raft: Raft, successor: Raft): boolean => this.#givesWay(stopped, raft) && this.#givesWay(raft, successor)
+    return all.some((each) => each.id === successorId && (this.#givesWay(stopped, each) || all.some((raft) => isBetween(raft, each))))
+  }
+
+  #givesWay(raft: Raft, other: Raft): boolean {
+    if (this.#wasChosenOver(other, raft) || this.#grown.has(other)) return true
+    // Restored data that nobody chose is no majority of the cluster whose host it runs on.
+    const isOnItsHost = namesOf(this.#states.get(raft)).some((name) => lists(this.#states.get(other), this.world.host(name)))
+    const takeover = this.#takeovers.get(raft)
+    if (!takeover || this.#choices.has(`${other.age} ${raft.id}`)) return false
+    return (isOnItsHost || this.#ofEtcdctl.has(raft)) && !(takeover.replaces.includes(other) && this.#wasChosenOver(raft, other))
+  }
+
+  #wasChosenOver(raft: Raft, other: Raft): boolean {
+    if (this.#choices.has(`${other.age} ${raft.id}`)) return true
+    const { host, givenUp = [] } = this.#takeovers.get(raft) ?? {}
+    const voters = namesOf(this.#states.get(other))
+    const kept = voters.filter((name) => name !== host?.name && !givenUp.includes(name) && !namesOf(this.#states.get(raft)).includes(name))
+    return voters.some((name) => givenUp.includes(name)) && kept.length <= voters.length / 2
   }
 
   assertOneServes(members: readonly Host[] = this.world.serving()): void {
     const ours = members.filter((member) => stateOf(member).kubernetesUid === production)
     for (const older of ours)
       for (const newer of ours)
-        if (stateOf(older).raft.age < stateOf(newer).raft.age && older.side === newer.side && this.#mustNotice(older, newer))
+        if (stateOf(older).raft.age < stateOf(newer).raft.age && older.reaches(newer) && this.#mustNotice(older, newer))
           throw new Violation(`the clusters on ${older.name} and ${newer.name} both serve, although they reach each other`)
   }
 
@@ -105,7 +155,7 @@ export class Guarantees {
 
   /** Returns a check that the clusters which serve a host's side still do. If two serve, a command can bring the evidence that stops one. */
   beforeHarmlessCommand(host: Host): () => void {
-    const serving = (): Raft[] => this.world.serving().flatMap((each) => (each.side === host.side ? stateOf(each).raft : []))
+    const serving = (): Raft[] => this.world.serving().flatMap((each) => (each.reaches(host) ? stateOf(each).raft : []))
     const before = serving().filter((raft) => this.healthyFrom(host).some((state) => state.raft === raft && state.kubernetesUid === production))
     return () => {
       const after = serving()

@@ -1,9 +1,9 @@
 /** Plays one seeded history of failures, repairs and mistakes, and throws a Violation with its steps if a guarantee does not hold. */
-import { QuorateError } from '../../../../base/errors.js'
+import { messageOf, QuorateError } from '../../../../base/errors.js'
 import { reinstatementKey, type Replacement } from '../../../../storage/etcd/fence/records.js'
 import { leaveCluster } from '../../../phases/reset/etcd-member.js'
 import { changeMembers } from '../../operations.js'
-import { damage, partition, powerOff, powerOn, reinstall, returnDisk, wipe } from './events.js'
+import { closeEtcdPorts, damage, partition, powerOff, powerOn, reinstall, restoreWithEtcdctl, returnDisk, wipe } from './events.js'
 import { Guarantees, Violation } from './guarantees.js'
 import { type Host, peerUrlOf, production, viewOfMember } from './host.js'
 import type { Gate } from './members.js'
@@ -59,6 +59,8 @@ class History {
       [1, () => this.#event('wrong clock on', (_, host) => (host.clockOffsetMs = this.#pick([-400, -1, 1, 400]) * dayMs))],
       [3, () => this.#partition(this.#pick(['a', 'b', 'c', 'ab', 'bc', 'cx', 'ax', 'cd']))],
       [3, () => this.#partition('')],
+      [2, () => this.#firewall()],
+      [3, () => this.#etcdctl(this.#anyHost())],
       [2, () => this.#save(this.#anyHost())],
       [5, () => this.#restore(this.#anyHost(), this.#chance(0.5))],
       [4, () => this.#recover(this.#anyHost())],
@@ -67,7 +69,12 @@ class History {
       [2, () => this.#replaceHosts()],
       [3, () => this.#testBackup()],
     ].flatMap(([weight, play]) => Array(weight).fill(play))
-    for (let step = 0; step < steps; step++) await this.#pick(plays)()
+    for (let step = 0; step < steps; step++) {
+      this.world.errorsLeft = this.#chance(0.2) ? 2 : 0
+      if (this.world.errorsLeft > 0) this.log.push('with errors')
+      await this.#pick(plays)()
+    }
+    this.world.errorsLeft = 0
     await this.#finish()
   }
 
@@ -106,6 +113,28 @@ class History {
     this.#settle()
   }
 
+  /** The host's operator sees no quorum, and can wrongly name the others as lost. */
+  async #firewall(): Promise<void> {
+    const host = this.#anyHost()
+    this.#event('firewall on', closeEtcdPorts, host)
+    if (this.#chance(0.7)) await (this.#chance(0.5) ? this.#recover(host) : this.#restore(host, false))
+  }
+
+  #etcdctl(host: Host | undefined): void {
+    const file = this.#pick(this.#backups)
+    if (!host || !file) return
+    this.#event(`etcdctl restore ${file} on`, (world) => {
+      restoreWithEtcdctl(world, host, file)
+      this.guarantees.restoredWithoutChoice(host)
+    }, host)
+  }
+
+  /** An operator usually names the hosts that are really down, but can also name none, or all that do not respond. */
+  #namedAsLost(host: Host): string[] {
+    const isNamed = this.#pick([(each: Host) => !each.hasLeader, (each: Host) => !each.hasLeader, () => false, (each: Host) => !this.world.reach(host, each.url)])
+    return this.world.hosts.filter((each) => each !== host && isNamed(each)).map(({ name }) => name)
+  }
+
   #bootAll(): void {
     for (const host of this.world.hosts) if (host.isSetUp && !(host.isOn && host.isStarted)) this.#event('on', powerOn, host)
   }
@@ -113,7 +142,7 @@ class History {
   async #loseQuorum(): Promise<void> {
     const survivor = this.#anyHost()
     for (const host of this.world.hosts) if (host !== survivor && host.isOn && host.isSetUp) this.#event('off', powerOff, host)
-    await (this.#chance(0.5) ? this.#recover(survivor) : this.#restore(survivor, false))
+    await this.#pick([() => this.#recover(survivor), () => this.#restore(survivor, false), () => this.#etcdctl(survivor)])()
     if (this.#chance(0.6)) this.#bootAll()
   }
 
@@ -134,7 +163,7 @@ class History {
     this.options.tamper?.(shell)
     const finished = run(shell).then(
       (result) => [result?.lifted === false ? 'needless' : 'done', result],
-      (error) => (error instanceof QuorateError || error.message.startsWith('etcdserver') ? [error.code ?? 'rejected'] : Promise.reject(error)),
+      (error) => (error instanceof QuorateError || messageOf(error).startsWith('etcdserver') ? [error.code ?? 'rejected'] : Promise.reject(error)),
     )
     const [outcome, result] = await Promise.race([finished, interrupted])
     this.log.push(`${this.log.pop()}: ${outcome}`)
@@ -144,16 +173,18 @@ class History {
     return { outcome, result: result as T }
   }
 
-  async #takeOver(name: string, host: Host | undefined, isForced: boolean, run: (shell: Shell) => Promise<unknown>, file?: string): Promise<void> {
+  async #takeOver(name: string, host: Host | undefined, isForced: boolean, run: (shell: Shell, lost: string[]) => Promise<unknown>, file?: string): Promise<void> {
     if (!host) return
+    const lost = this.#namedAsLost(host)
     const before = host.disk?.state.raft
+    const data = [this.world.snapshots.get(file) ?? [], host.disk && !host.disk.isDamaged ? host.disk.state : []].flat()
     let created
     const gate = async (change: string): Promise<void> => {
       // A failed host can return while the data is unpacked.
       if (change === 'stage' && this.#chance(0.1)) this.#bootAll()
-      else if (change !== 'stage') created ??= this.guarantees.beforeTakeover(host, isForced, this.world.snapshots.get(file))
+      else if (change === 'stop') created ??= this.guarantees.beforeTakeover(host, { force: isForced, lost, data })
     }
-    await this.#run(name, host, run, { gate })
+    await this.#run(`${name} --lost=${lost.join('')}`, host, (shell) => run(shell, lost), { gate })
     if (host.disk && host.disk.state.raft !== before) created?.(host.disk.state.raft)
     this.#settle()
   }
@@ -161,31 +192,34 @@ class History {
   #restore(host: Host | undefined, force: boolean): Promise<void> {
     const file = this.#pick(this.#backups)
     if (!file) return Promise.resolve()
-    return this.#takeOver(`restore ${file}${force ? ' --force' : ''}`, host, force, (shell) => shell.restore(file, { force }), file)
+    return this.#takeOver(`restore ${file}${force ? ' --force' : ''}`, host, force, (shell, lost) => shell.restore(file, { force, lost }), file)
   }
 
   #recover(host: Host | undefined): Promise<void> {
-    return this.#takeOver('recover', host, false, async (shell) => {
+    return this.#takeOver('recover', host, false, async (shell, lost) => {
+      const hasErrors = this.world.errorsLeft > 0
       const isListed = ({ url }: Host): boolean => host.disk?.state.members.some(({ clientUrls }) => clientUrls.includes(url))
       const isInSight = (each: Host): boolean => each === host || (isListed(each) && this.world.reach(host, each.url) !== undefined)
       const readable = this.world.hosts.filter((each) => each.disk && !each.disk.isDamaged && isInSight(each))
       const survivors = readable.map(({ disk }) => disk.state)
-      const { resumed } = await shell.recover()
+      const { resumed } = await shell.recover({ lost })
       const { writes } = this.world.snapshots.get(`/staging/${host.name}/survivor.db`) ?? {}
       const { raft } = this.world.snapshots.get(`/staging/${host.name}/survivor.db`) ?? {}
-      if (!resumed && survivors.some((state) => state.raft === raft && state.writes.length > writes.length))
+      if (!resumed && !hasErrors && survivors.some((state) => state.raft === raft && state.writes.length > writes.length))
         throw new Violation('a recovery did not use the most recent survivor')
     })
   }
 
   async #save(host: Host | undefined): Promise<void> {
     const file = `backup${this.#backups.length}`
+    const hasErrors = this.world.errorsLeft > 0
     const { outcome } = (await this.#run('save', host, (shell) => shell.save(file))) ?? {}
     if (outcome !== 'done') return
     const { raft, kubernetesUid, records } = this.world.snapshots.get(file)
     // Without a quorum, a cluster cannot store its fence. The command can then know of it only from a successor that responds.
     const isKnown = ({ successorId }: Replacement): boolean =>
-      records.replacement?.successorId === successorId || this.world.hosts.some((each) => this.world.reach(host, each.url)?.disk.state.raft.id === successorId)
+      records.replacement?.successorId === successorId ||
+      (!hasErrors && this.world.hosts.some((each) => this.world.reach(host, each.url)?.disk.state.raft.id === successorId))
     const isFenced = this.world.apiServers().some(({ state }) => state.clusterId === raft.id && state.replacement && isKnown(state.replacement))
     const isServed = this.world.serving().some(({ disk }) => disk.state.raft === raft)
     if (isFenced && !isServed && kubernetesUid === production) throw new Violation('a backup saved a fenced cluster')
@@ -194,7 +228,7 @@ class History {
 
   async #rejoin(host: Host | undefined, endpoints = this.#chance(0.6) ? this.#pick(this.world.serving())?.name : undefined): Promise<void> {
     if (!host) return
-    if (endpoints !== undefined) this.guarantees.chosen(this.world.host(endpoints).disk.state.raft)
+    if (endpoints !== undefined) this.guarantees.joined(this.world.host(endpoints).disk.state.raft)
     const assertServing = endpoints === undefined ? this.guarantees.beforeHarmlessCommand(host) : undefined
     const { outcome } = await this.#run('rejoin', host, (shell) => shell.rejoin(), { endpoints })
     this.#settle()
@@ -206,7 +240,7 @@ class History {
     let overlaps = false
     const gate = async (change: string): Promise<void> => {
       const { raft, records } = host.disk.state
-      const isSuccessor = ({ side, disk }: Host): boolean => side === host.side && disk.state.raft.id === records.replacement?.successorId
+      const isSuccessor = (each: Host): boolean => each.reaches(host) && each.disk.state.raft.id === records.replacement?.successorId
       this.guarantees.chosen(raft)
       overlaps ||= change === reinstatementKey && !force && this.world.serving().some(isSuccessor)
     }
@@ -234,13 +268,15 @@ class History {
     await this.#restore(host, true)
   }
 
-  /** A fence must never be a dead end: once all hosts are back, one command makes a fenced cluster with a quorum serve. */
+  /** A fence must never be a dead end: once all hosts are back, a fenced cluster with a quorum serves after one command for each rival. */
   async #finish(): Promise<void> {
     this.#partition('')
     this.#bootAll()
     const host = this.#fencedHost()
-    if (!host || this.world.isExternal || host.api.member()) return
-    const outcome = await this.#unfence(host, true)
-    if (outcome !== 'interrupted' && !host.api.member()) throw new Violation('a fence could not be lifted')
+    if (!host || this.world.isExternal) return
+    const rivals = new Set(this.world.hosts.flatMap((each) => (each.hasLeader ? each.disk.state.raft : []))).size - 1
+    for (let count = 0; count < Math.max(1, rivals) && !host.api.member(); count++)
+      if ((await this.#unfence(host, true)) === 'interrupted') return
+    if (!host.api.member()) throw new Violation('a fence could not be lifted')
   }
 }

@@ -50,6 +50,8 @@ export class Host {
   isOn = true
   /** Hosts reach each other only on the same side. */
   side = 0
+  /** A firewall keeps the other hosts from its etcd ports, and it from theirs. */
+  hasFirewall = false
   clockOffsetMs = 0
   /** False until the host has a member's flags. */
   isSetUp = false
@@ -71,6 +73,11 @@ export class Host {
 
   constructor(readonly name: string) {
     this.url = clientUrlOf(name)
+  }
+
+  /** Returns whether etcd's traffic passes between two hosts. */
+  reaches(other: Host): boolean {
+    return other === this || (other.side === this.side && !other.hasFirewall && !this.hasFirewall)
   }
 
   get runs(): boolean {

@@ -52,11 +52,12 @@ export function memberAt(world: World, url: string, find: () => Pick<Host, 'url'
 /** Returns the connections of a command that runs on `from`. */
 export function ioFrom(world: World, from: Host, gate: Gate): EtcdIo {
   const find = (url: string): Host => {
+    if (world.failsOnce()) throw 'etcdserver: request timed out'
     const host = world.reach(from, url)
     if (host) return host
     const other = world.at(url)
     // An Error would spend most of a history's time on its stack trace.
-    throw other?.isUntrusted && other.responds && other.side === from.side ? 'certificate has expired' : 'connection refused'
+    throw other?.isUntrusted && other.responds && other.reaches(from) ? 'certificate has expired' : 'connection refused'
   }
   return {
     member: (url) => memberAt(world, url, () => find(url), gate),

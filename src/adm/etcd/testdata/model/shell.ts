@@ -4,9 +4,9 @@ import { membersOf } from '../../../../storage/etcd/fence/cluster-views.js'
 import type { KeyedRecord } from '../../../../storage/etcd/fence/records.js'
 import { restoredRevision } from '../../../../storage/etcd/snapshot/restored-revision.js'
 import type { MemberHost } from '../../member-host.js'
-import { recoverCluster } from '../../recover.js'
+import { recoverCluster, type RecoverOptions } from '../../recover.js'
 import { rejoinCluster } from '../../rejoin.js'
-import { restoreCluster } from '../../restore.js'
+import { restoreCluster, type RestoreOptions } from '../../restore.js'
 import { saveSnapshot } from '../../save.js'
 import type { SurveyOptions } from '../../survey.js'
 import { liftFence } from '../../unfence.js'
@@ -24,6 +24,7 @@ export interface ShellOptions {
 
 /** Every API server makes a check within this time. */
 const checkEveryMs = 5_000
+const everyHost = [...'abcde']
 
 export class Shell {
   readonly printed: string[] = []
@@ -42,7 +43,12 @@ export class Shell {
       await gate?.(change)
       this.changes.push(change)
     }
-    const own = { clientUrl: host.url, storedView: () => this.#storedView(), otherUrls: async () => this.#otherUrls() }
+    const own = {
+      clientUrl: host.url,
+      storedView: () => this.#storedView(),
+      otherUrls: async () => this.#otherUrls(),
+      servingApis: async () => this.#servingApis(),
+    }
     this.survey = {
       access: { endpoints: (endpoints ?? host.name).split('').map(clientUrlOf) },
       clock: this.#clock(),
@@ -58,12 +64,12 @@ export class Shell {
     return saveSnapshot(file, this.survey, this.survey.host ? [this.memberHost.directory] : [])
   }
 
-  restore(file: string, { force = false } = {}) {
-    return restoreCluster(this.memberHost, { file, force, checkDigest: true }, () => this.#gate('wait'))
+  restore(file: string, { force = false, ...consent }: Partial<RestoreOptions> = {}) {
+    return restoreCluster(this.memberHost, { file, force, checkDigest: true, lost: everyHost, ...consent }, () => this.#gate('wait'))
   }
 
-  recover({ dryRun = false } = {}) {
-    return recoverCluster(this.memberHost, { dryRun }, () => this.#gate('wait'))
+  recover({ dryRun = false, ...consent }: Partial<RecoverOptions> = {}) {
+    return recoverCluster(this.memberHost, { dryRun, lost: everyHost, ...consent }, () => this.#gate('wait'))
   }
 
   rejoin() {
@@ -93,6 +99,12 @@ export class Shell {
 
   #otherUrls(): string[] {
     return this.host.initialCluster.map(clientUrlOf)
+  }
+
+  /** A firewall closes only etcd's ports. */
+  #servingApis() {
+    const reachable = this.world.apiServers().filter((api) => api.host.side === this.host.side && api.member())
+    return reachable.map((api) => ({ url: `https://${api.host.name}:6443`, kubernetesUid: api.member().disk.state.kubernetesUid }))
   }
 
   #memberHost(): MemberHost {

@@ -4,9 +4,10 @@
  */
 import { quorumOf } from '../../../../base/quorum.js'
 import { type Random, seededRandom, shuffled } from '../../../../base/random.js'
+import { unrecordedOrigin } from '../../../../storage/etcd/fence/cluster-views.js'
 import type { EtcdMember } from '../../../../storage/etcd/members.js'
 import { ApiServer } from './api-server.js'
-import { clientUrlOf, Host, peerUrlOf, production, type Raft, type RunningApiServer, type State } from './host.js'
+import { clientUrlOf, Host, peerUrlOf, production, type Raft, type RunningApiServer, type State, viewOfMember } from './host.js'
 
 export interface WorldOptions {
   readonly seed?: number
@@ -25,6 +26,8 @@ export class World {
   readonly #firstMembers: string[]
   readonly #byUrl: Map<string, Host>
   nowMs = Date.UTC(2026, 0, 1)
+  /** The number of requests that can still fail for no lasting reason. */
+  errorsLeft = 0
   #ids = 100
   #writes = 0
 
@@ -91,7 +94,12 @@ export class World {
   /** Returns the host of the member that responds to `from` at a URL. */
   reach(from: Host, url: string): Host | undefined {
     const host = this.#byUrl.get(url)
-    return host?.responds && host.side === from.side && (!host.isUntrusted || host === from) ? host : undefined
+    return host?.responds && host.reaches(from) && (!host.isUntrusted || host === from) ? host : undefined
+  }
+
+  /** Returns whether the next request fails, as it does during an election or on a busy host. */
+  failsOnce(): boolean {
+    return this.errorsLeft > 0 && this.random.next() < 0.3 && this.errorsLeft-- > 0
   }
 
   at(url: string): Host | undefined {
@@ -104,7 +112,7 @@ export class World {
     for (const host of this.hosts) host.hasLeader = false
     for (const host of running) {
       if (host.hasLeader) continue
-      const peers = running.filter(({ side, disk }) => side === host.side && disk.state.raft === host.disk.state.raft)
+      const peers = running.filter((each) => each.reaches(host) && each.disk.state.raft === host.disk.state.raft)
       const latest = peers.reduce((best, { disk }) => (disk.state.index > best.index ? disk.state : best), host.disk.state)
       const voters = latest.members.filter(({ isLearner }) => !isLearner)
       if (voters.filter(({ id }) => peers.some(({ disk }) => disk.memberId === id)).length < quorumOf(voters.length)) continue
@@ -129,9 +137,15 @@ export class World {
   settle(): void {
     this.nowMs += 10_000
     this.replicate()
-    for (let round = 0; round < 10; round++) {
+    let quietRounds = 0
+    for (let round = 0; round < 20; round++) {
+      const hasErrors = this.errorsLeft > 0
       const changes = shuffled(this.apiServers(), this.random).map((api) => api.check())
-      if (!changes.includes(true)) return
+      this.errorsLeft = 0
+      quietRounds = hasErrors || changes.includes(true) ? 0 : quietRounds + 1
+      // The API server of a restored member waits for two checks.
+      const mayWait = this.hosts.some((host) => host.hasLeader && unrecordedOrigin([viewOfMember(host) ?? []].flat()))
+      if (quietRounds > (mayWait ? 2 : 0)) return
     }
     throw new Error('the API servers never come to rest')
   }

@@ -1,0 +1,121 @@
+import { expect, it, vi } from 'vitest'
+import { closeEtcdPorts, restoreWithEtcdctl } from './testdata/model/events.js'
+import { situation } from './testdata/model/situations.js'
+
+const commands = [
+  ['recover', (shell, options) => shell.recover(options)],
+  ['restore', (shell, options) => shell.restore('backup', options)],
+]
+
+it.each(commands)('%s stops while an API server serves, even if the hosts are named', async (_, run) => {
+  const s = await situation()
+  closeEtcdPorts(s.world, s.world.host('c'))
+  const shell = s.on('c')
+  await expect(run(shell, { lost: ['a', 'b'] })).rejects.toMatchObject({ code: 'ClusterAlive', message: expect.stringContaining('a:6443') })
+  expect(shell.changes).toEqual([])
+})
+
+it.each(commands)('%s stops for an API server whose cluster it cannot identify', async (_, run) => {
+  const s = await situation()
+  s.off('ab')
+  const shell = s.on('c')
+  shell.survey.host.servingApis = async () => [{ url: 'https://api:6443' }]
+  await expect(run(shell)).rejects.toMatchObject({ code: 'ClusterAlive' })
+  shell.survey.host.servingApis = async () => [{ url: 'https://api:6443', kubernetesUid: 'other' }]
+  await expect(run(shell)).resolves.toBeDefined()
+})
+
+it.each(commands)('%s needs the name of every silent member', async (_, run) => {
+  const s = await situation()
+  s.off('ab')
+  const shell = s.on('c')
+  const error = { code: 'NotConfirmed', message: expect.stringMatching(/: b \(b\)$/), remedy: expect.stringContaining('--lost a,b') }
+  await expect(run(shell, { lost: ['a'] })).rejects.toMatchObject(error)
+  expect(shell.changes).toEqual([])
+  await run(shell, { lost: ['b', 'a'] })
+  expect(s.serving()).toBe('c')
+})
+
+it.each(commands)('%s asks once for the names that it lacks', async (_, run) => {
+  const s = await situation()
+  s.off('ab')
+  await expect(run(s.on('c'), { lost: [], askForLost: async () => ['y'] })).rejects.toMatchObject({ code: 'NotConfirmed' })
+  const askForLost = vi.fn(async () => ['b'])
+  await run(s.on('c'), { lost: ['a'], askForLost })
+  expect([askForLost.mock.calls, s.serving()]).toEqual([[[[{ name: 'b', address: 'b' }]]], 'c'])
+})
+
+it.each(commands)('%s needs no name of a survivor that responds, unless that falls silent before the swap', async (_, run) => {
+  const s = await situation({ members: 'abcde' })
+  s.off('abc')
+  const gate = async (change) => change === 'stage' && s.partition('d')
+  await expect(run(s.on('e', { gate }), { lost: [...'abc'] })).rejects.toMatchObject({ code: 'NotConfirmed' })
+  s.partition('')
+  await run(s.on('e'), { lost: [...'abc'] })
+  expect(s.serving()).toBe('e')
+})
+
+it('a dry run needs no names, and prints them', async () => {
+  const s = await situation()
+  s.off('ab')
+  const shell = s.on('c')
+  await shell.recover({ dryRun: true, lost: [] })
+  expect(shell.printed.join()).toContain('--lost a,b')
+})
+
+it('a second recovery needs no names of the hosts that the first gave up', async () => {
+  const s = await situation()
+  await s.recoverOnC({ othersReturn: false })
+  await s.rejoin('d', 'c')
+  s.off('d')
+  await s.on('c').recover({ lost: ['d'] })
+  s.boot('ab')
+  expect(s.serving()).toBe('c')
+})
+
+it("--force gives up the members of the host's own cluster, but not those that only the snapshot names", async () => {
+  const s = await situation()
+  s.off('ab')
+  await s.on('c').restore('backup', { force: true, lost: [] })
+  s.reinstall('c')
+  await expect(s.on('c').restore('backup', { force: true, lost: [] })).rejects.toMatchObject({ code: 'NotConfirmed' })
+  await s.on('c').restore('backup', { force: true, lost: ['a', 'b'] })
+  s.boot('ab')
+  expect(s.serving()).toBe('c')
+})
+
+it("--force on a test cluster stops while an API server of the snapshot's cluster serves", async () => {
+  const s = await situation()
+  closeEtcdPorts(s.world, s.world.host('c'))
+  s.reinstall('c')
+  await expect(s.on('c').restore('backup', { force: true })).rejects.toMatchObject({ code: 'ClusterAlive' })
+})
+
+it.each([
+  ['rejoin', (s) => s.rejoin('c', 'a'), 'abc', [1, 2]],
+  ['unfence', (s) => s.on('c').unfence(), 'c', [1]],
+])('a member that etcdctl restored yields, until %s', async (_, run, serving, writes) => {
+  const s = await situation()
+  restoreWithEtcdctl(s.world, s.world.host('c'), 'backup')
+  expect(s.serving()).toBe('ab')
+  await run(s)
+  expect([s.serving(), s.state('c').writes]).toEqual([serving, writes])
+})
+
+it('a member that etcdctl restored after a true loss serves, and fences the old members when they return', async () => {
+  const s = await situation()
+  s.off('ab')
+  restoreWithEtcdctl(s.world, s.world.host('c'), 'backup')
+  expect(s.serving()).toBe('c')
+  s.boot('ab')
+  expect(s.serving()).toBe('c')
+})
+
+it('a member that etcdctl restored behind a partition yields when that heals', async () => {
+  const s = await situation()
+  s.partition('c')
+  restoreWithEtcdctl(s.world, s.world.host('c'), 'backup')
+  expect(s.serving()).toBe('abc')
+  s.partition('')
+  expect(s.serving()).toBe('ab')
+})
