@@ -11,7 +11,7 @@ import { connectKubeconfig } from '../../src/client/kubeconfig/connect.js'
 import { resources } from '../../src/client/resources.js'
 import { exportOf } from '../../src/copy/testdata/exports.js'
 import { packageDir } from '../support/hosts/control-plane.js'
-import { must } from '../support/programs.js'
+import { isOnPath, must, run } from '../support/programs.js'
 
 it('copies an export, and keeps the copy across a restart', { timeout: 120_000 }, async ({ onTestFinished }) => {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-from-'))
@@ -20,7 +20,15 @@ it('copies an export, and keeps the copy across a restart', { timeout: 120_000 }
     must(process.execPath, [join(packageDir, 'bin/quorate.js'), ...args], { cwd: dir, env, timeoutMs: 90_000 })
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }))
   const objects = exportOf('kubeadm')
-  const items = [...objects, { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { namespace: 'new', name: 'applied' } }]
+  const rules = [{ apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps'], operations: ['CREATE'] }]
+  const clientConfig = { url: 'https://guard.invalid' }
+  const guard = {
+    apiVersion: 'admissionregistration.k8s.io/v1',
+    kind: 'ValidatingWebhookConfiguration',
+    metadata: { name: 'guard', uid: 'guard' },
+    webhooks: [{ name: 'guard.example.com', clientConfig, rules, sideEffects: 'None', admissionReviewVersions: ['v1'] }],
+  }
+  const items = [...objects, guard, { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { namespace: 'new', name: 'applied' } }]
   writeFileSync(join(dir, 'export.json'), JSON.stringify({ apiVersion: 'v1', kind: 'List', items }))
 
   await expect(quorate('up', '--from=export.json', '--runtime=process')).rejects.toThrow('conflicts with --from')
@@ -39,6 +47,10 @@ it('copies an export, and keeps the copy across a restart', { timeout: 120_000 }
     expect(uidsOf(found)).toEqual(uidsOf(objects.filter((object) => object.kind === kind)))
   }
   await client.resource(resources.serviceAccounts).get('new', 'applied')
+  if (isOnPath('kubectl')) {
+    const { stderr } = await run('kubectl', ['create', 'configmap', 'guarded', '--dry-run=server'], { env })
+    expect(stderr).toContain('did not call webhook "guard.example.com"')
+  }
   expect(await quorate('status')).toMatch(/is Running.*local-cp-1 +control-plane +on +- /s)
 })
 

@@ -2,7 +2,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { isReady } from '../../api/conditions.js'
 import type { UnknownObject } from '../../api/object.js'
-import { hostnameLabel, zoneLabel } from '../../api/well-known.js'
+import { hostnameLabel, serviceNameLabel, zoneLabel } from '../../api/well-known.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { resources } from '../../client/resources.js'
 import { withStandIns } from '../../copy/stand-ins/stand-ins.js'
@@ -133,7 +133,7 @@ describe('copied storage', { timeout: 60_000 }, () => {
 })
 
 describe.each(['Validating', 'Mutating'])('a copied %sWebhookConfiguration', { timeout: 60_000 }, (type) => {
-  it('fails only while its Service is missing or has no ready pod, as its failurePolicy says', async () => {
+  it('fails only while its Service is missing or has no ready endpoint, as its failurePolicy says', async () => {
     const hook = (name: string, clientConfig: object, failurePolicy = 'Fail') => ({
       name: `${name}.example.com`,
       clientConfig,
@@ -171,6 +171,13 @@ describe.each(['Validating', 'Mutating'])('a copied %sWebhookConfiguration', { t
     await expect(create()).rejects.toThrow('no service port 443 found for service "late"')
     await services.delete('default', 'late')
     await services.create({ metadata: { namespace: 'default', name: 'late' }, spec: { type: 'ExternalName', externalName: 'a.invalid' } })
+    await clock.advance(1_000)
+    const metadata = { namespace: 'default', name: 'manual', labels: { [serviceNameLabel]: 'manual' } }
+    const slices = client.resource(resources.endpointSlices)
+    await slices.create({ metadata, addressType: 'IPv4', endpoints: [], ports })
+    await clock.advance(1_000)
+    await expect(create()).rejects.toThrow('no endpoints available for service "manual"')
+    await slices.delete('default', 'manual')
     await clock.advance(1_000)
     await expect(create()).rejects.toThrow(
       'failed calling webhook "closed.example.com": failed to call webhook: Post "https://policy.default.svc:443/?timeout=10s": no endpoints available for service "policy"',

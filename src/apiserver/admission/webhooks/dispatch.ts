@@ -75,7 +75,13 @@ export async function callHook(
     if (!version) throw new Error('webhook does not accept known AdmissionReview versions (v1, v1beta1)')
     const uid = deps.admission.random.uuid()
     const address = { ...clientConfig, query: `timeout=${timeoutSeconds}s` }
-    if (hook.hasStandIn) return await callStandIn(address, deps.admission.access)
+    if (hook.hasStandIn) {
+      const admitted = await callStandIn(address, deps.admission.access)
+      request.warn(
+        `this cluster is a copy, and did not call webhook ${JSON.stringify(webhook.name)}, which could deny or change the request`,
+      )
+      return admitted
+    }
     const text = await callWebhook(address, reviewOf(version, uid, request, view, viewed), timeoutSeconds, {
       ...deps.admission,
       call: deps.call,

@@ -15,7 +15,7 @@ export async function callStandIn(address: WebhookAddress, access: ServerAccess)
   return { allowed: true, warnings: [], auditAnnotations: {} }
 }
 
-/** Returns why a call fails: the Service or its port is missing, or it selects pods and none of them is ready. */
+/** Returns why a call fails: the Service or its port is missing, or it has no ready endpoint. */
 export async function failureOf({ service }: Pick<WebhookAddress, 'service'>, access: ServerAccess): Promise<string | undefined> {
   if (!service) return undefined
   const { namespace, name, port = 443 } = service
@@ -24,12 +24,11 @@ export async function failureOf({ service }: Pick<WebhookAddress, 'service'>, ac
   await Promise.all([services.synced(), slices.synced()])
   const found = services.get(`${namespace}/${name}`)
   if (!found) return `service ${JSON.stringify(name)} not found`
-  const { type, ports = [], selector = {} } = found.spec ?? {}
+  const { type, ports = [] } = found.spec ?? {}
   if (type === 'ExternalName') return undefined
   if (!ports.some((each) => each.port === port)) return `no service port ${port} found for service ${JSON.stringify(name)}`
-  if (Object.keys(selector).length === 0) return undefined
   const own = slices.list(namespace).filter(({ metadata }) => metadata.labels?.[serviceNameLabel] === name)
-  // Even a Service without pods gets an EndpointSlice. Until then, its state is unknown.
+  // Without any EndpointSlice, the state is unknown: a new selector has none yet, and a copy can lack those that others write.
   const isDown = own.length > 0 && readyEndpoints(own).every(({ endpoints }) => !endpoints?.length)
   return isDown ? `no endpoints available for service ${JSON.stringify(name)}` : undefined
 }
