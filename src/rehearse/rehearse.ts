@@ -21,7 +21,7 @@ import { type VersionOptions, versionCheckOf } from './versions/check.js'
 
 export interface RehearseOptions
   extends Partial<ScenarioRequest>,
-    Pick<VersionOptions, 'to'>,
+    Pick<VersionOptions, 'to' | 'failOn'>,
     Pick<PlayOptions, 'confirmElsewhere'>,
     ForecastOptions {
   /** The objects to apply to the copy first. */

@@ -243,6 +243,14 @@ describe('volume types', () => {
     expect(await found(`1.${minor + 1}`, [kubelet(`v1.${minor}.0`), ...objects])).toEqual(expected)
   })
 
+  test.each([
+    ['1.23', true],
+    ['1.24', undefined],
+  ])('without a current version, a missing driver for %s is an omission: %s', async (target, isOmission) => {
+    const { warnings } = (await checked(target, [volume(disk)])).versions
+    expect(warnings.map((each) => each.isOmission)).toEqual([isOmission])
+  })
+
   test('are reported under names that outlive their pods', async () => {
     const spec = { nodeName: 'a1', volumes: [{ name: 'a', ...rbd }] }
     const ownerReferences = [{ kind: 'ReplicaSet', name: 'web-5f7', uid: 'gone', controller: true }]

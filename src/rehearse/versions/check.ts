@@ -2,8 +2,9 @@
 import { keyOf, type UnknownObject } from '../../api/object.js'
 import { knownMinors } from '../../api/removals/removals.js'
 import type { Omission, Rehearsal } from '../../availability/rehearsal.js'
-import type { VersionFinding } from '../../availability/version-check.js'
+import type { CheckedNote, VersionFinding } from '../../availability/version-check.js'
 import type { ClusterCopy } from '../../copy/copy.js'
+import type { FailOn } from '../gate/evaluate.js'
 import { isInNamespaces } from '../namespaces.js'
 import { checkAddOns } from './add-ons.js'
 import { checkApis } from './apis.js'
@@ -22,6 +23,8 @@ import { checkVolumes } from './volumes.js'
 export interface VersionOptions {
   /** The version to which the upgrades lead. The copy must have been read with a `VersionFactFinder` for it. */
   readonly to?: Target | undefined
+  /** If it lets no unknown outcome pass, an unchecked upgrade note is an omission. */
+  readonly failOn?: FailOn | undefined
   readonly changes?: readonly UnknownObject[]
   readonly namespaces?: readonly string[] | undefined
 }
@@ -30,7 +33,7 @@ const notChecked = 'Versions were not checked. Pass --to VERSION to check versio
 
 /** Returns a function that completes the rehearsal of the copy. It holds only findings, Nodes and static pods, so the copy can be released. */
 export function versionCheckOf(copy: ClusterCopy, options: VersionOptions): (rehearsal: Rehearsal) => Rehearsal {
-  const { to: target, changes = [], namespaces = [] } = options
+  const { to: target, failOn, changes = [], namespaces = [] } = options
   if (!target) return withoutVersions
   const survey = surveyOf(copy, changes)
   const { nodes } = survey
@@ -47,7 +50,8 @@ export function versionCheckOf(copy: ClusterCopy, options: VersionOptions): (reh
     const { notes, ...ofNotes } = checkNotes(evidence, upgraded, target)
     const ofNodes = combined([checkRuntimes(upgraded, target), checkKubeletGates(evidence, upgraded, target)])
     const { incompatibilities, warnings, unchecked, addOns } = combined([skew, ofNodes, ofNotes, others, ofWorkloads])
-    const omissions = [...unknownTarget(target), ...selected(warnings).flatMap(omissionOf)]
+    const unsettled = failOn === 'unknown' || failOn === 'degraded' ? notes.flatMap(omissionOfNote) : []
+    const omissions = [...unknownTarget(target), ...selected(warnings).flatMap(omissionOf), ...unsettled]
     return {
       ...rehearsal,
       omissions: [...omissions, ...rehearsal.omissions],
@@ -72,6 +76,11 @@ function withoutVersions(rehearsal: Rehearsal): Rehearsal {
 
 function omissionOf({ subject, namespace, reason, fix, isOmission }: VersionFinding): Omission[] {
   return isOmission ? [{ subject, namespace, message: `${reason} ${fix} If the upgrade is safe, accept this in the baseline.` }] : []
+}
+
+function omissionOfNote({ version, pullRequests, summary, command }: CheckedNote): Omission[] {
+  const message = `The source cannot settle this upgrade note of ${version}: ${summary} Run its command, and then accept this in the baseline.`
+  return command ? [{ subject: `upgrade note ${pullRequests.join(', ')} (${version})`, message }] : []
 }
 
 function unknownTarget({ minor }: Target): Omission[] {

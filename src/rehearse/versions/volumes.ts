@@ -6,7 +6,7 @@ import type { CSINode, StorageClass } from '../../api/types/storage-v1.js'
 import { migratedProvisioners } from '../../controllers/persistent-volume-binder/claim-step.js'
 import { objectsOfKind } from '../../copy/copy.js'
 import type { Named } from '../../copy/version-facts.js'
-import { type CheckResult, combined } from './result.js'
+import { type CheckResult, combined, unproven } from './result.js'
 import { instancesOf, type Survey } from './survey.js'
 import type { Target } from './target.js'
 
@@ -43,8 +43,10 @@ export function checkVolumes(survey: Survey, target: Target): CheckResult {
       if (!migration || !driver || migration.minor > target.minor || drivers.has(driver)) return {}
       const reason = `Volumes of the type ${type} need the CSI driver ${driver} from v1.${migration.minor}, and the source does not show it.`
       const found = [{ ...named, reason, fix: 'Install that driver first, or add its CSIDriver object to the source.' }]
+      // Without a version, the upgrade is assumed to start at the previous minor version.
+      if (oldest === undefined) return { warnings: target.minor === migration.minor ? found.map(unproven) : found }
       // If the cluster is past that version, the driver is more likely missing from the source than from the cluster.
-      return oldest !== undefined && oldest < migration.minor ? { incompatibilities: found } : { warnings: found }
+      return oldest < migration.minor ? { incompatibilities: found } : { warnings: found }
     }),
   )
 }

@@ -16,14 +16,14 @@ import { upgradeNotes } from './table.js'
 const listFile = (items) => fileWith({ apiVersion: 'v1', kind: 'List', items })
 
 /** Upgrades the nodes whose names start with "a". `facts` stand for those that only a live cluster has. */
-async function checked(target, objects, { apply, ...facts } = {}) {
+async function checked(target, objects, { apply, failOn, ...facts } = {}) {
   const to = parseTarget(target)
   const finder = new VersionFactFinder(to.minor)
   const changes = apply ? await readChanges([listFile(apply)], undefined, finder) : []
   const read = await readFileCopy([listFile(objects)], undefined, finder)
   const copy = { ...read, versionFacts: { ...read.versionFacts, ...facts } }
   const upgrade = scenario('upgrade all', [], { nodes: ['a1', 'a2', 'a3'], upgrade: { ...stoppedUpgrade, stoppedAt: undefined } })
-  return { copy, rehearsal: versionCheckOf(copy, { to, changes })(rehearsalOf([upgrade])) }
+  return { copy, rehearsal: versionCheckOf(copy, { to, changes, failOn })(rehearsalOf([upgrade])) }
 }
 
 /** Returns a note's status, "command" if it has one, and the subjects of all findings. Those of warnings have a question mark. */
@@ -55,6 +55,17 @@ const shared = (fields = {}) => running({ node: undefined, origin: 'the ConfigMa
 const configs = (...kubeletConfigs) => ({ kubeletConfigs })
 const controlPlane = { 'node-role.kubernetes.io/control-plane': '' }
 const notChecked = 'unchecked, command'
+
+test.each([
+  ['interrupted', 0],
+  ['unknown', 2],
+  ['degraded', 2],
+])('unchecked notes with --fail-on %s exit with %i', async (failOn, code) => {
+  const evaluation = evaluate((await checked('1.35', [node('v1.34.1')], { failOn })).rehearsal, { failOn })
+  const text = reportText(evaluation, true).replaceAll(/\s+/g, ' ')
+  expect(exitCodeOf(evaluation)).toBe(code)
+  expect(text).toMatch(code === 0 ? /PASSED.*does not cover 4 unchecked upgrade notes/ : /INCOMPLETE: 4 parts.*cannot settle/)
+})
 
 describe('the table', () => {
   test('has each minor version up to the one that Quorate serves. See "Updating Kubernetes" in CONTRIBUTING.md', () => {
@@ -372,6 +383,11 @@ describe('a kubelet of v1.31', () => {
     ['a worker that is ahead', [...two, apiServer, local, node('v1.31.1', { name: 'a3' })], `incompatible, ${subject}`],
   ])('with %s', async (_, objects, expected) => {
     expect(await result(123905, '1.31', objects)).toBe(expected)
+  })
+
+  test('several API servers make the rehearsal incomplete', async () => {
+    const { rehearsal } = await checked('1.31', [...two, apiServer])
+    expect(rehearsal.omissions).toMatchObject([{ subject }])
   })
 })
 

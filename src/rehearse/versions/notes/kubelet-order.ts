@@ -3,6 +3,7 @@ import { keyOf } from '../../../api/object.js'
 import { minorVersionOf } from '../../../api/version.js'
 import { isControlPlaneNode } from '../../node-labels.js'
 import { someOf } from '../../phrases.js'
+import { unproven } from '../result.js'
 import { hasProviderControlPlane, kubeletVersionOf } from './installers.js'
 import { notApplicable, type Outcome, passed, type Upgrade, unchecked } from './note.js'
 
@@ -28,5 +29,5 @@ export function checkKubeletOrder(upgrade: Upgrade): Outcome {
   if (servers === 1) return notApplicable('The cluster has one control plane node.')
   const reason = `A kubelet of v1.31 ${effect} That happens behind a load balancer if the control plane nodes are upgraded one by one.`
   const fix = "Upgrade all API servers before any kubelet, or enable kubeadm's feature gate ControlPlaneKubeletLocalMode."
-  return { warnings: [{ subject, reason, fix }] }
+  return { warnings: [unproven({ subject, reason, fix })] }
 }
