@@ -3,7 +3,7 @@ import type { UnknownObject } from '../../api/object.js'
 import { standInAnnotation } from '../../api/stand-ins.js'
 import { storageProvisionerAnnotation } from '../../api/well-known.js'
 import { attachmentName } from '../../controllers/attach-detach/names.js'
-import { withStandIns } from './stand-ins.js'
+import { controlPlaneUrl, withStandIns } from './stand-ins.js'
 
 const stored = (apiVersion: string, kind: string, metadata: object, rest: object = {}): UnknownObject => ({
   apiVersion,
@@ -41,6 +41,19 @@ it("removes a webhook's URL", () => {
   const webhooks = [{ name: 'a', clientConfig: { url: 'https://example.com/s3cret' } }]
   const configuration = stored('admissionregistration.k8s.io/v1', 'MutatingWebhookConfiguration', { name: 'a' }, { webhooks })
   expect(JSON.stringify(withStandIns([configuration]))).not.toMatch(/s3cret|example/)
+})
+
+it.each([
+  ['https://localhost:5443/a', true],
+  ['https://127.0.0.1', true],
+  ['https://[::1]/a', true],
+  [controlPlaneUrl, true],
+  ['https://localhost.example.com', false],
+  ['https://192.0.2.1', false],
+])('the webhook at %s runs with the control plane: %s', (url, expected) => {
+  const webhooks = [{ name: 'a', clientConfig: { url } }]
+  const configuration = stored('admissionregistration.k8s.io/v1', 'MutatingWebhookConfiguration', { name: 'a' }, { webhooks })
+  expect(JSON.stringify(withStandIns([configuration])).includes(controlPlaneUrl)).toBe(expected)
 })
 
 it("attaches an in-tree disk through its CSI driver, without that driver's finalizers", () => {

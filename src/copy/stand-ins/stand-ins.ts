@@ -18,6 +18,12 @@ const inTreeDisks = [
   ['vsphereVolume', 'kubernetes.io/vsphere-volume'],
 ] as const
 
+/** The top-level domain .invalid never resolves, so even a webhook that loses its mark reaches no server. */
+const otherUrl = 'https://stand-in.invalid'
+/** It replaces the URL of a webhook that runs alongside each API server, as those of managed control planes do. */
+export const controlPlaneUrl = 'https://control-plane.stand-in.invalid'
+const loopbackUrl = /^https:\/\/(?:localhost\.?|127(?:\.\d+){3}|\[::1])(?:[:/]|$)/
+
 /**
  * Returns the objects with their marks, followed by the objects that the stand-ins need. Unchanged objects keep their identity. Pass all
  * stored objects in one call, because the attachments follow from the pods, PVCs, PVs and Nodes together.
@@ -57,10 +63,13 @@ function marked<T extends KubeObject>(object: T, value = 'true'): T {
   return { ...object, metadata: { ...metadata, annotations: { ...metadata.annotations, [standInAnnotation]: value } } }
 }
 
-/** A URL can contain a token. The top-level domain .invalid never resolves, so even a webhook that loses its mark reaches no server. */
+/** A URL can contain a token. */
 function withoutUrls(configuration: ValidatingWebhookConfiguration): ValidatingWebhookConfiguration {
-  const clientConfig = { url: 'https://stand-in.invalid' }
-  const webhooks = configuration.webhooks?.map((webhook) => (webhook.clientConfig?.url ? { ...webhook, clientConfig } : webhook))
+  const webhooks = configuration.webhooks?.map((webhook) => {
+    const url = webhook.clientConfig?.url
+    if (!url || url === controlPlaneUrl) return webhook
+    return { ...webhook, clientConfig: { url: loopbackUrl.test(url) ? controlPlaneUrl : otherUrl } }
+  })
   return webhooks ? { ...configuration, webhooks } : configuration
 }
 

@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { hostnameLabel } from '../../api/well-known.js'
+import { inferredAnnotation } from '../../copy/seed/inferred.js'
+import { controlPlaneUrl } from '../../copy/stand-ins/stand-ins.js'
 import { Inventory } from '../inventory.js'
 import { scenariosOf } from '../scenarios.js'
 import { node } from '../testdata/clusters.js'
@@ -82,6 +84,38 @@ describe('eviction webhooks', () => {
         message: expect.stringMatching(/guard\.example\.com .* of StatefulSet shop\/web, if its matchConditions allow/),
       },
     ])
+  })
+})
+
+describe('webhooks on new pods', () => {
+  const url = { url: 'https://stand-in.invalid' }
+  const service = { service: { namespace: 'shop', name: 'guard' } }
+  const selector = { app: 'guard' }
+  const guarded = ({ webhook = {}, resource = 'pods', spec, annotations, app = {} }) => {
+    const rules = [{ apiGroups: [''], operations: ['CREATE'], resources: [resource] }]
+    const webhooks = [{ name: 'guard.example.com', rules, clientConfig: spec ? service : url, ...webhook }]
+    const services = spec ? [{ apiVersion: 'v1', kind: 'Service', metadata: metadataOf('guard', { annotations }), spec }] : []
+    return [...web(app), ...services, { kind: 'ValidatingWebhookConfiguration', metadata: { name: 'guard' }, webhooks }]
+  }
+
+  test.each([
+    [{}, 'availability'],
+    [{ request: { lose: ['node=a1'] } }, 'availability'],
+    [{ request: { lose: ['node=b1'] } }, ''],
+    [{ app: { kind: 'DaemonSet' } }, ''],
+    [{ app: { metadata: { ownerReferences: [] } } }, ''],
+    [{ resource: 'secrets' }, ''],
+    [{ webhook: { failurePolicy: 'Ignore' } }, ''],
+    [{ webhook: { clientConfig: { url: controlPlaneUrl } } }, ''],
+    [{ webhook: { clientConfig: service } }, ''],
+    [{ webhook: { objectSelector: { matchLabels: selector } } }, ''],
+    [{ webhook: { objectSelector: { matchLabels: selector } }, app: { metadata: { labels: selector } } }, 'availability'],
+    [{ spec: {} }, 'availability'],
+    [{ spec: { selector } }, ''],
+    [{ spec: { type: 'ExternalName', selector } }, 'availability'],
+    [{ spec: { type: 'ExternalName' }, annotations: { [inferredAnnotation]: 'true' } }, ''],
+  ])('%j gives "%s"', (options, expected) => {
+    expect(find(guarded(options), options).found).toBe(expected)
   })
 })
 

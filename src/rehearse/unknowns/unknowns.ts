@@ -1,5 +1,6 @@
 /** Names the things on which the results depend, and that no copy can test. They follow from the objects, so no scenario has to run. */
 import { groupBy } from '../../api/lists.js'
+import { controllerOf } from '../../api/owner.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import type { Omission, ScenarioResult } from '../../availability/rehearsal.js'
 import { subjectOf } from '../gate/risks.js'
@@ -8,9 +9,9 @@ import { duration, someOf } from '../phrases.js'
 import type { Scenario } from '../scenarios.js'
 import { graceSecondsOf, shutdownSeconds } from '../shutdown.js'
 import { DrainedNodes } from './drained-nodes.js'
-import { evictionWebhooks } from './eviction-webhooks.js'
 import { NodeNeeds } from './node-needs.js'
 import { Revisions } from './revisions.js'
+import { evictionWebhooks, unlocatedWebhooks } from './webhooks.js'
 
 export interface UnknownsRequest {
   /** The objects as the source had them. */
@@ -28,9 +29,14 @@ export function unknownsOf(request: UnknownsRequest): Omission[] {
   const drains = new Map(scenarios.filter(({ type }) => type === 'drain').map((each) => [each.name, new DrainedNodes(each, inventory)]))
   const all = [...drains.values()]
   const evicted = workloads.filter(({ pods }) => pods.some((pod) => all.some((drain) => drain.evictionOf(pod))))
+  const affected = new Set(scenarios.flatMap(({ nodes }) => nodes))
+  const displaced = workloads.filter(({ pods }) =>
+    pods.some((pod) => affected.has(nodeNameOf(pod)) && !isDaemonPod(pod) && controllerOf(pod)),
+  )
   const ofDrains = [...drains].flatMap(([name, drain]) => [...nodeOmissions(request, name, drain), ...shutdownOmissions(evicted, drain)])
   return [
     ...evictionWebhooks(inventory, evicted),
+    ...unlocatedWebhooks(inventory, displaced),
     ...revisionOmissions(request, all),
     ...new Map(ofDrains.map((each) => [each.subject, each])).values(),
   ]
