@@ -85,13 +85,21 @@ it.each([
   ['an unknown field of a budget', manifest('policy/v1', 'PodDisruptionBudget', { selectors: {} }), ['cluster', 'loss']],
   ['an unknown field of an Ingress', manifest('networking.k8s.io/v1', 'Ingress', { rule: [] }), ['cluster']],
   ['an unknown field in the status', { ...manifest('policy/v1', 'PodDisruptionBudget', {}), status: { later: 1 } }, []],
-  ['an unknown field of an export', manifest('policy/v1', 'PodDisruptionBudget', { later: 1 }, { uid: 'a' }), []],
+  ['an unknown field of an exported budget', manifest('policy/v1', 'PodDisruptionBudget', { later: 1 }, { uid: 'a' }), ['cluster', 'loss']],
+  ['an unknown field of exported metadata', manifest('policy/v1', 'PodDisruptionBudget', {}, { uid: 'a', later: 1 }), []],
+  ['an unknown field of an exported Ingress', manifest('networking.k8s.io/v1', 'Ingress', { later: 1 }, { uid: 'a' }), []],
+  ['an earlier field of an exported device', manifest('resource.k8s.io/v1', 'DeviceClass', { suitableNodes: {} }, { uid: 'a' }), []],
   ['a removed version of an Ingress', manifest('extensions/v1beta1', 'Ingress', {}), ['cluster']],
-  ['a removed version of an exported Ingress', manifest('extensions/v1beta1', 'Ingress', {}, { uid: 'a' }), []],
+  ['a removed version of an exported Ingress', manifest('extensions/v1beta1', 'Ingress', {}, { uid: 'a' }), ['cluster']],
   ['an invalid CSIDriver', manifest('storage.k8s.io/v1', 'CSIDriver', { attachRequired: 1 }), ['cluster', 'loss']],
   ['the manifest of a CRD', manifest('apiextensions.k8s.io/v1', 'CustomResourceDefinition', {}), ['cluster']],
-  ['an exported CRD', manifest('apiextensions.k8s.io/v1', 'CustomResourceDefinition', {}, { uid: 'a' }), []],
-  ['a custom resource with the name of a built-in kind', custom('NetworkPolicy', {}), []],
+  ['an exported CRD', manifest('apiextensions.k8s.io/v1', 'CustomResourceDefinition', {}, { uid: 'a' }), ['cluster']],
+  ['a custom resource with the name of a built-in kind', custom('NetworkPolicy', {}), ['cluster']],
+  [
+    'the configuration of a tool',
+    manifest('kpt.dev/v1', 'Kptfile', {}, { annotations: { 'config.kubernetes.io/local-config': 'true' } }),
+    [],
+  ],
 ])('%s is an omission of some uses, and a warning of the others', async (_, object, uses) => {
   const { gaps } = await readFileCopy([fileWith(node), fileWith(object)])
   for (const use of ['cluster', 'loss'] as const) {

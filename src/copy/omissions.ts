@@ -4,7 +4,7 @@ import { isRecord } from '../base/record.js'
 import type { WarningReason } from '../base/warning.js'
 import type { Effect, Limit, OmittedPart } from './copy.js'
 import { isHook } from './hooks.js'
-import { isCopiedKind } from './read/kinds.js'
+import { isLiveKind } from './read/kinds.js'
 
 export const policyKinds: ReadonlySet<string> = new Set([
   'MutatingAdmissionPolicy',
@@ -30,9 +30,8 @@ const decidingKinds: ReadonlySet<string> = new Set([
 /** The limit of an object that a user can ask a cluster for, but that no scenario needs. */
 export const onlyInCluster: Limit = { uses: ['cluster'], otherwise: { changesNoResult: 'no scenario depends on these objects' } }
 
-export const notCopied: WarningReason = {
-  changesNoResult: 'no component of a copy acts on these kinds, and a request for such an object fails with its own error',
-}
+/** The reason for a part of a collection tool's export, whose kinds the user did not select. */
+export const likeLiveCopy: WarningReason = { changesNoResult: 'the tool recorded a whole cluster, whose live copy lacks these parts too' }
 
 export const isDecidingKind = (kind: string): boolean => decidingKinds.has(kind)
 
@@ -60,16 +59,15 @@ export function asOmission(object: KubeObject): OmittedPart {
 }
 
 /** Returns the effect of an object that cannot be loaded or applied. */
-export function effectOfObject(object: KubeObject): Effect {
-  if (canDecideOutcome(object)) return asOmission(object)
-  return isCopiedKind(object.kind ?? '') ? { ...asOmission(object), limit: onlyInCluster } : notCopied
+export function effectOfObject(object: KubeObject): OmittedPart {
+  return canDecideOutcome(object) ? asOmission(object) : { ...asOmission(object), limit: onlyInCluster }
 }
 
 /** Returns the effect of a list that could not be read, in whole or in part. */
 export function effectOfList(kind: string, namespace?: string): Effect {
   const part = { subject: namespace ? `${kind} objects in ${namespace}` : `${kind} objects`, namespace }
   if (decidingKinds.has(kind)) return part
-  return isCopiedKind(kind) ? { ...part, limit: onlyInCluster } : notCopied
+  return isLiveKind(kind) ? { ...part, limit: onlyInCluster } : likeLiveCopy
 }
 
 /** Returns the omission of an entry without a type or a name, unless it is unrelated YAML such as a chart's values. */

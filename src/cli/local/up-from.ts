@@ -1,6 +1,7 @@
 /** Reads the source of `quorate up --from`, and plans the cluster that holds its copy. It creates no cluster. */
 import { counted } from '../../base/counted.js'
 import { escapeLine } from '../../base/terminal-text.js'
+import { readFilesForCluster } from '../../copy/read/files.js'
 import { seedOf } from '../../copy/seed/seed.js'
 import { settingsOf } from '../../copy/seed/settings.js'
 import { findCluster, removeAbandonedCopy } from '../../local/clusters.js'
@@ -24,12 +25,16 @@ export async function copyRequest(context: LocalContext, given: string | undefin
   const startsOver = isAbandonedCopy(context, name)
   if (!startsOver && findCluster(context, name)) throw copyNeedsNewCluster(name)
   const source = await resolveFrom(context, { from: flags.from, kubeconfig: flags.kubeconfig }, { unknownCode: 'BadUsage' })
-  const copy = await readCopy(context, source, 'quorate-copy', (text) => work.progress.working(text))
+  const copy = source.from
+    ? await readFilesForCluster(source.from)
+    : await readCopy(context, source, 'quorate-copy', (text) => work.progress.working(text))
   work.signal.throwIfAborted()
   const seed = seedOf(copy)
   const { hasNodes, ipFamily, controllers } = settingsOf(seed)
   checkNeeds(flags, { newNodes: !hasNodes || Boolean(flags.workers) })
   work.progress.done(escapeLine(`Read ${counted(copy.objects.length + copy.manifests.length, 'object')} from ${copy.source}`))
+  if (!source.from) work.progress.done('Left out ConfigMaps, Secrets, RBAC objects, Leases and custom resources')
+  work.progress.done('Replaced the values of environment variables, arguments and third-party annotations with placeholders')
   reportGaps(seed.gaps, { ...work, bestEffort: flags.bestEffort })
   if (startsOver && (await removeAbandonedCopy(context, name))) work.progress.done('Deleted the incomplete copy of an earlier command')
   const workers = flags.workers ?? (hasNodes ? 0 : undefined)

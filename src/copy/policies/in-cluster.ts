@@ -1,9 +1,8 @@
 /** Selects the admission policies that the API servers of a running copy enforce. */
 import type { UnknownObject } from '../../api/object.js'
-import { builtinResources } from '../../api/registry.js'
 import type { NamedRuleWithOperations } from '../../api/types/admissionregistration-v1.js'
 import type { ClusterCopy, Effect } from '../copy.js'
-import { asOmission, notCopied, policyKinds } from '../omissions.js'
+import { asOmission, policyKinds } from '../omissions.js'
 import { Gaps } from '../read/gaps.js'
 import { coversPods, enforcingBindings, type Policy, unmetNeedOf } from './policies.js'
 
@@ -37,9 +36,7 @@ function needInCluster(policy: Policy): string | undefined {
 
 function effectOf(policy: Policy, all: readonly UnknownObject[]): Effect {
   const isEnforced = enforcingBindings(all, policy.kind ?? '').some(({ spec }) => spec?.policyName === policy.metadata.name)
-  if (!isEnforced) return { changesNoResult: 'no binding lets the policy deny or change a request' }
-  const groups = new Set(['*', ...builtinResources().map(({ group }) => group)])
-  return rulesOf(policy).some(({ apiGroups = [] }) => apiGroups.some((group) => groups.has(group))) ? asOmission(policy) : notCopied
+  return isEnforced ? asOmission(policy) : { changesNoResult: 'no binding lets the policy deny or change a request' }
 }
 
 function rulesOf({ spec }: Policy): readonly NamedRuleWithOperations[] {

@@ -4,9 +4,19 @@ import { dataBytesMax } from '../../api/validation/core/config-map.js'
 import { isJsonObject } from '../../api/validation/core/secret.js'
 import { isRecord } from '../../base/record.js'
 
+const dataFields = ['data', 'binaryData', 'stringData']
+
+/** Returns true for a ConfigMap or Secret that has a value to lose. */
+export function hasData(object: UnknownObject): boolean {
+  return (
+    (object.kind === 'ConfigMap' || object.kind === 'Secret') &&
+    dataFields.some((field) => Object.values(object[field] ?? {}).some(Boolean))
+  )
+}
+
 /** Changes the object in place. The keys stay, because a pod does not start without a key that it refers to. */
 export function removeData(object: UnknownObject): void {
-  const entries = ['data', 'binaryData', 'stringData'].flatMap((field) => {
+  const entries = dataFields.flatMap((field) => {
     const map = object[field]
     if (!isRecord(map)) return []
     const encoding: BufferEncoding = field === (object.kind === 'Secret' ? 'data' : 'binaryData') ? 'base64' : 'utf8'

@@ -8,7 +8,7 @@ import type { MemoryBudget } from '../../base/input-budget.js'
 import { isRecord } from '../../base/record.js'
 import type { WarningReason } from '../../base/warning.js'
 import type { Effect } from '../copy.js'
-import { effectOfObject } from '../omissions.js'
+import { asOmission, canDecideOutcome, effectOfObject } from '../omissions.js'
 import { builtinOf } from './kinds.js'
 import { type Ledger, unread } from './ledger.js'
 import { convertToStable } from './older-versions.js'
@@ -104,7 +104,11 @@ const droppedField: WarningReason = { sameAs: 'Kubernetes' }
 
 /** kubectl rejects a manifest with an unknown field, and the field that its author meant can decide an outcome. */
 function effectOfField(object: UnknownObject, path: string, form: Form): Effect {
-  if (form === 'stored') return droppedField
+  if (form === 'stored') {
+    // A later version or an edit has added such a field. Only the API of devices has removed any since v1.31, apart from alpha fields.
+    const canDecide = path.startsWith('spec.') && canDecideOutcome(object) && !object.apiVersion?.startsWith('resource.k8s.io/')
+    return canDecide ? asOmission(object) : droppedField
+  }
   const isIgnored = path.startsWith('status.') && object.kind !== 'Node'
   return isIgnored ? { changesNoResult: 'a cluster ignores the status of a manifest' } : effectOfObject(object)
 }

@@ -1,11 +1,13 @@
 /** Reads a copy, or changes to one, from files. A path is a file, a directory, an archive, a kustomization, or `-` for standard input. */
-import type { UnknownObject } from '../../api/object.js'
+import { keyOf, type UnknownObject } from '../../api/object.js'
 import { QuorateError } from '../../base/errors.js'
 import { compactObjects } from '../../client/informers/compact.js'
 import type { ClusterCopy } from '../copy.js'
+import { effectOfObject, likeLiveCopy } from '../omissions.js'
 import { CallFinder } from './calls.js'
-import { completenessOf, showsServices } from './completeness.js'
+import { completenessOf, isCollected, showsServices } from './completeness.js'
 import { ConfigMaps } from './config-maps.js'
+import { hasData } from './data.js'
 import { asManifest, asPatch, asStored, takeEach } from './decode.js'
 import { withOriginOf, withoutDuplicates } from './duplicates.js'
 import { latestTimeOf } from './history.js'
@@ -16,31 +18,44 @@ import { missingReferences } from './missing.js'
 import { unquoteNulls } from './quoted-nulls.js'
 import type { SavedFiles } from './reading.js'
 import { asNewObjects } from './recreate.js'
+import { regeneratedAmong } from './regenerated.js'
 import { noObjects, readSavedFiles } from './saved-files.js'
 import { UncopiedObjects } from './uncopied.js'
-import { removeValuesWith } from './values.js'
+import { removeMetadataValues, removeValuesWith } from './values.js'
 import type { Saved, VersionFactFinder } from './versions/finder.js'
-import { unseenServicesOf } from './webhook-services.js'
+import { addUncalledWebhooks, unseenServicesOf } from './webhook-services.js'
 
-/** A cluster writes these kinds itself, so a copy does not miss them. */
-const regeneratedKinds = new Set(['Event', 'Lease', 'Endpoints', 'IPAddress', 'ComponentStatus'])
 /** The memory for the maps and lists in which later steps look up an object. */
 const indexBytesPerObject = 300
 
 interface Loading extends Pick<SavedFiles, 'budget' | 'origins'> {
   readonly ledger: Ledger
   readonly uncopied: UncopiedObjects
-  readonly configMaps: ConfigMaps
   readonly calls?: CallFinder
   readonly versions: VersionFactFinder | undefined
+  readonly isRegenerated: (object: UnknownObject) => boolean
+  /** Returns the object without the values that the copy must not have. */
+  readonly redact: (object: UnknownObject) => UnknownObject
+}
+
+interface Request {
+  readonly defaultNamespace?: string | undefined
+  readonly versions?: VersionFactFinder | undefined
+  /** True if clients will read the copy's objects. */
+  readonly hasClients: boolean
 }
 
 /** Returns the copy that the files describe. Throws QuorateError if a path cannot be read or parsed, or if no object is usable. */
-export async function readFileCopy(
-  paths: readonly string[],
-  defaultNamespace?: string,
-  versions?: VersionFactFinder,
-): Promise<ClusterCopy> {
+export function readFileCopy(paths: readonly string[], defaultNamespace?: string, versions?: VersionFactFinder): Promise<ClusterCopy> {
+  return read(paths, { defaultNamespace, versions, hasClients: false })
+}
+
+/** Does the same for a copy that runs as a cluster. The manifests of ConfigMaps keep their data, and other lost data is a gap. */
+export function readFilesForCluster(paths: readonly string[]): Promise<ClusterCopy> {
+  return read(paths, { hasClients: true })
+}
+
+async function read(paths: readonly string[], { defaultNamespace, versions, hasClients }: Request): Promise<ClusterCopy> {
   const ledger = new Ledger()
   const { gaps } = ledger
   const { source, objects: saved, listedKinds, origins, budget } = await readSavedFiles(paths, ledger)
@@ -52,16 +67,28 @@ export async function readFileCopy(
   for (const part of [stored, declared]) unquoteNulls(part)
   const configMaps = new ConfigMaps(saved)
   const calls = new CallFinder(configMaps)
-  const loading = { ledger, budget, origins, uncopied: new UncopiedObjects(ledger), configMaps, calls, versions }
+  const redact = (object: UnknownObject): UnknownObject => {
+    if (hasClients && hasData(object)) {
+      const isExported = isStored(object)
+      if (object.kind === 'ConfigMap' && !isExported) return removeMetadataValues(object)
+      const effect = isExported && isCollected(listedKinds) ? likeLiveCopy : effectOfObject(object)
+      const problem = `A copy does not hold the values of these ${object.kind}s, because they can be confidential`
+      gaps.add(object.kind ?? '', problem, keyOf(object), 'Add them with kubectl.', effect)
+    }
+    return removeValuesWith(object, configMaps)
+  }
+  const uncopied = new UncopiedObjects(ledger, isCollected(listedKinds))
+  const loading = { ledger, budget, origins, uncopied, calls, versions, isRegenerated: regeneratedAmong(saved), redact }
   // This list would keep the objects that `load` releases.
   saved.length = 0
   const objects = load(stored, 'stored', loading)
   const manifests = load(declared, 'manifest', loading)
   const all = [...objects, ...manifests]
-  loading.uncopied.finish(all)
+  uncopied.finish(all)
   objects.forEach(removeMaskedAddresses)
   objects.forEach(compactObjects())
   if (all.length === 0) throw noObjects(source, gaps)
+  if (hasClients) addUncalledWebhooks(manifests, gaps)
   const completeness = completenessOf(objects, manifests, listedKinds)
   const unseen = unseenServicesOf(all, showsServices(objects, listedKinds, completeness))
   return {
@@ -92,8 +119,11 @@ export async function readChanges(
   const { gaps } = ledger
   const { source, objects, origins, budget } = await readSavedFiles(paths, ledger)
   setNamespace(objects, defaultNamespace)
-  const uncopied = new UncopiedObjects(ledger)
-  const manifests = load(objects, 'change', { ledger, budget, origins, uncopied, configMaps: new ConfigMaps(objects), versions })
+  const uncopied = new UncopiedObjects(ledger, false)
+  const configMaps = new ConfigMaps(objects)
+  const redact = (object: UnknownObject): UnknownObject => removeValuesWith(object, configMaps)
+  const loading = { ledger, budget, origins, uncopied, versions, isRegenerated: regeneratedAmong(objects), redact }
+  const manifests = load(objects, 'change', loading)
   uncopied.finish([])
   const problems = gaps.list().map(({ message }) => message)
   if (problems.length === 0) return manifests
@@ -110,13 +140,13 @@ function setNamespace(manifests: readonly UnknownObject[], namespace: string | u
 
 /** Returns the converted objects, and empties `saved`. */
 function load(saved: UnknownObject[], layer: Saved['layer'], loading: Loading): UnknownObject[] {
-  const { ledger, origins, uncopied, configMaps, calls, versions } = loading
+  const { ledger, origins, uncopied, calls, versions, isRegenerated, redact } = loading
   const convert = { stored: asStored, manifest: asManifest, change: asPatch }[layer]
   const { memory } = loading.budget
   const loaded = Array.from(takeEach(saved, memory), (each) => {
     const { apiVersion, kind = '' } = each
-    if (regeneratedKinds.has(kind) && builtinOf(each)) {
-      ledger.record('object', kind, irrelevant('A copy creates these kinds again'))
+    if (isRegenerated(each)) {
+      ledger.record('object', kind, irrelevant('A copy creates these objects again'))
       return []
     }
     const object = convert(each, ledger)
@@ -127,7 +157,7 @@ function load(saved: UnknownObject[], layer: Saved['layer'], loading: Loading): 
       return []
     }
     calls?.add(object)
-    return withOriginOf(each, removeValuesWith(object, configMaps), origins)
+    return withOriginOf(each, redact(object), origins)
   }).flat()
   memory.reserve(loaded.length * indexBytesPerObject)
   // Changes can be partial, so a later one would not replace an earlier one but lose it.

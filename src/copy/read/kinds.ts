@@ -24,12 +24,17 @@ export function copiedResources(): ResourceInfo[][] {
 }
 
 /** A live copy does not request these kinds, but manifests often come with them. */
-const kindsOnlyInFiles = ['ConfigMap', 'Secret', 'Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding']
-let copiedKinds: ReadonlySet<string> | undefined
+const kindsOnlyInFiles = ['ConfigMap', 'Secret', 'Role', 'RoleBinding', 'ClusterRole', 'ClusterRoleBinding', 'Lease', 'Endpoints']
+let liveKinds: ReadonlySet<string> | undefined
+
+/** Returns true for a kind that the copy of a live cluster holds. */
+export function isLiveKind(kind: string): boolean {
+  liveKinds ??= new Set(copiedResources().flatMap((stage) => stage.map((info) => info.kind)))
+  return liveKinds.has(kind)
+}
 
 export function isCopiedKind(kind: string): boolean {
-  copiedKinds ??= new Set([...kindsOnlyInFiles, ...copiedResources().flatMap((stage) => stage.map((info) => info.kind))])
-  return copiedKinds.has(kind)
+  return isLiveKind(kind) || kindsOnlyInFiles.includes(kind)
 }
 
 /** Returns the command that exports a cluster. kubectl fails on a kind that is not served, so it names only the kinds of v1.31. */

@@ -1,11 +1,10 @@
 /** Reports the objects in files whose kinds or versions a copy does not hold. Most are routine, but some stand for pods. */
 import { keyOf, type KubeObject, parseApiVersion, type UnknownObject } from '../../api/object.js'
-import { builtinResources } from '../../api/registry.js'
 import { removedApi, successorOf } from '../../api/removals/removals.js'
 import { kubernetesMinor } from '../../api/version.js'
 import { isRecord } from '../../base/record.js'
 import type { Effect } from '../copy.js'
-import { asOmission, canDecideOutcome, decidingKindLike, effectOfObject, notCopied, onlyInCluster } from '../omissions.js'
+import { asOmission, canDecideOutcome, decidingKindLike, effectOfObject, likeLiveCopy } from '../omissions.js'
 import { builtinOf } from './kinds.js'
 import { irrelevant, type Ledger, unread } from './ledger.js'
 
@@ -31,11 +30,14 @@ const unservedVersion = [
 
 export class UncopiedObjects {
   readonly #ledger: Ledger
+  readonly #isCollected: boolean
   readonly #unserved: KubeObject[] = []
   readonly #withPods: KubeObject[] = []
 
-  constructor(ledger: Ledger) {
+  /** `isCollected` is true if a collection tool has selected the kinds of the exported objects. */
+  constructor(ledger: Ledger, isCollected: boolean) {
     this.#ledger = ledger
+    this.#isCollected = isCollected
   }
 
   add(object: UnknownObject): void {
@@ -84,21 +86,16 @@ export class UncopiedObjects {
     const { apiVersion, kind = '' } = object
     const [reason, remedy] = removalOf(object) ?? [
       'A copy does not hold these kinds',
-      'It has only the built-in kinds that affect pods, in the API versions of v1.31 and later.',
+      'It has only the built-in kinds that affect pods, in the API versions of v1.31 and later. Add others with kubectl.',
     ]
     this.#ledger.record('object', `${kind} (${apiVersion})`, irrelevant(reason))
-    this.#ledger.gaps.add(kind, reason, `${kind} (${apiVersion})`, remedy, effectOfRoutine(object))
+    this.#ledger.gaps.add(kind, reason, `${kind} (${apiVersion})`, remedy, this.#effectOfRoutine(object))
   }
-}
 
-function effectOfRoutine(object: KubeObject): Effect {
-  if (object.metadata.uid) return notCopied
-  // The cluster would serve the kind, and list no such object although the user has asked for it.
-  if (builtinOf(object)) return { ...asOmission(object), limit: onlyInCluster }
-  // An export can have an object in several versions, but no cluster accepts a manifest in a version that it does not serve.
-  const { group } = parseApiVersion(object.apiVersion ?? '')
-  const isUnserved = !group.includes('.') || builtinResources().some((info) => info.group === group)
-  return isUnserved ? effectOfObject(object) : notCopied
+  #effectOfRoutine(object: KubeObject): Effect {
+    if (isLocalConfig(object)) return { changesNoResult: 'the object configures a tool, and no cluster gets it' }
+    return this.#isCollected && object.metadata.uid ? likeLiveCopy : effectOfObject(object)
+  }
 }
 
 /** Returns the problem and the remedy for an object in an API version that Kubernetes has removed. */
@@ -123,6 +120,11 @@ function ownerKeysOf({ metadata: { namespace, ownerReferences } }: KubeObject): 
   return (ownerReferences ?? []).map((owner) => `${owner?.kind} ${namespace}/${owner?.name}`)
 }
 
+/** Kustomize and kpt never apply a file with this annotation. */
+function isLocalConfig({ metadata }: KubeObject): boolean {
+  return metadata.annotations?.['config.kubernetes.io/local-config'] === 'true'
+}
+
 /** Guesses from the fields of a custom resource whether its operator creates pods for it. */
 function runsPods(object: UnknownObject): boolean {
   const { apiVersion = '', kind = '' } = object
@@ -130,8 +132,7 @@ function runsPods(object: UnknownObject): boolean {
   if (kind === 'Template') return !object.metadata.uid && describesPods(object.objects)
   const { group } = parseApiVersion(apiVersion)
   if (builtinOf(object) || kindsWithoutPods.test(kind) || groupsWithoutPods.some((each) => `.${group}`.endsWith(`.${each}`))) return false
-  // Kustomize and kpt never apply a file with this annotation.
-  if (object.metadata.annotations?.['config.kubernetes.io/local-config'] === 'true') return false
+  if (isLocalConfig(object)) return false
   if (apiVersion.startsWith('kustomize.toolkit.fluxcd.io/')) return true
   const spec = isRecord(object.spec) ? object.spec : {}
   if (spec.replicas === 0 || spec.targetRef || spec.scaleTargetRef || spec.forProvider) return false

@@ -2,7 +2,7 @@
 import { createReadStream, readdirSync, realpathSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
 import { InputTooLargeError } from '../../base/input-budget.js'
-import { effectOfList, notCopied } from '../omissions.js'
+import { effectOfList, likeLiveCopy } from '../omissions.js'
 import { readInRole } from './export-files.js'
 import { inputsOf, kustomizationIn, kustomizationNames, readKustomization } from './kustomization.js'
 import type { Role } from './layouts/layout.js'
@@ -133,7 +133,7 @@ function failed(error: unknown, { path, source }: TreeEntry, { role, standing, a
   if (standing === 'named' || (error instanceof ArchiveError && error.archive === archive)) throw error
   // Only the layout of a collection tool shows what a file would have contained.
   if (role?.is === 'objects' && !isOptional)
-    return unreadableFile(error, source, role.resource ? effectOfList(role.resource.kind, role.namespace) : notCopied)
+    return unreadableFile(error, source, role.resource ? effectOfList(role.resource.kind, role.namespace) : likeLiveCopy)
   if (role && !isOptional) return unreadableFile(error, source)
   const isKustomization = kustomizationNames.includes(basename(path))
   if (isKustomization && reading.diagnosis) return irrelevant('These files have no exported objects')

@@ -1,7 +1,8 @@
-/** Finds the Services of webhooks that the source does not show, although its cluster may have them. */
+/** Finds the gaps of webhooks: the Services that the source does not show, and the servers that a copy cannot call. */
 import { keyOf, type UnknownObject } from '../../api/object.js'
 import type { ValidatingWebhook } from '../../api/types/admissionregistration-v1.js'
 import { type Gap, objectsOfKind } from '../copy.js'
+import { asOmission } from '../omissions.js'
 import { onlyInRehearsal } from './completeness.js'
 import { Gaps } from './gaps.js'
 
@@ -19,7 +20,7 @@ export function unseenServicesOf(
   const present = new Set(objectsOfKind<UnknownObject>(objects, 'v1', 'Service').map(keyOf))
   const keys = new Set<string>()
   const gaps = new Gaps()
-  for (const configuration of objects.filter(({ kind }) => kind?.endsWith('WebhookConfiguration'))) {
+  for (const configuration of objects.filter(isConfiguration)) {
     for (const webhook of (configuration.webhooks ?? []) as (ValidatingWebhook | null)[]) {
       const { namespace, name } = webhook?.clientConfig?.service ?? {}
       const key = `${namespace}/${name}`
@@ -38,4 +39,15 @@ export function unseenServicesOf(
     }
   }
   return { keys: [...keys], gaps: gaps.list() }
+}
+
+/** The manifest of a webhook asks a cluster to enforce it, but a stand-in admits every request. */
+export function addUncalledWebhooks(manifests: readonly UnknownObject[], gaps: Gaps): void {
+  const problem = 'A copy never calls the webhooks of these manifests, so it admits the requests that they would deny'
+  for (const each of manifests.filter(isConfiguration))
+    gaps.add(each.kind ?? '', problem, keyOf(each), 'Test them on a cluster that is not a copy.', asOmission(each))
+}
+
+function isConfiguration({ kind = '' }: UnknownObject): boolean {
+  return kind.endsWith('WebhookConfiguration')
 }

@@ -107,7 +107,6 @@ function unless<T>(reason: 'AlreadyExists' | 'Invalid' | 'NotFound', request: Pr
 
 function gapOf(object: UnknownObject, cause: string): Gap {
   const { kind = '', metadata } = object
-  const gap = { kind, namespace: metadata.namespace, name: metadata.name, message: `Cannot apply ${kind} ${keyOf(object)}: ${cause}.` }
-  const effect = effectOfObject(object)
-  return 'subject' in effect ? { ...gap, omitted: [effect] } : { ...gap, reason: effect }
+  const message = `Cannot apply ${kind} ${keyOf(object)}: ${cause}.`
+  return { kind, namespace: metadata.namespace, name: metadata.name, message, omitted: [effectOfObject(object)] }
 }

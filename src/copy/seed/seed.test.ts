@@ -48,7 +48,7 @@ test.each([
   ['checks the client that creates ReplicaSets', 'apps', 'replicasets', byUser, 'Deny', 'omitted'],
   ['needs parameters', '', 'services', withParams, 'Deny', 'omitted'],
   ['needs parameters, but only audits', '', 'pods', withParams, 'Audit', 'harmless'],
-  ['needs parameters for custom resources', 'example.test', 'notes', withParams, 'Deny', 'harmless'],
+  ['needs parameters for custom resources', 'example.test', 'notes', withParams, 'Deny', 'omitted'],
 ])('a running copy and a policy that %s', (_, group, resource, spec, action, fate) => {
   const matchConstraints = { resourceRules: [{ apiGroups: [group], resources: [resource] }] }
   const policy = stored(policyType, { name: 'a' }, { spec: { ...spec, matchConstraints } })

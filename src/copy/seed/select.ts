@@ -5,6 +5,7 @@ import type { Subject } from '../../api/types/rbac-v1.js'
 import type { ClusterCopy } from '../copy.js'
 import { effectOfObject } from '../omissions.js'
 import { Gaps } from '../read/gaps.js'
+import { isControlPlaneLease } from '../read/regenerated.js'
 import { typeOf } from './draft.js'
 import { storePrefixes } from './write.js'
 
@@ -12,7 +13,6 @@ import { storePrefixes } from './write.js'
 const controlPlaneTypes = new Set([
   'v1/ComponentStatus',
   'certificates.k8s.io/v1/CertificateSigningRequest',
-  'coordination.k8s.io/v1/Lease',
   'flowcontrol.apiserver.k8s.io/v1/FlowSchema',
   'flowcontrol.apiserver.k8s.io/v1/PriorityLevelConfiguration',
   'networking.k8s.io/v1/IPAddress',
@@ -33,7 +33,9 @@ export function selectObjects(copy: ClusterCopy): ClusterCopy {
   const gaps = new Gaps()
   const select = (all: readonly UnknownObject[], reasonOf: (object: UnknownObject) => string | undefined): UnknownObject[] =>
     all.flatMap((object) => {
-      if (isOfControlPlane(object)) return []
+      // Only an export can have the source's own roles. A manifest with such a name or label asks for a change.
+      const isRequested = object.apiVersion === rbacVersion && !object.metadata.uid
+      if (isOfControlPlane(object) && !isRequested) return []
       const { kind = '' } = object
       const reason = reasonOf(object)
       if (!reason) return withoutConversionWebhook(object)
@@ -50,6 +52,7 @@ function isOfControlPlane(object: UnknownObject): boolean {
   const { name = '', labels } = object.metadata
   if (typeOf(object) === apiServiceType) return !(object as APIService).spec?.service
   if (typeOf(object) === 'v1/Secret') return object.type === 'bootstrap.kubernetes.io/token'
+  if (typeOf(object) === 'coordination.k8s.io/v1/Lease') return isControlPlaneLease(object)
   if (object.apiVersion === rbacVersion) return labels?.['kubernetes.io/bootstrapping'] !== undefined || /^(kubeadm|quorate):/.test(name)
   return controlPlaneTypes.has(typeOf(object)) || controlPlaneObjects.has(`${object.kind} ${keyOf(object)}`)
 }
@@ -57,6 +60,7 @@ function isOfControlPlane(object: UnknownObject): boolean {
 /** Returns the reason to leave out the object, if there is one. */
 function objectionTo(object: UnknownObject): string | undefined {
   if (typeOf(object) === apiServiceType) return 'A copy does not call aggregated API servers.'
+  if (isOfControlPlane(object)) return "The copy's control plane has its own roles and bindings. Change them with kubectl."
   const subjects = object.apiVersion === rbacVersion && Array.isArray(object.subjects) ? (object.subjects as Subject[]) : []
   const isPublic = subjects.some(({ name }) => name === 'system:anonymous' || name === 'system:unauthenticated')
   return isPublic ? 'A copy grants no permissions to unauthenticated users.' : undefined
