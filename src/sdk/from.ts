@@ -12,7 +12,7 @@ import { commandTransport, userAgentOf } from '../client/kubeconfig/connect.js'
 import { readUserKubeconfig } from '../client/kubeconfig/read-kubeconfig.js'
 import { restClient } from '../client/rest-client.js'
 import type { ClusterCopy } from '../copy/copy.js'
-import { readFileCopy } from '../copy/read/files.js'
+import { readFilesForCluster } from '../copy/read/files.js'
 import { readLiveCopy } from '../copy/read/live.js'
 import { applyManifests } from '../copy/seed/apply.js'
 import { seedOf } from '../copy/seed/seed.js'
@@ -54,7 +54,8 @@ function incompleteCopy(omissions: readonly string[]): Error {
 async function readSource(from: CopySource): Promise<ClusterCopy> {
   const paths: unknown[] = [from].flat()
   const isPath = (path: unknown): path is string | URL => (typeof path === 'string' && path !== '') || path instanceof URL
-  if (paths.length > 0 && paths.every(isPath)) return readFileCopy(paths.map((path) => (path instanceof URL ? fileURLToPath(path) : path)))
+  if (paths.length > 0 && paths.every(isPath))
+    return readFilesForCluster(paths.map((path) => (path instanceof URL ? fileURLToPath(path) : path)))
   // Any other object, such as a promise, must not select the current context by accident.
   if (Object.prototype.toString.call(from) !== '[object Object]')
     throw new TypeError('startCluster: the option from must be a path, a file URL, a list of them, or { kubeconfig, context }')
