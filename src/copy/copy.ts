@@ -17,7 +17,7 @@ export interface ClusterCopy {
    * that Quorate stores. None has a value of a Secret, a ConfigMap or an environment variable.
    */
   readonly objects: readonly UnknownObject[]
-  /** The objects that no cluster has stored yet. They are applied on top of `objects`. Only their ConfigMaps can have such values. */
+  /** The objects that no cluster has stored yet. They are applied on top of `objects`, and have no such values either. */
   readonly manifests: readonly UnknownObject[]
   readonly gaps: readonly Gap[]
   /** The sentences about objects that were added to stand in for a cluster. */

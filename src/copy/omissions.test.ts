@@ -90,10 +90,10 @@ it.each([
   ['an unknown field of an exported Ingress', manifest('networking.k8s.io/v1', 'Ingress', { later: 1 }, { uid: 'a' }), []],
   ['an earlier field of an exported device', manifest('resource.k8s.io/v1', 'DeviceClass', { suitableNodes: {} }, { uid: 'a' }), []],
   ['a removed version of an Ingress', manifest('extensions/v1beta1', 'Ingress', {}), ['cluster']],
-  ['a removed version of an exported Ingress', manifest('extensions/v1beta1', 'Ingress', {}, { uid: 'a' }), ['cluster']],
+  ['a removed version of an exported Ingress', manifest('extensions/v1beta1', 'Ingress', {}, { uid: 'a' }), []],
   ['an invalid CSIDriver', manifest('storage.k8s.io/v1', 'CSIDriver', { attachRequired: 1 }), ['cluster', 'loss']],
   ['the manifest of a CRD', manifest('apiextensions.k8s.io/v1', 'CustomResourceDefinition', {}), ['cluster']],
-  ['an exported CRD', manifest('apiextensions.k8s.io/v1', 'CustomResourceDefinition', {}, { uid: 'a' }), ['cluster']],
+  ['an exported CRD', manifest('apiextensions.k8s.io/v1', 'CustomResourceDefinition', {}, { uid: 'a' }), []],
   ['a custom resource with the name of a built-in kind', custom('NetworkPolicy', {}), ['cluster']],
   [
     'the configuration of a tool',

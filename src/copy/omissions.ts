@@ -30,8 +30,10 @@ const decidingKinds: ReadonlySet<string> = new Set([
 /** The limit of an object that a user can ask a cluster for, but that no scenario needs. */
 export const onlyInCluster: Limit = { uses: ['cluster'], otherwise: { changesNoResult: 'no scenario depends on these objects' } }
 
-/** The reason for a part of a collection tool's export, whose kinds the user did not select. */
-export const likeLiveCopy: WarningReason = { changesNoResult: 'the tool recorded a whole cluster, whose live copy lacks these parts too' }
+/** The reason for confidential values, and for the exported kinds that affect no pod. */
+export const likeLiveCopy: WarningReason = {
+  changesNoResult: 'the user gets the same copy as from the live cluster, which never has these parts',
+}
 
 export const isDecidingKind = (kind: string): boolean => decidingKinds.has(kind)
 

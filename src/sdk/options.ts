@@ -23,7 +23,7 @@ export type CopySource = string | URL | readonly (string | URL)[] | { readonly k
 export interface ClusterOptions {
   /**
    * Starts with a copy of another cluster. Pass the paths of exports or manifests, or `{ kubeconfig, context }` to read a live cluster.
-   * An object of the files that the copy cannot hold, such as a CRD or a Secret with values, is an error unless it is `permissive`.
+   * A manifest that cannot be applied, such as a CRD, or a workload or node that cannot be loaded, is an error unless it is `permissive`.
    */
   readonly from?: CopySource
   /** Sets the simulated nodes. A number creates nodes named `node-1`, `node-2` and so on. Defaults to 1, unless `from` has nodes. */

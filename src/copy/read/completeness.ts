@@ -32,17 +32,6 @@ const surroundingKinds = [
   ['ValidatingAdmissionPolicy'],
 ] as const
 const budget = 'PodDisruptionBudget'
-/** Budgets decide a drain, so their absence needs proof. The API's own list names its kind even if it is empty. */
-const noBudgets: Gap = {
-  kind: budget,
-  message: `The files contain no ${budget}, and do not show whether the export requested them. They can block a drain. Add the output of "kubectl get --raw /apis/policy/v1/poddisruptionbudgets" with another --from.`,
-  omitted: [{ subject: `${budget} objects`, limit: onlyInDrain }],
-}
-
-/** Returns whether a collection tool wrote the files. Unlike kubectl, it writes typed lists, and requests its own selection of kinds. */
-export function isCollected(listedKinds: ReadonlySet<string>): boolean {
-  return listedKinds.has('Pod')
-}
 
 export function completenessOf(
   stored: readonly UnknownObject[],
@@ -53,10 +42,11 @@ export function completenessOf(
   const isFromServer = stored.some(({ metadata }) => metadata.resourceVersion)
   const storedKinds = new Set(stored.map(({ kind }) => kind))
   const shown = new Set([...listedKinds, ...storedKinds, ...(isFromServer ? [] : manifests.map(({ kind }) => kind))])
-  const absent = surroundingKinds.filter((kinds) => !kinds.some((kind) => shown.has(kind))).map(([kind]) => kind)
-  if (!isCollected(listedKinds) && signsOfCompleteExport.every((kind) => storedKinds.has(kind))) {
-    const assumptions = absent.length > 0 ? [`The export looks complete, so its cluster is assumed to have no ${anyOf(absent)}.`] : []
-    return { gaps: shown.has(budget) ? [] : [noBudgets], assumptions, hasAllOf: () => true }
+  // A collection tool writes typed lists, and requests its own selection of kinds.
+  const isFromKubectl = !listedKinds.has('Pod')
+  if (isFromKubectl && signsOfCompleteExport.every((kind) => storedKinds.has(kind))) {
+    const assumptions = shown.has(budget) ? [] : [`The export looks complete, so its cluster is assumed to have no ${budget}.`]
+    return { gaps: [], assumptions, hasAllOf: () => true }
   }
 
   const hasAllOf = (kind: string): boolean => listedKinds.has(kind)
@@ -68,6 +58,7 @@ export function completenessOf(
   const gaps: Gap[] = []
   if (storedKinds.has('Node') && !shown.has('Pod')) gaps.push(gapOf(['Pod'], 'the placement of the workloads is unknown', onlyInRehearsal))
   if (!shown.has(budget)) gaps.push(gapOf([budget], 'they can block a drain that succeeds on the copy', onlyInDrain))
+  const absent = surroundingKinds.filter((kinds) => !kinds.some((kind) => shown.has(kind))).map(([kind]) => kind)
   if (isFromServer && storedKinds.has('Pod') && absent.length > 0)
     gaps.push(gapOf(absent, 'they can reject new pods, or show an outage that the copy misses', onlyInRehearsal))
   return { gaps, assumptions: [], hasAllOf }
@@ -89,14 +80,11 @@ export function showsServices(
   }
 }
 
-function anyOf(kinds: readonly string[]): string {
-  return new Intl.ListFormat('en-US', { type: 'disjunction' }).format(kinds)
-}
-
 function gapOf(kinds: readonly string[], effect: string, limit: Limit): Gap {
+  const names = new Intl.ListFormat('en-US', { type: 'disjunction' }).format(kinds)
   return {
     kind: kinds[0] ?? '',
-    message: `The files contain no ${anyOf(kinds)}. If the cluster has any, ${effect}. For a complete export, run: ${exportCommand()}`,
+    message: `The files contain no ${names}. If the cluster has any, ${effect}. For a complete export, run: ${exportCommand()}`,
     omitted: kinds.map((kind) => ({ subject: `${kind} objects`, limit })),
   }
 }

@@ -3,9 +3,9 @@ import { keyOf, type UnknownObject } from '../../api/object.js'
 import { QuorateError } from '../../base/errors.js'
 import { compactObjects } from '../../client/informers/compact.js'
 import type { ClusterCopy } from '../copy.js'
-import { effectOfObject, likeLiveCopy } from '../omissions.js'
+import { likeLiveCopy } from '../omissions.js'
 import { CallFinder } from './calls.js'
-import { completenessOf, isCollected, showsServices } from './completeness.js'
+import { completenessOf, showsServices } from './completeness.js'
 import { ConfigMaps } from './config-maps.js'
 import { hasData } from './data.js'
 import { asManifest, asPatch, asStored, takeEach } from './decode.js'
@@ -21,7 +21,7 @@ import { asNewObjects } from './recreate.js'
 import { regeneratedAmong } from './regenerated.js'
 import { noObjects, readSavedFiles } from './saved-files.js'
 import { UncopiedObjects } from './uncopied.js'
-import { removeMetadataValues, removeValuesWith } from './values.js'
+import { removeValuesWith } from './values.js'
 import type { Saved, VersionFactFinder } from './versions/finder.js'
 import { addUncalledWebhooks, unseenServicesOf } from './webhook-services.js'
 
@@ -50,7 +50,7 @@ export function readFileCopy(paths: readonly string[], defaultNamespace?: string
   return read(paths, { defaultNamespace, versions, hasClients: false })
 }
 
-/** Does the same for a copy that runs as a cluster. The manifests of ConfigMaps keep their data, and other lost data is a gap. */
+/** Does the same for a copy that runs as a cluster. Its clients can miss values and webhooks, so those are gaps. */
 export function readFilesForCluster(paths: readonly string[]): Promise<ClusterCopy> {
   return read(paths, { hasClients: true })
 }
@@ -69,15 +69,12 @@ async function read(paths: readonly string[], { defaultNamespace, versions, hasC
   const calls = new CallFinder(configMaps)
   const redact = (object: UnknownObject): UnknownObject => {
     if (hasClients && hasData(object)) {
-      const isExported = isStored(object)
-      if (object.kind === 'ConfigMap' && !isExported) return removeMetadataValues(object)
-      const effect = isExported && isCollected(listedKinds) ? likeLiveCopy : effectOfObject(object)
       const problem = `A copy does not hold the values of these ${object.kind}s, because they can be confidential`
-      gaps.add(object.kind ?? '', problem, keyOf(object), 'Add them with kubectl.', effect)
+      gaps.add(object.kind ?? '', problem, keyOf(object), 'Add them with kubectl.', likeLiveCopy)
     }
     return removeValuesWith(object, configMaps)
   }
-  const uncopied = new UncopiedObjects(ledger, isCollected(listedKinds))
+  const uncopied = new UncopiedObjects(ledger)
   const loading = { ledger, budget, origins, uncopied, calls, versions, isRegenerated: regeneratedAmong(saved), redact }
   // This list would keep the objects that `load` releases.
   saved.length = 0
@@ -119,7 +116,7 @@ export async function readChanges(
   const { gaps } = ledger
   const { source, objects, origins, budget } = await readSavedFiles(paths, ledger)
   setNamespace(objects, defaultNamespace)
-  const uncopied = new UncopiedObjects(ledger, false)
+  const uncopied = new UncopiedObjects(ledger)
   const configMaps = new ConfigMaps(objects)
   const redact = (object: UnknownObject): UnknownObject => removeValuesWith(object, configMaps)
   const loading = { ledger, budget, origins, uncopied, versions, isRegenerated: regeneratedAmong(objects), redact }

@@ -5,7 +5,6 @@ import { readFileCopy, readFilesForCluster } from './files.js'
 import { exported, fileWith } from './testdata/files.js'
 
 const node = exported('v1', 'Node', 'node')
-const noPods = { apiVersion: 'v1', kind: 'PodList', items: [] }
 const manifest = (apiVersion, kind, rest = {}, metadata = {}) => ({ apiVersion, kind, metadata: { name: 'a', ...metadata }, ...rest })
 const stored = (object) => ({ ...object, metadata: { ...object.metadata, uid: 'a' } })
 const data = { key: 'canaryAA' }
@@ -24,15 +23,11 @@ async function seeded(...objects) {
 }
 
 test.each([
-  ['the manifest of a ConfigMap', [configMap], 'copied'],
-  ['an exported ConfigMap', [stored(configMap)], 'error'],
-  ['a collected ConfigMap', [stored(configMap), noPods], 'warning'],
-  ['the manifest of a Secret', [secret], 'error'],
-  ['the manifest of a Secret alongside a collection', [secret, noPods], 'error'],
+  ['the manifest of a ConfigMap', [configMap], 'warning'],
+  ['an exported Secret', [stored(secret)], 'warning'],
   ['a Secret without values', [{ ...secret, data: { key: '' } }], 'copied'],
-  ['an exported CRD', [stored(crd)], 'error'],
-  ['a collected CRD', [stored(crd), noPods], 'warning'],
-  ['the manifest of a CRD alongside a collection', [crd, noPods], 'error'],
+  ['an exported CRD', [stored(crd)], 'warning'],
+  ['the manifest of a CRD', [crd], 'error'],
   ['the manifest of a webhook', [webhooks], 'error'],
   ['an exported webhook', [stored(webhooks)], 'copied'],
   ['the manifest of a role', [role('reader')], 'copied'],
@@ -42,10 +37,8 @@ test.each([
   expect((await seeded(...objects)).result).toBe(expected)
 })
 
-test("only the data of a ConfigMap's manifest survives, and only in a cluster", async () => {
-  const annotated = manifest('v1', 'ConfigMap', { data: { key: 'kept' } }, { name: 'b', annotations: { note: 'canary' } })
-  const { seed } = await seeded(annotated, secret, stored(configMap))
-  expect(seed.manifests).toContainEqual(expect.objectContaining({ data: { key: 'kept' } }))
+test('no value survives, and only a cluster reports that', async () => {
+  const { seed } = await seeded(configMap, secret)
   expect(JSON.stringify(seed)).not.toContain('canary')
   const ofRehearsal = await readFileCopy([fileWith(configMap), fileWith(secret)])
   expect(ofRehearsal.gaps).toEqual([])

@@ -30,14 +30,11 @@ const unservedVersion = [
 
 export class UncopiedObjects {
   readonly #ledger: Ledger
-  readonly #isCollected: boolean
   readonly #unserved: KubeObject[] = []
   readonly #withPods: KubeObject[] = []
 
-  /** `isCollected` is true if a collection tool has selected the kinds of the exported objects. */
-  constructor(ledger: Ledger, isCollected: boolean) {
+  constructor(ledger: Ledger) {
     this.#ledger = ledger
-    this.#isCollected = isCollected
   }
 
   add(object: UnknownObject): void {
@@ -94,7 +91,7 @@ export class UncopiedObjects {
 
   #effectOfRoutine(object: KubeObject): Effect {
     if (isLocalConfig(object)) return { changesNoResult: 'the object configures a tool, and no cluster gets it' }
-    return this.#isCollected && object.metadata.uid ? likeLiveCopy : effectOfObject(object)
+    return object.metadata.uid ? likeLiveCopy : effectOfObject(object)
   }
 }
 

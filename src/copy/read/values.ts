@@ -62,12 +62,6 @@ export function removeValuesWith(object: UnknownObject, configMaps: ConfigMaps):
   return object
 }
 
-/** Removes the values of an object's annotations in place, and returns the object. */
-export function removeMetadataValues(object: UnknownObject): UnknownObject {
-  visit(object.metadata, false)
-  return object
-}
-
 /** Pod templates occur at many depths, so fields are recognized by their names. A label of such a name is a string, and is skipped. */
 function visit(parent: object, keepsFlags: boolean): void {
   const fields = parent as Fields
