@@ -156,6 +156,7 @@ function planTarget(file: KindFile, flags: UpFlags, target: Target, upstream: Up
   const options = {
     hasEngine: target.hasEngine,
     hasStackedEtcd,
+    hasExternalEtcd: etcd === 'external',
     kubeadmVersion: kubeadmVersionOfImage(image),
     // As in kind, --image replaces the images of the file.
     versionChosenWith: versionChoice(flags) ?? (image ? '--image' : undefined),

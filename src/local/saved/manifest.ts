@@ -76,6 +76,8 @@ const clusterSettings = v.strictObject({
   dnsSearch: v.exactOptional(list(text)),
   noPodNetwork: flag,
   noKubeProxy: flag,
+  kubeProxyMetricsAddress: v.exactOptional(text),
+  etcdMetricsUrls: v.exactOptional(text),
   apiAddress: v.exactOptional(address),
   kernelModules: flag,
   zones: v.exactOptional(list(text)),

@@ -47,7 +47,9 @@ const settingRules = {
   upstream: only('simulated', ({ upstream }) => [`run the binaries of Kubernetes ${upstream?.version} as your user`]),
   components: only('simulated', ({ components }) => (hasOwnFlags(components) ? ['pass its own flags to the control plane'] : [])),
   kubelet: only('simulated', () => [ownKubeletSettings]),
-  // These configure containerd or the resolver in a lab's hosts.
+  // These configure containerd, the resolver or a component in a lab's hosts.
+  kubeProxyMetricsAddress: harmless,
+  etcdMetricsUrls: harmless,
   directMirrors: harmless,
   registryTls: harmless,
   containerdPatch: harmless,

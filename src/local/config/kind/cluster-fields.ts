@@ -2,14 +2,15 @@
 import { type Shape, validateShape } from '../../../api/codec/config-shape.js'
 import { isIp, isSubdomain, isWildcardSubdomain } from '../../../api/validation/names.js'
 import { isWithin } from '../../../base/is-within.js'
-import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
+import { changesResult, type Impact } from '../../../component-base/ignored/ignored-settings.js'
 import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
 import type { ComponentExtras, ExtraVolume } from '../../../manifests/static-pod.js'
 import { type Arg, type ClusterSettings, dnsDomainOf } from '../layout/settings.js'
 import type { KindConfig } from './config-file.js'
 import { acceptedArgs } from './flags.js'
 import { asInKind } from './impacts.js'
-import { reviewUnsupportedField } from './kubeadm-fields.js'
+import { reviewUnsupportedField, valuesIn } from './kubeadm-fields.js'
+import { etcdMetricsPath, etcdMetricsUrls } from './metrics-addresses.js'
 import { argsOf, type PatchedArg, type PatchField, replacingArg } from './patches.js'
 import type { Review } from './review.js'
 
@@ -26,9 +27,11 @@ export async function controlPlaneSettings(
   config: KindConfig,
   fields: readonly PatchField[],
   review: Review,
-): Promise<Pick<ClusterSettings, 'components' | 'certSans' | 'dnsDomain'>> {
-  for (const each of fields) if (!supported.test(each.path)) reviewUnsupportedField(each, review)
+): Promise<Pick<ClusterSettings, 'components' | 'certSans' | 'dnsDomain' | 'etcdMetricsUrls'>> {
+  const metricsUrls = etcdMetricsUrls(fields, review)
+  for (const each of fields) if (!supported.test(each.path)) reviewUnsupportedField(each, review, metricsUrls ? [etcdMetricsPath] : [])
   const at = (path: string): PatchField[] => fields.filter((each) => each.path === path)
+  for (const each of at('etcd')) reviewEtcdDirectory(each, config, review)
   const components: Partial<Record<ControlPlaneComponentName, ComponentExtras>> = {}
   for (const [section, component] of Object.entries(sections)) {
     const patched = argsOf(at(`${section}.extraArgs`), review)
@@ -41,8 +44,22 @@ export async function controlPlaneSettings(
   return {
     ...(Object.keys(components).length > 0 ? { components } : {}),
     ...(certSans.length > 0 ? { certSans } : {}),
+    ...(metricsUrls ? { etcdMetricsUrls: metricsUrls } : {}),
     ...domainOf(at('networking.dnsDomain').at(-1), review),
   }
+}
+
+/** Another directory is only faster or slower, unless the user mounts it to keep or read the data. */
+function reviewEtcdDirectory({ path, value, field }: PatchField, { nodes = [] }: KindConfig, review: Review): void {
+  const directory = new Map(valuesIn(path, value)).get('etcd.local.dataDir')
+  if (typeof directory !== 'string' || directory === '/var/lib/etcd') return
+  const mounts = nodes.flatMap(({ role, extraMounts = [] }) => (role === 'worker' ? [] : extraMounts))
+  if (mounts.some(({ containerPath }) => containerPath && isWithin(directory, containerPath.replace(/\/$/, ''))))
+    review.ignore(
+      `${field}.local.dataDir (in a mount)`,
+      "etcd's data would not be in the mount. Mount /var/lib/etcd instead",
+      changesResult,
+    )
 }
 
 /** Combines the flags for `featureGates` and `runtimeConfig` with those of the patches. */
@@ -93,10 +110,17 @@ function volumesOf({ value, field }: PatchField, args: readonly Arg[], review: R
       review.ignore(
         `${field}[${index}].mountPath`,
         "the component reads the node's files directly, so its flags must use the hostPath",
-        args.some((arg) => isWithin(arg.value, mountPath)) ? changesResult : { changesNoResult: 'no flag uses the path' },
+        mountPathImpact(hostPath, mountPath, args),
       )
     return volume
   })
+}
+
+/** A volume that no flag names is for a file that another file names, or that every program reads, such as the system's CAs. */
+function mountPathImpact(hostPath: string, mountPath: string, args: readonly Arg[]): Impact {
+  if (mountPath === '/etc/localtime') return { changesNoResult: 'only the times in the log depend on it' }
+  const isNamed = (directory: string): boolean => args.some(({ value }) => isWithin(value, directory))
+  return isNamed(hostPath) && !isNamed(mountPath) ? { changesNoResult: 'the flags already use the hostPath' } : changesResult
 }
 
 function sansOf({ value, field }: PatchField, review: Review): string[] {

@@ -24,5 +24,7 @@ export function withoutContainers(field: string, value: unknown, { runtime }: Re
 
 /** Returns whether a kubelet has this value of the field anyway. */
 export function isDefaultValue(field: string, value: unknown): boolean {
-  return isDeepStrictEqual(readFields(kubeletFields, { [field]: value }).values[field], readFields(kubeletFields, {}).values[field])
+  // An invalid value is read as the default.
+  const { values, errors } = readFields(kubeletFields, { [field]: value })
+  return errors.length === 0 && isDeepStrictEqual(values[field], readFields(kubeletFields, {}).values[field])
 }

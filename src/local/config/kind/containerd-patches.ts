@@ -15,8 +15,12 @@ type ContainerdSettings = Pick<ClusterSettings, 'directMirrors' | 'registryTls' 
 
 const configFile = '/etc/containerd/config.toml'
 const unpatchable = 'containerd can be patched only with --driver docker or podman. For a registry, use --registry or --registry-mirror'
-/** The kubelet and the node's other files depend on these settings. */
-const reserved = ['root', 'state', 'grpc.address']
+/** The kubelet and the node's other files depend on these settings, and so do pods that mount these paths. */
+const reserved = new Map([
+  ['root', '/var/lib/containerd'],
+  ['state', '/run/containerd'],
+  ['grpc.address', '/run/containerd/containerd.sock'],
+])
 const tlsTypes = new Map([
   ['insecure_skip_verify', 'boolean'],
   ['ca_file', 'string'],
@@ -68,7 +72,8 @@ function withinRegistry([top, plugin, table, ...rest]: readonly string[]): strin
 function forConfigFile(setting: ContainerdField, review: Review): ContainerdField | [] {
   const { field, path, value } = setting
   if (path[0] === 'version') return []
-  if (reserved.includes(path.join('.'))) return review.ignore(field, 'Quorate sets this field itself', onlySetup)
+  const actual = reserved.get(path.join('.'))
+  if (actual) return value === actual ? [] : review.ignore(field, `the nodes always use ${actual}`, changesResult)
   const usesSystemd = review.isUpstream('kubelet')
   if (/^systemd_?cgroup$/i.test(path.at(-1) ?? '') && value !== usesSystemd)
     return review.ignore(field, `the kubelet and all runtimes use the ${usesSystemd ? 'systemd' : 'cgroupfs'} cgroup driver`, onlySetup)

@@ -7,8 +7,9 @@ import { flagDocuments } from '../../../components/kubelet/config-sources.js'
 import type { Arg } from '../layout/settings.js'
 import { withoutContainers } from './container-fields.js'
 import { gateImpact } from './gate-impact.js'
-import { onlyMetrics, onlySetup } from './impacts.js'
+import { onlySetup, onPrograms } from './impacts.js'
 import type { PatchedArg } from './patches.js'
+import { plumbingImpact } from './plumbing.js'
 import type { Review } from './review.js'
 
 /** Quorate's other files depend on these flags. */
@@ -29,8 +30,13 @@ const reserved = new Set([
   'pod-manifest-path',
 ])
 
-/** They also depend on these flags, which only connect the kubelet to its node. */
-const plumbing = new Set(['healthz-port', 'container-runtime-endpoint', 'cgroup-driver', 'cgroup-root'])
+/** They also depend on these flags, which connect the kubelet to its node. Each has its field of the KubeletConfiguration. */
+const plumbing = new Map([
+  ['healthz-port', 'healthzPort'],
+  ['container-runtime-endpoint', 'containerRuntimeEndpoint'],
+  ['cgroup-driver', 'cgroupDriver'],
+  ['cgroup-root', 'cgroupRoot'],
+])
 
 /** Kubernetes has removed or hidden these tuning flags, which older files still have. */
 const removedTuning = new Set(['concurrent-service-syncs', 'default-watch-cache-size', 'deployment-controller-sync-period'])
@@ -79,12 +85,19 @@ async function reviewTogether(component: string, args: readonly PatchedArg[], re
 /** Returns why the component cannot get a flag, or undefined if it can. */
 export async function obstacleOf(component: string, arg: Arg, review: Review): Promise<Explanation | undefined> {
   const { name, value } = arg
-  if (plumbing.has(name)) return { reason: 'Quorate sets this flag itself', impact: onlySetup }
+  const impact = component === 'kubelet' && plumbingImpact(plumbing.get(name) ?? '', value, review)
+  if (impact) return { reason: 'Quorate sets this flag itself', impact }
   if (reserved.has(name) || (component === 'kubelet' && name === 'config'))
     return { reason: 'Quorate sets this flag itself', impact: changesResult }
   if (name === 'bind-address' && !isIP(value)) return { reason: 'the value must be an IP address', impact: changesResult }
-  if (name === 'bind-address' && !review.capabilities.hosts)
-    return { reason: "it would open the component to this machine's network", impact: onlyMetrics }
+  if (name === 'bind-address' && !review.capabilities.hosts) {
+    // Pods already reach the API server, and kind's other components listen on the loopback address.
+    const isAsInKind = value === (component === 'kube-apiserver' ? '0.0.0.0' : '127.0.0.1')
+    return {
+      reason: "the component listens only on this machine's loopback address. Use a lab (--driver docker)",
+      impact: isAsInKind ? onlySetup : onPrograms(review),
+    }
+  }
   if (review.isUpstream(component)) return undefined
   const { errors, flags } = await checkArgs(component, [arg])
   // Other flags may be valid only together, such as those of OIDC, so only their syntax is checked alone.

@@ -22,6 +22,12 @@ const volume = (path: string) =>
 const jsonPatch = (kind: string, operation: object) => ({ kubeadmConfigPatchesJSON6902: [{ kind, patch: JSON.stringify([operation]) }] })
 const registry = (line: string) => ({ containerdConfigPatches: [`[plugins."io.containerd.grpc.v1.cri".registry]\n${line}`] })
 const port = (fields: object) => ({ nodes: [{ extraPortMappings: [{ containerPort: 80, hostPort: 8080, ...fields }] }] })
+const mounted = (role: string, fields: object) => ({ nodes: [{}, { role, extraMounts: [{ hostPath: '/tmp', ...fields }] }] })
+const etcdDirectory = (dataDir: string) => ({
+  ...cluster({ etcd: { local: { dataDir } } }),
+  ...mounted('control-plane', { containerPath: '/mnt/' }),
+})
+const unnamedVolume = (mountPath: string) => cluster({ apiServer: { extraVolumes: [{ name: 'a', hostPath: '/a', mountPath }] } })
 
 async function outcome(runtime: Runtime, config: KindConfig): Promise<string> {
   const { ignored } = await planKindCluster(config, runtime, 'f.yaml')
@@ -75,8 +81,37 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['cri', registry('mirrors."docker.io".endpoint = ["http://mirror"]')],
     ['hosts', { networking: { kubeProxyMode: 'ipvs' } }],
     ['hosts', proxy({ iptables: { masqueradeAll: true } })],
+    ['cri', managerFlags({ 'bind-address': '0.0.0.0' })],
+    ['cri', etcdFlags({ 'listen-metrics-urls': 'http://0.0.0.0:2381' })],
+    ['cri', proxy({ metricsBindAddress: '0.0.0.0' })],
+    ['hosts', etcdFlags({ 'listen-metrics-urls': 'https://0.0.0.0:2381' })],
+    ['hosts', etcdFlags({ 'listen-metrics-urls': 'http://192.0.2.1:2381' })],
+    ['hosts', etcdFlags({ metrics: 'extensive' })],
+    ['hosts', kubelet({ healthzBindAddress: '0.0.0.0' })],
+    ['hosts', workerFlags({ 'healthz-port': '0' })],
+    ['sim', kubelet({ cgroupDriver: 'typo' })],
+    ['sim', kubelet({ cgroupRoot: 1 })],
+    ['sim', kubelet({ port: 'typo' })],
+    ['sim', kubelet({ containerRuntimeEndpoint: 'unix:///var/run/crio/crio.sock' })],
+    ['sim', init({ nodeRegistration: { criSocket: 'unix:///var/run/cri-dockerd.sock' } })],
+    ['sim', init({ timeouts: { kubeletHealthCheck: 'long' } })],
+    ['sim', managerFlags({ 'cgroup-driver': 'systemd' })],
+    ['sim', unnamedVolume('/etc/ssl/certs')],
+    ['sim', etcdDirectory('/mnt/etcd')],
+    ['sim', mounted('worker', { containerPath: '/etc/kubernetes/manifests/web.yaml' })],
   ],
   warning: [
+    ['sim', etcdFlags({ 'listen-metrics-urls': 'http://0.0.0.0:2381' })],
+    ['sim', proxy({ metricsBindAddress: '0.0.0.0' })],
+    ['cri', managerFlags({ 'bind-address': '127.0.0.1' })],
+    ['cri', cluster({ apiServer: { extraArgs: { 'bind-address': '0.0.0.0' } } })],
+    ['hosts', proxy({ typo: true })],
+    ['hosts', kubelet({ healthzBindAddress: '127.0.0.1', healthzPort: 10_248, cgroupRoot: '/kubelet', cgroupDriver: 'cgroupfs' })],
+    ['sim', kubelet({ healthzPort: 0 })],
+    ['sim', init({ nodeRegistration: { criSocket: 'unix:///run/containerd/containerd.sock' }, timeouts: { kubeletHealthCheck: '9m' } })],
+    ['sim', unnamedVolume('/etc/localtime')],
+    ['sim', etcdDirectory('/tmp/etcd')],
+    ['sim', mounted('worker', { containerPath: '/data' })],
     ['sim', { featureGates: { EphemeralContainers: true } }],
     ['sim', { networking: { kubeProxyMode: 'none', dnsSearch: [] } }],
     ['sim', { networking: { kubeProxyMode: 'ipvs' } }],
@@ -97,7 +132,7 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['hosts', proxy({ conntrack: { maxPerCore: 1, tcpEstablishedTimeout: '0s' } })],
     ['process', kubelet({ podPidsLimit: 9 })],
     ['hosts', { networking: { kubeProxyMode: 'iptables' } }],
-    ['hosts', proxy({ metricsBindAddress: '0.0.0.0', iptables: { minSyncPeriod: '5s' } })],
+    ['hosts', proxy({ iptables: { minSyncPeriod: '5s' } })],
     ['hosts', { ...proxy({ mode: 'ipvs' }), networking: { kubeProxyMode: 'none' } }],
   ],
   honored: [
@@ -110,7 +145,9 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['sim', init({ skipPhases: ['preflight'] })],
     ['sim', cluster({ kubernetesVersion: '1.37' })],
     ['cri', registry('config_path = "/etc/containerd/certs.d"')],
-    ['hosts', proxy({ mode: 'nftables' })],
+    ['hosts', proxy({ mode: 'nftables', metricsBindAddress: '' })],
+    ['hosts', proxy({ metricsBindAddress: '0.0.0.0' })],
+    ['hosts', etcdFlags({ 'listen-metrics-urls': 'http://0.0.0.0:2381' })],
   ],
 }
 
@@ -125,15 +162,36 @@ it("takes a subnet from a patch in place of the file's own", async () => {
   expect((await planKindCluster(config, 'sim', 'f.yaml')).layout.settings?.serviceSubnet).toBe('10.0.0.0/16')
 })
 
-it('applies a JSON patch that names a group without a version', async () => {
+it.each([
+  [proxy({ metricsBindAddress: '::' }), { kubeProxyMetricsAddress: '[::]:10249' }],
+  [proxy({ metricsBindAddress: '0.0.0.0:9' }), { kubeProxyMetricsAddress: '0.0.0.0:9' }],
+  [etcdFlags({ 'listen-metrics-urls': 'http://0.0.0.0:2381' }), { etcdMetricsUrls: 'http://0.0.0.0:2381' }],
+  [etcdFlags({ 'listen-metrics-urls': 'http://0.0.0.0:2382' }), { etcdMetricsUrls: 'http://0.0.0.0:2382,http://127.0.0.1:2381' }],
+])('gives a lab the metrics address of %j', async (config, settings) => {
+  expect((await planKindCluster(config, 'hosts', 'f.yaml')).layout.settings).toMatchObject(settings)
+})
+
+it.each([
+  [etcdFlags({ 'listen-metrics-urls': 'http://0.0.0.0:2381' }), undefined, { hasExternalEtcd: true }],
+  [{ networking: { kubeProxyMode: 'nftables' } }, 'v1.34.3', {}],
+])('cannot honor %j in a lab with the release %s and %j', async (config, release, options) => {
+  const { ignored } = await planKindCluster(config, 'hosts', 'f.yaml', release, options)
+  expect(ignored.map(({ impact }) => impact)).toEqual([changesResult])
+})
+
+it('skips a JSON patch that names a group without a version, as kind does', async () => {
   const patch = { group: 'kubelet.config.k8s.io', kind: 'KubeletConfiguration', patch: '[{op: add, path: /maxPods, value: 7}]' }
-  expect((await planKindCluster({ kubeadmConfigPatchesJSON6902: [patch] }, 'sim', 'f.yaml')).layout.settings?.kubelet).toEqual({
-    maxPods: 7,
-  })
+  const { layout, ignored } = await planKindCluster({ kubeadmConfigPatchesJSON6902: [patch] }, 'sim', 'f.yaml')
+  expect([layout.settings?.kubelet, ignored]).toMatchObject([undefined, [{ impact: { sameAs: 'kind' } }]])
 })
 
 it.each([
   [{ networking: { kubeProxyMode: 'userspace' } }, 'must be iptables, nftables or ipvs'],
+  [port({ protocol: 'HTTP' }), 'must be TCP, UDP or SCTP'],
+  [mounted('worker', { containerPath: '/data', propagation: 'Shared' }), 'must be None, HostToContainer or Bidirectional'],
+  [mounted('worker', { containerPath: 'data' }), 'an absolute containerPath'],
+  [proxy({ metricsBindAddress: 'everywhere' }), 'must be an IP address'],
+  [proxy({ bindAddressHardFail: 'yes' }), 'bindAddressHardFail'],
   [{ kubeadmConfigPatchesJSON6902: ['text'] }, 'must have a patch'],
 ])('rejects %j, as kind does', async (config, message) => {
   await expect(outcome('sim', config)).rejects.toThrow(message)

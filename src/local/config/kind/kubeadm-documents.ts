@@ -59,9 +59,9 @@ const componentVersions = new Map([
   ['KubeProxyConfiguration', 'kubeproxy.config.k8s.io/v1alpha1'],
 ])
 
-/** Returns why kind skips a patch of this kind and API version, or undefined if they match. A patch can omit the version, or the group too. */
+/** Returns why kind skips a patch of this kind and API version, or undefined if they match. A patch without an API version always matches. */
 export function versionMismatch(kind: string, apiVersion: unknown, kubeadmVersion: KubeadmVersion): string | undefined {
   const used = componentVersions.get(kind) ?? `kubeadm.k8s.io/${kubeadmVersion}`
-  if (!apiVersion || apiVersion === used || used.startsWith(`${String(apiVersion).replace(/\/$/, '')}/`)) return undefined
+  if (!apiVersion || apiVersion === used) return undefined
   return `it is for ${String(apiVersion)}, and kind skips it because it writes ${used} for this Kubernetes version. To apply the patch, remove its API version`
 }

@@ -8,17 +8,15 @@ import { kubeletFields } from '../../../kubelet/configuration/kubelet-fields.js'
 import { readFields } from '../../../kubelet/configuration/read.js'
 import type { ClusterSettings } from '../layout/settings.js'
 import type { KindConfig } from './config-file.js'
-import { withoutContainers } from './container-fields.js'
+import { isDefaultValue, withoutContainers } from './container-fields.js'
 import { gateImpact } from './gate-impact.js'
-import { onlySetup, unknownToKubeadm } from './impacts.js'
+import { unknownToKubeadm } from './impacts.js'
 import type { PatchField } from './patches.js'
+import { plumbingImpact } from './plumbing.js'
 import type { Review } from './review.js'
 
 /** Quorate's other files depend on these fields. */
 const reservedFields = new Set(['address', 'port', 'staticPodPath', 'cgroupsPerQOS'])
-
-/** They also depend on these fields, which only connect the kubelet to its node. */
-const plumbingFields = new Set(['healthzBindAddress', 'healthzPort', 'containerRuntimeEndpoint', 'cgroupRoot', 'cgroupDriver'])
 
 /** `given` has the fields of the KubeletConfiguration patches. */
 export async function kubeletSettings(
@@ -29,8 +27,10 @@ export async function kubeletSettings(
 ): Promise<Pick<ClusterSettings, 'kubelet'>> {
   const fields = given.flatMap((each) => {
     const { path, value, field } = each
-    if (plumbingFields.has(path)) return review.ignore(field, 'Quorate sets this field itself', onlySetup)
-    if (reservedFields.has(path)) return isDefault(path, value) ? [] : review.ignore(field, 'Quorate sets this field itself', changesResult)
+    const impact = plumbingImpact(path, value, review)
+    if (impact) return review.ignore(field, 'Quorate sets this field itself', impact)
+    if (reservedFields.has(path))
+      return isAsInKind(path, value) ? [] : review.ignore(field, 'Quorate sets this field itself', changesResult)
     if (path !== 'clusterDomain') return each
     return value === dnsDomain ? [] : review.ignore(field, 'set networking.dnsDomain in a patch of the ClusterConfiguration', changesResult)
   })
@@ -49,8 +49,8 @@ export async function kubeletSettings(
 }
 
 /** Returns whether kind's kubelets have this value of a reserved field anyway. */
-function isDefault(path: string, value: unknown): boolean {
-  return value === (path === 'staticPodPath' ? '/etc/kubernetes/manifests' : readFields(kubeletFields, {}).values[path])
+function isAsInKind(path: string, value: unknown): boolean {
+  return path === 'staticPodPath' ? value === '/etc/kubernetes/manifests' : isDefaultValue(path, value)
 }
 
 /** A kubelet on a host does not start with a setting that it cannot honor, so a lab leaves out those that the user has allowed. */

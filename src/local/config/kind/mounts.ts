@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, realpathSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { basename, dirname, join, posix, resolve, sep } from 'node:path'
 import { messageOf, QuorateError } from '../../../base/errors.js'
+import { isWithin } from '../../../base/is-within.js'
 import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
 import { ownDirectories } from '../../linux/container-host/boot-script.js'
 import type { Mount } from '../layout/settings.js'
@@ -17,17 +18,39 @@ const propagations = new Map([
   ['Bidirectional', ['rshared']],
 ])
 
-export function mountOf(
-  { hostPath, containerPath = '', readOnly = false, ...options }: KindMount,
-  field: string,
-  review: Review,
-): Mount | [] {
-  const target = posix.normalize(containerPath).replace(/\/$/, '')
-  if (!hostPath || !target.startsWith('/')) return review.reject(field, 'must have a hostPath, and an absolute containerPath other than /')
+/** The kubelet reads these itself, so the API shows their effect even if no program runs. */
+const kubeletFiles = ['/etc/kubernetes/manifests', '/var/lib/kubelet/config.yaml']
+
+function targetOf({ containerPath = '' }: KindMount): string {
+  return posix.normalize(containerPath).replace(/\/$/, '')
+}
+
+/** Rejects a mount that kind cannot create, and returns whether the mount is valid. */
+function validateMount(mount: KindMount, field: string, review: Review): mount is KindMount & { readonly hostPath: string } {
+  if (!mount.hostPath || !targetOf(mount).startsWith('/'))
+    review.reject(field, 'must have a hostPath, and an absolute containerPath other than /')
+  else if (!propagations.has(mount.propagation || 'None'))
+    review.reject(`${field}.propagation`, 'must be None, HostToContainer or Bidirectional')
+  else return true
+  return false
+}
+
+/** Reports a mount of a simulated worker. */
+export function reviewSimulatedMount(mount: KindMount, field: string, review: Review): [] {
+  if (!validateMount(mount, field, review)) return []
+  const isForKubelet = kubeletFiles.some((path) => isWithin(targetOf(mount), path))
+  const reason = 'a simulated worker has no files. Use a lab (--driver docker) or --runtime cri'
+  return review.ignore(field, reason, isForKubelet ? changesResult : noPrograms)
+}
+
+export function mountOf(mount: KindMount, field: string, review: Review): Mount | [] {
+  if (!validateMount(mount, field, review)) return []
+  const { hostPath, readOnly = false, ...options } = mount
+  const target = targetOf(mount)
   if (review.hasEngine) {
     const source = engineSource(hostPath, review)
     if (`${source.replace(driveLetter, '')}${target}`.includes(':')) return review.reject(field, 'a path must not contain a colon')
-    return { source, target, readOnly, ...volumeOptions(options, field, review) }
+    return { source, target, readOnly, ...volumeOptions(options) }
   }
   if (options.selinuxRelabel)
     review.ignore(`${field}.selinuxRelabel`, 'Quorate does not relabel files', { changesNoResult: 'SELinux does not confine these nodes' })
@@ -65,9 +88,8 @@ function engineSource(hostPath: string, review: Review): string {
   return source
 }
 
-function volumeOptions({ propagation, selinuxRelabel }: KindMount, field: string, review: Review): Pick<Mount, 'options'> {
-  const mode =
-    propagations.get(propagation || 'None') ?? review.reject(`${field}.propagation`, 'must be None, HostToContainer or Bidirectional')
+function volumeOptions({ propagation, selinuxRelabel }: KindMount): Pick<Mount, 'options'> {
+  const mode = propagations.get(propagation || 'None') ?? []
   const options = [...mode, ...(selinuxRelabel ? ['Z'] : [])]
   return options.length > 0 ? { options } : {}
 }

@@ -5,7 +5,7 @@ import { changesResult } from '../../../component-base/ignored/ignored-settings.
 import type { ClusterSettings } from '../layout/settings.js'
 import type { Subnets } from '../layout/subnets.js'
 import type { KindNetworking } from './config-file.js'
-import { noPrograms } from './impacts.js'
+import { onPrograms } from './impacts.js'
 import type { PatchField } from './patches.js'
 import { reviewProxyMode } from './proxy-fields.js'
 import type { Review } from './review.js'
@@ -51,10 +51,9 @@ function apiAddressOf({ apiServerAddress: address }: KindNetworking, review: Rev
 
 function kubeProxyOf({ kubeProxyMode: mode }: KindNetworking, review: Review): Pick<Networking, 'noKubeProxy'> {
   const field = 'networking.kubeProxyMode'
-  const { kubeadm, realPods } = review.capabilities
-  if (mode === 'none' && kubeadm) return { noKubeProxy: true }
+  if (mode === 'none' && review.capabilities.kubeadm) return { noKubeProxy: true }
   const reason = 'this runtime always provides Services. To replace kube-proxy, use a lab (--driver docker)'
-  if (mode === 'none') review.ignore(field, reason, realPods ? changesResult : noPrograms)
+  if (mode === 'none') review.ignore(field, reason, onPrograms(review))
   else reviewProxyMode(field, mode, review)
   return {}
 }
@@ -81,7 +80,7 @@ function dnsSearchOf({ dnsSearch }: KindNetworking, review: Review): Pick<Networ
     review.ignore(
       field,
       "only nodes in Docker or Podman take search domains. Use --driver docker, or set them in a pod's dnsConfig",
-      review.capabilities.realPods ? changesResult : noPrograms,
+      onPrograms(review),
     )
   return {}
 }

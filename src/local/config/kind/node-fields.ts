@@ -10,7 +10,7 @@ import type { KindNode, KindPortMapping } from './config-file.js'
 import { acceptedArgs } from './flags.js'
 import { asInKind, noPrograms } from './impacts.js'
 import { reviewUnsupportedField } from './kubeadm-fields.js'
-import { mountOf } from './mounts.js'
+import { mountOf, reviewSimulatedMount } from './mounts.js'
 import { argsOf, mergedFields, type PatchedArg, type PatchField, replacingArg } from './patches.js'
 import type { Review } from './review.js'
 import { reviewWorkerFlag } from './simulated-workers.js'
@@ -41,9 +41,7 @@ export async function nodeSettings({ node, field, patches, isSimulated }: NodeEn
   const others = args.filter(({ name }) => name !== 'node-labels' && name !== 'register-with-taints')
   const mounts = (node.extraMounts ?? []).flatMap((mount, index) => {
     const place = `${field}.extraMounts[${index}]`
-    return isSimulated
-      ? review.ignore(place, 'a simulated worker has no files. Use a lab (--driver docker) or --runtime cri', noPrograms)
-      : mountOf(mount, place, review)
+    return isSimulated ? reviewSimulatedMount(mount, place, review) : mountOf(mount, place, review)
   })
   const ports = (node.extraPortMappings ?? []).flatMap((mapping, index) => portOf(mapping, `${field}.extraPortMappings[${index}]`, review))
   const kubeletArgs = await acceptedArgs('kubelet', isSimulated ? await simulatedArgs(others, review) : others, review)
@@ -108,12 +106,12 @@ function portOf(mapping: KindPortMapping, field: string, review: Review): PortMa
   const address = listenAddress || '127.0.0.1'
   if (!isPort(containerPort) || hostPort < -1 || hostPort > 65_535) return review.reject(field, 'ports must be between 1 and 65535')
   if (!isIp(address)) return review.reject(`${field}.listenAddress`, 'must be an IP address')
+  if (protocol !== 'tcp' && protocol !== 'udp' && protocol !== 'sctp') return review.reject(`${field}.protocol`, 'must be TCP, UDP or SCTP')
   if (review.runtime === 'sim')
     return review.ignore(field, 'simulated pods do not listen on ports. Use a lab (--driver docker) or --runtime cri', noPrograms)
   if (review.hasEngine) {
     const published = { address, hostPort: Math.max(hostPort, 0), nodePort: containerPort }
-    if (protocol === 'udp' || protocol === 'sctp') return { ...published, protocol }
-    return protocol === 'tcp' ? published : review.reject(`${field}.protocol`, 'must be TCP, UDP or SCTP')
+    return protocol === 'tcp' ? published : { ...published, protocol }
   }
   if (protocol !== 'tcp') return review.ignore(field, 'only TCP ports are forwarded. Use --driver docker', changesResult)
   return hostPort > 0

@@ -17,7 +17,7 @@ import { nodeSettings } from './node-fields.js'
 import { firstImage, kubeadmVersionOfImage, unmetPins } from './node-image.js'
 import { mergedFields, type PatchField, patchFields } from './patches.js'
 import { reviewAuditLog, reviewProcessMounts } from './process-mounts.js'
-import { reviewProxyFields } from './proxy-fields.js'
+import { proxySettings } from './proxy-fields.js'
 import { type PlacedNode, withRealNode } from './real-node.js'
 import { type IgnoredField, Review, type ReviewOptions } from './review.js'
 import { reviewWorkerFields, reviewWorkerResources } from './simulated-workers.js'
@@ -65,10 +65,11 @@ export async function planKindCluster(
   const nodeCount = controlPlanes.length + (hasRealNode ? 1 : workers.length)
   const networking = withPatchedSubnets(config.networking ?? {}, ofKind('ClusterConfiguration'))
   const { apiPort, ...subnets } = networkingOf(networking, nodeCount, review)
-  reviewProxyFields(ofKind('KubeProxyConfiguration'), networking, review)
+  const proxy = proxySettings(ofKind('KubeProxyConfiguration'), networking, review)
   const controlPlane = await controlPlaneSettings(config, ofKind('ClusterConfiguration'), review)
   const settings = {
     ...subnets,
+    ...proxy,
     ...containerd,
     ...controlPlane,
     ...(await kubeletSettings(config, ofKind('KubeletConfiguration'), dnsDomainOf(controlPlane), review)),

@@ -22,6 +22,8 @@ export interface ReviewOptions {
   readonly isNew?: boolean
   /** Whether a cluster of local processes runs etcd on its control plane nodes. */
   readonly hasStackedEtcd?: boolean
+  /** Whether etcd runs on hosts of its own, which kubeadm's configuration does not reach. */
+  readonly hasExternalEtcd?: boolean
 }
 
 /** Collects the errors and the ignored fields of a kind configuration, so that all of them are reported together. */
@@ -36,6 +38,7 @@ export class Review {
   readonly isPinned: boolean
   /** Whether the nodes are containers of Docker or Podman, which then publishes their ports and binds their mounts. */
   readonly hasEngine: boolean
+  readonly hasExternalEtcd: boolean
   /** Each patch is a YAML text of its own, and all of them share these limits. */
   readonly patchBudget: InputBudget = inputBudget('the kubeadmConfigPatches')
   readonly errors: string[] = []
@@ -48,7 +51,7 @@ export class Review {
   constructor(
     runtime: Runtime,
     upstreamVersion?: string,
-    { kubeadmVersion = 'v1beta4', isPinned = false, hasEngine = false }: ReviewOptions = {},
+    { kubeadmVersion = 'v1beta4', isPinned = false, hasEngine = false, hasExternalEtcd = false }: ReviewOptions = {},
   ) {
     this.runtime = runtime
     this.capabilities = capabilitiesOf[runtime]
@@ -56,6 +59,7 @@ export class Review {
     this.kubeadmVersion = kubeadmVersion
     this.isPinned = isPinned
     this.hasEngine = hasEngine
+    this.hasExternalEtcd = hasExternalEtcd
   }
 
   /** Returns whether the component is upstream's, which validates its own settings. Only a lab runs upstream's kubelet. */

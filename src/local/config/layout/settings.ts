@@ -26,6 +26,10 @@ export interface ClusterSettings {
   readonly noPodNetwork?: true
   /** Whether a lab has no kube-proxy, because the user installs a replacement. */
   readonly noKubeProxy?: true
+  /** IP:PORT on which kube-proxy serves its metrics in a lab. */
+  readonly kubeProxyMetricsAddress?: string
+  /** The value of --listen-metrics-urls for a lab's stacked etcd. */
+  readonly etcdMetricsUrls?: string
   /** The address of its machine on which a container engine publishes the API, in addition to 127.0.0.1. */
   readonly apiAddress?: string
   /** Whether hosts that are containers have the SYS_MODULE capability. */

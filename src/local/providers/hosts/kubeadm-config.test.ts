@@ -62,3 +62,11 @@ it("announces the address that an engine has assigned, and keeps the lab's for e
   const components = { 'kube-apiserver': { args: [{ name: 'advertise-address', value: '192.0.2.1' }] } }
   expect(advertisePatch({ ...state, settings: { components } }, node)).toBeUndefined()
 })
+
+it('has the metrics addresses of etcd and kube-proxy only if the lab does', () => {
+  const documentsOf = (settings: object) => initDocuments({ portBlock: 20_000, settings } as LabState, { documents: [] }, { addresses: [] })
+  expect(JSON.stringify(documentsOf({}))).not.toMatch(/etcd|KubeProxyConfiguration/)
+  const [, cluster, , proxy] = documentsOf({ etcdMetricsUrls: 'http://0.0.0.0:2381', kubeProxyMetricsAddress: '0.0.0.0:10249' })
+  expect(cluster).toMatchObject({ etcd: { local: { extraArgs: [{ name: 'listen-metrics-urls', value: 'http://0.0.0.0:2381' }] } } })
+  expect(proxy).toMatchObject({ kind: 'KubeProxyConfiguration', metricsBindAddress: '0.0.0.0:10249' })
+})

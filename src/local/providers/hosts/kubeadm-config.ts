@@ -30,13 +30,15 @@ export interface KubeadmSettings {
   readonly clusterFields?: object
   /** Additional addresses of the API servers. */
   readonly certSans?: readonly string[]
+  /** Fields of the KubeProxyConfiguration. */
+  readonly kubeProxy?: object
   readonly documents: readonly object[]
 }
 
 /** Returns the documents for `init`. `base` is the ClusterConfiguration that points to an external etcd. */
 export function initDocuments(
   state: LabState,
-  { componentArgs = {}, clusterFields, certSans = [], documents }: KubeadmSettings,
+  { componentArgs = {}, clusterFields, certSans = [], kubeProxy, documents }: KubeadmSettings,
   node: LabNode,
   base: JsonValue = {},
 ): object[] {
@@ -46,6 +48,7 @@ export function initDocuments(
     extraArgs: extras[component].args,
     extraVolumes: extras[component].volumes,
   })
+  const { etcdMetricsUrls: etcdUrls, kubeProxyMetricsAddress: metricsBindAddress } = settings ?? {}
   const cluster = {
     apiVersion: kubeadmApi,
     kind: 'ClusterConfiguration',
@@ -54,6 +57,7 @@ export function initDocuments(
     apiServer: { ...section('kube-apiserver'), certSANs: certSansOf(state, certSans) },
     controllerManager: section('kube-controller-manager'),
     scheduler: section('kube-scheduler'),
+    ...(etcdUrls ? { etcd: { local: { extraArgs: [{ name: 'listen-metrics-urls', value: etcdUrls }] } } } : {}),
     ...(settings?.noKubeProxy ? { proxy: { disabled: true } } : {}),
   }
   return [
@@ -67,6 +71,7 @@ export function initDocuments(
     { ...(base as object), ...cluster },
     merged(state.containers ? withoutDiskEviction : kubeletConfiguration, settings?.kubelet ?? {}),
     ...documents,
+    ...(kubeProxy || metricsBindAddress ? [{ ...kubeProxyConfiguration, ...kubeProxy, metricsBindAddress }] : []),
   ]
 }
 
@@ -104,6 +109,8 @@ export function patchesField(state: LabState, node: LabNode): object {
 }
 
 const isIpv6 = (address: string): boolean => ipFamilyOf(address) === 'IPv6'
+
+const kubeProxyConfiguration = { apiVersion: 'kubeproxy.config.k8s.io/v1alpha1', kind: 'KubeProxyConfiguration' }
 
 const kubeletConfiguration = { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', ...sharedDiskSettings }
 

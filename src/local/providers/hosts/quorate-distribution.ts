@@ -22,11 +22,7 @@ export const quorateSoftware: HostSoftware = { commands: quorateCommands, system
 const disabledNetwork = { apiVersion: 'quorate.dev/v1alpha1', kind: 'NetworkConfiguration', disabled: true }
 
 /** An engine may publish ports to any address of a node, such as one in a second network. Upstream's iptables mode serves them all. */
-const nodePortsOnAllAddresses = {
-  apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',
-  kind: 'KubeProxyConfiguration',
-  nodePortAddresses: ['0.0.0.0/0', '::/0'],
-}
+const nodePortsOnAllAddresses = { nodePortAddresses: ['0.0.0.0/0', '::/0'] }
 
 /** Returns the unit that courses enable before `init` or `join`, which override it with their own in /etc. */
 function packagedKubeletUnit(): ImageFile {
@@ -49,10 +45,8 @@ export function quorateDistribution(lab: DistributionLab): Distribution {
     kubeadmSettings: () => ({
       componentArgs: addOnArgs(loadBalancerCidr('hosts', lab.state.portBlock)),
       clusterFields: lab.state.settings?.compact ? { featureGates: { [compactNodesGate]: true } } : {},
-      documents: [
-        ...(lab.state.settings?.noPodNetwork ? [disabledNetwork] : []),
-        ...(lab.state.containers ? [nodePortsOnAllAddresses] : []),
-      ],
+      ...(lab.state.containers ? { kubeProxy: nodePortsOnAllAddresses } : {}),
+      documents: lab.state.settings?.noPodNetwork ? [disabledNetwork] : [],
     }),
     init: (_host, runInit) => runInit([`--virtual-ip=${virtualIpOf(lab.state)}`]),
     addOns: () => [defaultStorageClass(inTreeProvisionerName)],

@@ -21,6 +21,8 @@ const settings = {
   dnsSearch: ['a'],
   noPodNetwork: true,
   noKubeProxy: true,
+  kubeProxyMetricsAddress: '0.0.0.0:10249',
+  etcdMetricsUrls: 'http://0.0.0.0:2381',
   apiAddress: '127.0.0.2',
   kernelModules: true,
   zones: ['a'],

@@ -11,11 +11,7 @@ import { installUpstream } from './install.js'
 import { startVirtualIp, withInitialAddress } from './virtual-ip.js'
 
 /** The connection tracking table belongs to this machine. Outside its image, as a service, kube-proxy exits if it cannot resize it. */
-const kubeProxyConfiguration = {
-  apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',
-  kind: 'KubeProxyConfiguration',
-  conntrack: { maxPerCore: 0 },
-}
+const sharedConntrack = { conntrack: { maxPerCore: 0 } }
 
 /** Returns the distribution of a lab that was created with this release. */
 export function upstreamDistribution(lab: DistributionLab, release: UpstreamRelease): Distribution {
@@ -29,7 +25,8 @@ export function upstreamDistribution(lab: DistributionLab, release: UpstreamRele
     install: (hosts, connect) => installUpstream(lab, release, hosts, connect),
     kubeadmSettings: () => ({
       clusterFields: { kubernetesVersion: release.version, controlPlaneEndpoint: `${virtualIpOf(lab.state)}:6443` },
-      documents: [{ ...kubeProxyConfiguration, featureGates: lab.state.settings?.kubelet?.featureGates }],
+      kubeProxy: { ...sharedConntrack, featureGates: lab.state.settings?.kubelet?.featureGates },
+      documents: [],
     }),
     init: (host, runInit, signal) => withInitialAddress(lab, host, () => runInit([]), signal),
     afterControlPlaneJoin: (host) => startVirtualIp(lab, host),
