@@ -195,8 +195,15 @@ describe('the host-path provisioner', () => {
       await run.settled()
     })
 
-    it("uses its own directory with kind's default setting", async () => {
+    it('rejects ReadWriteMany until a path is shared, as in kind', async () => {
       await claims().create(claim('ReadWriteMany', 'n1'))
+      expect(await failure()).toContain('access mode ReadWriteMany needs sharedFileSystemPath')
+      await share()
+      expect((await provisioned()).spec?.accessModes).toEqual(['ReadWriteMany'])
+    })
+
+    it("uses its own directory with kind's default setting", async () => {
+      await claims().create(claim('ReadWriteOnce', 'n1'))
       const volume = await provisioned()
       expect([volume.spec?.hostPath?.path, hostnameOf(volume)]).toEqual([`${options.path}/${volume.metadata.name}_default_data`, 'host-1'])
     })
@@ -234,7 +241,7 @@ describe('the host-path provisioner', () => {
     })
 
     it('creates the directory again if the path changes meanwhile', async () => {
-      await claims().create(claim('ReadWriteMany', 'n1'))
+      await claims().create(claim('ReadWriteOnce', 'n1'))
       await run.eventually(() => helper('create'))
       await share()
       await run.eventually(async () => expect((await helper('create')).spec?.volumes?.[0]?.hostPath?.path).toBe('/mnt/shared'))

@@ -28,6 +28,7 @@ import {
   hostnameOf,
   type HostPathOptions,
   isOurs,
+  minikubeProvisioner,
   multiNodeMode,
   provisionerName,
   sharedAnnotation,
@@ -123,6 +124,9 @@ async function provision(key: string, view: View, options: HostPathOptions): Pro
   const nodeName = node?.metadata.name
   const parent = parentOf(storageClass, nodeName ?? '', view, options)
   if (parent instanceof LocalPathConfigError) return recordFailure(parent.message)
+  const mode = multiNodeMode(claim)
+  if (mode && !parent.isShared && followsLocalPathConfig(storageClass, view, options))
+    return recordFailure(`access mode ${mode} needs sharedFileSystemPath in ConfigMap ${keyOf({ metadata: localPathConfigMap })}`)
   const path = directoryOf(claim, parent.path)
   const outcome = await runHelper({ task: 'create', volume: volumeName(claim), path, node, options }, view, () =>
     view.events.event(about, 'Normal', 'Provisioning', `External provisioner is provisioning volume for claim "${keyOf(claim)}"`),
@@ -146,6 +150,12 @@ async function provision(key: string, view: View, options: HostPathOptions): Pro
     if (!hasReason(error, 'AlreadyExists')) throw error
   }
   await dropHelper('create', volumeName(claim), view, options)
+}
+
+/** Returns whether the class stands in for the local-path provisioner, as in kind. minikube's provisioner accepts every access mode. */
+function followsLocalPathConfig({ parameters, provisioner }: StorageClass, view: View, options: HostPathOptions): boolean {
+  if (!options.readsLocalPathConfig || parameters?.path !== undefined || provisioner === minikubeProvisioner) return false
+  return view.lister<ConfigMap>(resources.configMaps).get(keyOf({ metadata: localPathConfigMap })) !== undefined
 }
 
 /** Returns where a new volume is created: in the path of its class, of the ConfigMap or of the options. */

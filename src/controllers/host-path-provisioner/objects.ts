@@ -16,6 +16,7 @@ export const inTreeProvisionerName = 'kubernetes.io/host-path'
 export const helperLabel = 'quorate.dev/host-path-helper'
 /** It is "true" on a PV whose directory is on a file system that all nodes share. Such a PV has no node affinity. */
 export const sharedAnnotation = 'quorate.dev/shared-file-system'
+export const minikubeProvisioner = 'k8s.io/minikube-hostpath'
 const localPathProvisioner = 'rancher.io/local-path'
 
 export interface HostPathOptions {
@@ -37,7 +38,7 @@ export interface HelperPodConfig {
 }
 
 /** The provisioners of minikube and kind. Local clusters handle them too, so that manifests for those clusters work unchanged. */
-export const compatibleProvisioners: readonly string[] = ['k8s.io/minikube-hostpath', localPathProvisioner]
+export const compatibleProvisioners: readonly string[] = [minikubeProvisioner, localPathProvisioner]
 
 /** The options for --enable-hostpath-provisioner, which is meant for testing and development. */
 export const developmentVolumes: HostPathOptions = {
