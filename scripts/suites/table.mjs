@@ -23,11 +23,11 @@ import { leftOut } from './not-on-windows.mjs'
  * @property {string[]} [unless] The options that leave out the step.
  */
 
-const containerPrograms = ['containerd', 'runc', 'host-local', 'nft', 'ip', 'busybox', 'conntrack']
+const containerPrograms = ['containerd', 'runc', 'host-local', 'nft', 'ip', 'busybox', 'conntrack', 'slirp4netns']
 const labPrograms = ['kubectl', 'etcd', 'etcdctl', ...containerPrograms]
 const imagePrograms = ['dig', 'curl', 'nc.openbsd', 'wget']
 const labTools = ['sshd', 'sudo', 'vim', 'netstat', '/usr/share/bash-completion/bash_completion', 'haproxy', 'keepalived', ...imagePrograms]
-const criPrograms = ['docker-registry', 'newuidmap', 'slirp4netns']
+const criPrograms = ['docker-registry', 'newuidmap']
 const enginePrograms = ['kubectl', 'curl', 'runc', 'ip', 'iptables', 'nft', 'dnsmasq']
 /** They build the stand-ins for the node image's downloads. */
 const standInPrograms = ['go', 'micromamba', 'gcc', 'pkg-config', 'xz', '/usr/include/seccomp.h']
