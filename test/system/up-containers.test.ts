@@ -231,7 +231,7 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       await cluster.quorate('kill', 'node-1')
       const killedAtMs = Date.now()
 
-      await cluster.quorate('up', name)
+      await cluster.quorate('up', name, '--best-effort')
 
       const renewTime = await cluster.kubectl('get', 'lease/node-1', '-n', 'kube-node-lease', '-o', 'jsonpath={.spec.renewTime}')
       expect(Date.parse(renewTime)).toBeGreaterThan(killedAtMs)

@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { type ContainerMachine, checkContainerNeeds, containerWarnings, missingNeeds, unenforcedLimits } from './container-needs.js'
+import {
+  type ContainerMachine,
+  checkContainerNeeds,
+  containerWarnings,
+  missingEgress,
+  missingNeeds,
+  unenforcedLimits,
+} from './container-needs.js'
 
 const bridgeSetting = '/proc/sys/net/bridge/bridge-nf-call-iptables'
 const whole: ContainerMachine = {
@@ -61,16 +68,18 @@ it.each<[Partial<ContainerMachine>, RegExp[]]>([
   [{}, [/^Error: .*limits are not enforced.*cgroup v1.*use cgroup v2/]],
   [{ delegation: () => ({ slice: '/app.slice' }) }, [/enable-linger me$/]],
   [{ delegation: () => ({ slice: '/app.slice' }), read: (path) => (path.endsWith('linger/me') ? '' : undefined) }, []],
-  [{ canOpenTun: () => false }, [/^Error: .*limits are not enforced/, /no outbound network access.*\/dev\/net\/tun/]],
+  [{ canOpenTun: () => false }, [/^Error: .*limits are not enforced/, /^Error: .*no outbound network access.*\/dev\/net\/tun/]],
   [
     { isRoot: true, hasProgram: (name) => name !== 'slirp4netns', read: (path) => (path === '/etc/os-release' ? 'ID=fedora' : undefined) },
-    [/^pods have no outbound network access.*dnf install slirp4netns/],
+    [/^Error: pods have no outbound network access.*dnf install slirp4netns/],
   ],
   [
     { isRoot: true, read: (path) => (path.endsWith('cgroup.controllers') ? 'cpuset cpu io pids\n' : undefined) },
     [/^Error: memory.*cmdline\.txt/],
   ],
 ])('reports the features that pods lack on a machine with %o', (machine, expected) => {
-  const errors = unenforcedLimits({ ...whole, ...machine }).map(({ message, remedy }) => `Error: ${message}. ${remedy}`)
+  const errors = [unenforcedLimits, missingEgress]
+    .flatMap((check) => check({ ...whole, ...machine }))
+    .map(({ message, remedy }) => `Error: ${message}. ${remedy}`)
   expect([...errors, ...containerWarnings({ ...whole, ...machine })]).toEqual(expected.map((pattern) => expect.stringMatching(pattern)))
 })

@@ -99,26 +99,22 @@ export function unenforcedLimits(machine: ContainerMachine): QuorateError[] {
   return errors
 }
 
-export function containerWarnings(machine: ContainerMachine): Warning[] {
-  return [...sessionWarnings(machine), ...egressWarnings(machine)]
+/** Returns an error if pods cannot get outbound network access on this machine. */
+export function missingEgress(machine: ContainerMachine): QuorateError[] {
+  const because = (cause: string, remedy: string): QuorateError[] => [
+    new QuorateError('RuntimeMissing', `pods have no outbound network access, because ${cause}`, { remedy }),
+  ]
+  if (!machine.hasProgram('slirp4netns'))
+    return because('slirp4netns is not installed', `Install it${installHint(systemFamily(machine.os, machine.read), 'slirp4netns')}.`)
+  return machine.canOpenTun() ? [] : because('you cannot open /dev/net/tun', 'Ask for read and write access to that device.')
 }
 
-function sessionWarnings(machine: ContainerMachine): Warning[] {
+export function containerWarnings(machine: ContainerMachine): Warning[] {
   const { name } = machine.user
   if (machine.isRoot || machine.read(`/var/lib/systemd/linger/${name}`) !== undefined || 'cause' in machine.delegation()) return []
   const text = sh`systemd stops the node when your last session ends. To keep it running, run: sudo loginctl enable-linger ${name}`
   // Rootless engines depend on the session in the same way.
   return [warning(text, { sameAs: 'kind' })]
-}
-
-/** Kubernetes also runs on nodes without outbound access, where such connections fail. */
-function egressWarnings(machine: ContainerMachine): Warning[] {
-  const because = (cause: string): Warning[] => [
-    warning(`pods have no outbound network access, because ${cause}`, { sameAs: 'Kubernetes' }),
-  ]
-  if (!machine.hasProgram('slirp4netns'))
-    return because(`slirp4netns is not installed. Install it${installHint(systemFamily(machine.os, machine.read), 'slirp4netns')}.`)
-  return machine.canOpenTun() ? [] : because('you cannot open /dev/net/tun. Ask for read and write access to that device.')
 }
 
 /** Adds the system directories to a PATH, because not every user's PATH has them. */

@@ -81,7 +81,7 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
     flag: '--best-effort',
     help: [
       groups.kind,
-      'Only warn if a setting of --config or the limits of pods cannot be honored, or if a copy lacks objects or may share files with its original',
+      'Only warn if a setting of --config cannot be honored, if pods lack limits or outbound access, or if a copy lacks objects or may share files with its original',
     ],
     field: 'bestEffort',
   },

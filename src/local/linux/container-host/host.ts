@@ -1,7 +1,7 @@
 /**
  * Runs a container host, the node of `--runtime cri`. The host has its own mount, PID, network, UTS and IPC namespaces, and a user
  * namespace if it runs without root. It therefore leaves the machine unchanged and disappears when this process exits. guest.ts runs inside
- * it, and the two sides communicate through sockets in the node's directory. Pods get egress through slirp4netns if it is installed.
+ * it, and the two sides communicate through sockets in the node's directory. Pods get egress through slirp4netns.
  */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -17,6 +17,7 @@ import { untilAborted } from '../../../base/until-aborted.js'
 import { running } from '../../../component-base/components/component.js'
 import { v8Flags } from '../../../component-base/v8-tuning.js'
 import { sendControlRequest } from '../../../base/node/control-socket.js'
+import { startEgress } from '../egress.js'
 import { bootScript } from './boot-script.js'
 import { recordVariable } from '../../home/run-record.js'
 import { fewArenas } from '../../../component-base/small-memory.js'
@@ -78,7 +79,7 @@ export function startContainerHost(config: ContainerHostConfig, deps: ComponentD
         await mapUserIds(pid, deps.clock)
         writeFileAtomically(mappedName, '')
       }
-      startEgress(await firstProcess(pid, deps.clock), deps)
+      await startEgress({ pid: await firstProcess(pid, deps.clock), directory: dir, flags: ['--mtu=65520'] }, deps)
       const failed = ended.then(() => Promise.reject(new Error("the node's container host exited")))
       await untilAborted(Promise.race([untilReady(deps, interrupted), failed]), interrupted)
     } catch (error) {
@@ -150,16 +151,4 @@ function untilReady({ clock }: ComponentDeps, signal: AbortSignal): Promise<void
     () => sendControlRequest<void>(socketNames.control, { op: 'ready' }, readyMsMax),
     (error) => !(error instanceof QuorateError) || error.code === 'Unreachable',
   )
-}
-
-/** Gives pods egress through user-mode networking. Without it, they reach only each other and the cluster. */
-function startEgress(pid: number, { logger }: ComponentDeps): void {
-  const child = spawnBound('slirp4netns', ['--configure', '--mtu=65520', '--disable-host-loopback', String(pid), 'tap0'])
-  let words = ''
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (words = (words + text).slice(-1_000)))
-  child.stdout.resume()
-  child.once('exit', (code) => {
-    if (code === 127) logger.error('Pods have no outbound network access because slirp4netns is not installed')
-    else if (code) logger.error('Pods have no outbound network access because slirp4netns exited', { code, stderr: words.trim() })
-  })
 }

@@ -11,6 +11,7 @@ import { clusterUnknown, type LocalContext, withClusterLock } from '../../contex
 import { forgetInterruptedAdditions } from '../../home/addition-record.js'
 import { parseState } from '../../home/cluster-state.js'
 import { clusterPaths } from '../../home/paths.js'
+import { checkEgress } from '../../linux/egress.js'
 import { checkInotify } from '../../linux/inotify-needs.js'
 import { allSettled } from './all-settled.js'
 import { moveApiToGateway } from './api-move.js'
@@ -57,6 +58,8 @@ export async function upLab(context: LocalContext, options: ProviderOptions): Pr
   await checkDriver(context, options)
   const report = await withClusterLock(context, name, () => openAndStart(context, options))
   const { lab, bootstrapped } = report
+  // A command that only restarts the lab leaves this to the user's `up`.
+  if (!options.mustExist) checkEgress(lab.paths.run, name, options)
   // The caller waits for the parts that worked when the lab was saved.
   if (options.saved) return report
   if (!lab.state.init || waitMs === 0) {

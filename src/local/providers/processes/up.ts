@@ -1,5 +1,6 @@
 /** `quorate up` creates a cluster or starts its stopped processes, and waits until it is usable. */
 import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { progressLimit } from '../../../base/progress-limit.js'
 import { type Warning, warning, warningLine } from '../../../base/warning.js'
@@ -17,7 +18,14 @@ import { clusterPaths } from '../../home/paths.js'
 import { portInUse, type BlockClaim, claimFreeBlock, isPortFree } from '../../home/port-allotment.js'
 import type { StartedProcess } from '../../home/process-table.js'
 import { copyIncomplete, markCopyComplete, markCopyIncomplete, rejectIncompleteCopy } from '../../incomplete-copy.js'
-import { checkContainerNeeds, containerWarnings, thisContainerMachine, unenforcedLimits } from '../../linux/container-needs.js'
+import { checkEgress } from '../../linux/egress.js'
+import {
+  checkContainerNeeds,
+  containerWarnings,
+  missingEgress,
+  thisContainerMachine,
+  unenforcedLimits,
+} from '../../linux/container-needs.js'
 import { obtainEtcd } from '../../upstream/etcd.js'
 import { killOutdatedBalancer } from './balancer-backends.js'
 import { giveAdminRsaKey, restrictKubeletClients } from './certificates/outdated.js'
@@ -74,11 +82,18 @@ export async function up(context: LocalContext, options: UpOptions): Promise<UpR
     const launched = await withClusterLock(context, name, async () => launch(context, await prepare(context, options, claims), options))
     await settle(context, launched, options)
     const { cluster, created, started, renewed } = launched
+    checkNodeEgress(context, cluster, options)
     if (options.seed) await finishCopy(context, launched, options.seed, options)
     return { cluster, created, started: started.map((each) => each.name), renewed }
   } finally {
     for (const claim of claims) await claim.release()
   }
+}
+
+/** Reports the failures that `prepare` could not foresee. */
+function checkNodeEgress({ platform }: LocalContext, { state, paths }: ProcessCluster, options: UpOptions): void {
+  if (options.mustExist || state.realNode?.runtime !== 'cri' || missingEgress(thisContainerMachine(platform)).length > 0) return
+  checkEgress(join(paths.node(state.realNode.name), 'run'), state.name, options)
 }
 
 /** A cluster whose files are ready for its processes to start. */
@@ -110,9 +125,9 @@ async function prepare(context: LocalContext, options: UpOptions, claims: BlockC
   if ((existing ? existing.state.realNode?.runtime : options.runtime) === 'cri') {
     const machine = thisContainerMachine(context.platform)
     checkContainerNeeds(machine)
-    // The limits were checked when the cluster was created, and it must still start.
-    const effort = existing ? { progress, bestEffort: true as const } : options
-    for (const error of unenforcedLimits(machine)) failUnlessBestEffort(effort, error)
+    // A command that only restarts the cluster leaves this to the user's `up`.
+    if (!options.mustExist)
+      for (const error of [...unenforcedLimits(machine), ...missingEgress(machine)]) failUnlessBestEffort(options, error)
     for (const each of containerWarnings(machine)) progress.done(warningLine(each))
   }
   if (!existing) {

@@ -24,7 +24,7 @@ export function startOuterGateway(config: OuterGatewayConfig, deps: ComponentDep
     const openTunnel = link.kind === 'container' && link.start ? containerStarter(link.start, deps) : undefined
     const services = await startServiceAccess({ ...config.services, tunnel: addressOf(sockets.tunnel) }, deps, openTunnel)
     const outbound = [...(proxy ? [sockets.proxy] : []), ...registries.map(({ socket }) => socket)]
-    if (link.kind === 'namespace') relays.push(await linkToNamespace(link, logger, write, fail))
+    if (link.kind === 'namespace') relays.push(await linkToNamespace(link, deps, write, fail))
     else relays.push(await linkToContainer(link, deps, outbound, addressOf))
     return {
       async stop() {
