@@ -35,14 +35,14 @@ test.each([
 
 test.each([
   [{ pid: 1 }, 1, 'did not respond in time'],
-  [{ pid: 1 }, 0, ''],
-  [{ pid: 1, paused: true }, 1, ''],
-  [{}, 1, ''],
+  [{ pid: 1 }, 0, 'incomplete: true'],
+  [{ pid: 1, paused: true }, 1, 'incomplete: true'],
+  [{}, 1, 'incomplete: true'],
 ])('without a response, with the load balancer %j and %i API servers, fails with "%s"', async (lb, healthy, message) => {
   const tolerance = { apiServers: { healthy, needed: 1 }, store: { healthy: 1, needed: 1 } }
   const status = async () => ({ apiAnswers: false, nodes: [{ name: 'own', zone: 'a' }], tolerance, processes: [{ name: 'lb', ...lb }] })
   vi.spyOn(hostsProvider, 'owns').mockReturnValue(true)
   vi.spyOn(hostsProvider, 'open').mockReturnValue({ status, powerKwokNodes: async () => [] } as never)
   const outcome = powerZone({ home: join(import.meta.dirname, 'missing') }, 'dev', 'kill', 'a')
-  expect(await outcome.then(() => '', String)).toMatch(message || /^$/)
+  expect(await outcome.then(({ isIncomplete }) => `incomplete: ${isIncomplete}`, String)).toContain(message)
 })

@@ -22,7 +22,7 @@ export interface ZoneOutcome {
   readonly nodes: readonly string[]
   /** A sentence about the nodes of the zone that were skipped, or may have been. */
   readonly warning: string | undefined
-  /** True if the zone was to go down, but has nodes that this cluster cannot power. */
+  /** True if the zone was to go down, but has nodes that this cluster cannot power, or may have some that it cannot find. */
   readonly isIncomplete?: boolean
 }
 
@@ -52,11 +52,10 @@ export async function powerZone(context: LocalContext, name: string, verb: Power
     const remedy = isOutage ? ' To take the whole zone down, stop each skipped node where it runs.' : ''
     return { nodes: targets, warning: `Skipped ${names}, which this cluster does not run.${remedy}`, isIncomplete: isOutage }
   }
-  const mayHaveMissed = isOutage && !apiAnswers && cluster.powerKwokNodes !== undefined
-  return {
-    nodes: targets,
-    warning: mayHaveMissed ? "The API did not respond, so any Nodes with kwok's annotation were skipped." : undefined,
-  }
+  if (!isOutage || apiAnswers || !cluster.powerKwokNodes) return { nodes: targets, warning: undefined }
+  const warning =
+    "The API did not respond, so any Nodes with kwok's annotation were skipped. If the zone has some, repeat the command once the API is back."
+  return { nodes: targets, warning, isIncomplete: true }
 }
 
 /** Returns false if the user has taken the API down. */
