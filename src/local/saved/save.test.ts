@@ -9,7 +9,7 @@ import { manifestBytesMax } from './manifest.js'
 import { withSavedCluster } from './reader.js'
 import { saveCluster } from './save.js'
 import { fakeCluster, pod } from './testdata/fake-cluster.js'
-import { lab } from './testdata/manifests.js'
+import { lab, simulation } from './testdata/manifests.js'
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -21,7 +21,7 @@ function saving(change: object = {}, objects: Record<string, object[]> = {}) {
       yield Buffer.from('rows')
     }),
   }
-  const planSave = async () => ({ cluster: { ...lab, ...change }, withParts: (use) => use([part]) })
+  const planSave = async () => ({ cluster: { ...('kind' in change ? {} : lab), ...change }, withParts: (use) => use([part]) })
   vi.spyOn(hostsProvider, 'owns').mockReturnValue(true)
   vi.spyOn(hostsProvider, 'open').mockReturnValue({ ...fake.cluster, files: () => fake.cluster.files(), planSave })
   const directory = scratchDirectory()
@@ -63,7 +63,7 @@ it.each([
 })
 
 it.each([
-  ['on', 'cp-1', true, [['find', '-H', '/tmp/db', '-type', 'f', '-print', '-quit']]],
+  ['on', 'cp-1', true, [['sh', '-c', expect.stringContaining('find -H'), 'sh', '/tmp/db']]],
   ['paused', 'cp-1', true, []],
   ['off', 'cp-1', false, []],
   ['on', 'worker-1', false, []],
@@ -77,6 +77,15 @@ it.each([
   exec.mockResolvedValue({ code: 0, stdout: '/tmp/db/rows\n' })
   expect(await save().then(() => '', String)).toMatch(fails ? /would not come back: \/tmp\/db/ : /^$/)
   expect(exec.mock.calls.map(([command]) => command)).toEqual(commands)
+})
+
+it.each([
+  ['', /the search for files in \/tmp\/db on cp-1 failed: Permission denied/],
+  ['/tmp/db/rows\n', /would not come back/],
+])('does not take a search that fails after the output %j for an empty volume', async (stdout, message) => {
+  const { save, exec } = saving({}, { persistentvolumes: [{ metadata: { name: 'db' }, spec: { hostPath: { path: '/tmp/db' } } }] })
+  exec.mockResolvedValue({ code: 1, stdout, stderr: 'Permission denied\n' })
+  await expect(save()).rejects.toThrow(message)
 })
 
 it('warns of mounts, mounted claims and pods that will not come back', async () => {
@@ -101,12 +110,19 @@ it.each([
 it.each([
   ['is stopped', { wasStopped: true }, () => undefined, 0],
   ['has no kubeconfig', {}, ({ cluster }) => (cluster.files = () => Promise.reject(new Error('none'))), 1],
-  ['has no API', {}, ({ objects }) => (objects.namespaces = []), 1],
+  ['is simulated and has no API', simulation, ({ objects }) => (objects.namespaces = []), 1],
 ])('saves a cluster that %s without its health', async (_, change, breakIt, warnings) => {
   const fake = saving(change)
   breakIt(fake)
   expect(Object.keys((await fake.save()).manifest)).toEqual(['format', 'savedAt', 'savedBy', 'name', 'cluster'])
   expect([fake.messages.length, fake.context.clock.monotonic()]).toEqual([warnings, 0])
+})
+
+it('saves a lab without its API only with --best-effort, because its volumes in memory are unknown', async () => {
+  const { save, objects, context, file, work } = saving()
+  objects.namespaces = []
+  await expect(save()).rejects.toThrow('volumes in memory would be lost unnoticed')
+  expect((await saveCluster(context, 'dev', file, { ...work, bestEffort: true })).manifest.health).toBeUndefined()
 })
 
 it.each([

@@ -28,6 +28,7 @@ export interface SaveReport {
 
 const recoveryTimeoutMs = 120_000
 const pollMs = 250
+const firstFileScript = '[ ! -e "$1" ] || find -H "$1" -type f -print -quit'
 
 export async function saveCluster(context: LocalContext, name: string, path: string, work: Work & Effort): Promise<SaveReport> {
   await checkTarget(path)
@@ -84,13 +85,18 @@ async function checkMemory(cluster: LocalCluster, { nodes }: SavedCluster, paths
     for (const { name, power } of nodes) {
       if ((node ?? name) !== name || power === 'off') continue
       // A paused host cannot show that the directory is empty.
-      const hasFiles =
-        power === 'paused' || (await cluster.node(name).exec(['find', '-H', path, '-type', 'f', '-print', '-quit'])).stdout !== ''
-      if (hasFiles) lost.push(`${path} of ${owner}`)
+      if (power === 'paused' || (await hasFiles(cluster, name, path))) lost.push(`${path} of ${owner}`)
     }
   if (lost.length === 0) return
   const message = `these volumes are in memory, so their files would not come back: ${listOf(lost)}`
   failUnlessBestEffort(effort, new QuorateError('NotSupported', message, { remedy: 'Move them to a directory under /var.' }))
+}
+
+/** Returns false for a path that does not exist. Throws QuorateError if the search fails. */
+async function hasFiles(cluster: LocalCluster, node: string, path: string): Promise<boolean> {
+  const { code, stdout, stderr } = await cluster.node(node).exec(['sh', '-c', firstFileScript, 'sh', path])
+  if (stdout !== '' || code === 0) return stdout !== ''
+  throw cannotSave(cluster.name, `the search for files in ${path} on ${node} failed: ${stderr.trim()}`, 'Check the node, and try again.')
 }
 
 /** The user must not find out during a restore that the file is useless. */
@@ -111,18 +117,21 @@ function checkRestorable(name: string, manifest: Manifest): void {
     )
 }
 
-async function surveyOf(cluster: LocalCluster, saved: Manifest['cluster'], { progress, signal }: Work): Promise<Partial<Survey>> {
+async function surveyOf(cluster: LocalCluster, saved: Manifest['cluster'], work: Work & Effort): Promise<Partial<Survey>> {
+  const { progress, signal } = work
   if (saved.wasStopped) return {}
   // In a lab that was created with --no-init, the user may have just run `init`.
   const hasKubeconfig = await cluster.files().then(Boolean, () => false)
   if (!hasKubeconfig || !(await apiResponds(cluster))) {
-    progress.done(
-      warningLine(
-        warning('the API does not respond, so a restore will not wait for any workload', {
-          changesNoResult: 'the file has the whole store and all disks',
+    const message = 'the API does not respond, so a restore will not wait for any workload'
+    if (hasKubeconfig && saved.kind === 'lab')
+      failUnlessBestEffort(
+        work,
+        new QuorateError('Unreachable', `${message}, and volumes in memory would be lost unnoticed`, {
+          remedy: `Run \`quorate status ${cluster.name}\` to find the cause.`,
         }),
-      ),
-    )
+      )
+    else progress.done(warningLine(warning(message, { changesNoResult: 'the cluster has no volumes with files' })))
     return {}
   }
   return survey(cluster, saved, signal).catch((cause: unknown) => {

@@ -94,6 +94,15 @@ it.each([
   ],
 ])('needs no trust for a store that calls %s', async (_, objects) => expect(await hostsOf(objects)).toEqual([]))
 
+it.each([
+  [{ url: 'https://localhost:9443' }, undefined, ['localhost']],
+  [{ url: 'https://a.invalid' }, { copy: { hasNodes: false } }, ['a.invalid']],
+  [{ service }, undefined, []],
+])('with a caBundle for %j and the settings %j, needs trust for %j', async (target, settings, hosts) => {
+  const configuration = { webhooks: [{ clientConfig: { ...target, caBundle: 'Q0E=' } }] }
+  expect(await hostsOf({ 'mutatingwebhookconfigurations/a': configuration }, settings)).toEqual(hosts)
+})
+
 it('needs no trust for a copy, whose hosts all lead to this machine', async () => {
   expect(await hostsOf({ 'mutatingwebhookconfigurations/a': webhooks('https://a.invalid') }, { copy: { hasNodes: false } })).toEqual([])
 })

@@ -1,5 +1,5 @@
 /**
- * Finds the hosts outside this machine to which a saved store would send the user's requests. The API server of a simulated cluster runs as
+ * Finds the servers outside the cluster to which a saved store would send the user's requests. The API server of a simulated cluster runs as
  * the user, and passes objects to webhooks and aggregated APIs without being asked.
  */
 import type { UnknownObject } from '../../../../api/object.js'
@@ -33,6 +33,7 @@ interface ServiceName {
 
 interface Callback {
   readonly url?: string
+  readonly caBundle?: string
   readonly service?: ServiceName | undefined
 }
 
@@ -46,10 +47,17 @@ export function trustForStore(snapshot: string, settings: ClusterSettings | unde
   // Most clusters call no Service, which saves parsing their pods.
   const backends = services.length > 0 ? storedObjects(snapshot, Object.values(ofServices)) : new Map()
   const hosts = [
-    ...callbacks.flatMap(({ url = '' }) => (URL.canParse(url) ? withoutBrackets(new URL(url).hostname) : [])),
+    ...callbacks.flatMap((callback) => hostOf(callback) ?? []),
     ...services.flatMap((service) => hostsBehind(service, backends)),
   ]
-  return [...new Set(hosts)].flatMap((host) => (isLocalHost(host, settings) ? [] : `call a webhook or an aggregated API at ${host}`))
+  // The ports of this machine are closed to the cluster, except where a caBundle verifies the server. The file chooses that CA and name.
+  const verified = new Set(callbacks.flatMap((callback) => (callback.caBundle && hostOf(callback)) || []))
+  const reached = [...new Set(hosts)].filter((host) => verified.has(host) || !isLocalHost(host, settings))
+  return reached.map((host) => `call a webhook or an aggregated API at ${host}`)
+}
+
+function hostOf({ url = '' }: Callback): string | undefined {
+  return URL.canParse(url) ? withoutBrackets(new URL(url).hostname) : undefined
 }
 
 function under<T>(objects: Objects, prefix: string): T[] {
