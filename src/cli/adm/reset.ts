@@ -4,6 +4,7 @@ import type { Command } from 'commander'
 import { loadReset } from '../../adm/config/load.js'
 import { withHostLock } from '../../adm/machine/host-lock.js'
 import { findPhase, runPhases } from '../../adm/phases/phase.js'
+import { umountOptions } from '../../adm/phases/reset/mounts.js'
 import { resetPhases } from '../../adm/phases/reset/reset.js'
 import { realClock } from '../../base/real-clock.js'
 import { withExamples } from '../../component-base/help-examples.js'
@@ -80,6 +81,7 @@ async function run(path: string | undefined, flags: ResetFlags): Promise<void> {
       ...(criSocket ? { criSocket } : {}),
       ...(flags.cleanupTmpDir ? { cleanupTmpDir: true } : {}),
     },
+    umountOptions: umountOptions(given.unmountFlags),
     files,
     launcher,
     clock: realClock(),

@@ -2,6 +2,7 @@
  * `reset` reverts the changes that `init` and `join` made to this host. It tolerates missing parts, so it also works after a failed `init`
  * or an earlier reset.
  */
+import { readIfPresent } from '../../../base/node/files.js'
 import { runProgram } from '../../../base/node/run-program.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { scaled } from '../../../base/timeout-scale.js'
@@ -34,6 +35,7 @@ import type { Phase, PhaseContext } from '../phase.js'
 
 export interface ResetContext extends PhaseContext {
   readonly reset: ResetConfiguration
+  readonly umountOptions: readonly string[]
   readonly files: NodeFiles
   readonly service: KubeletService
   readonly launcher: Launcher
@@ -137,9 +139,9 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       await removeIptablesChains().catch((error: unknown) =>
         print(resetWarning(`cannot remove the kubelet's iptables chains: ${messageOf(error).trim().replaceAll('\n', ': ')}`)),
       )
-      const mounts = mountsUnder(files.read('/proc/self/mountinfo') ?? '', '/var/lib/kubelet')
+      const mounts = mountsUnder(readIfPresent('/proc/self/mountinfo') ?? '', files.locate('/var/lib/kubelet'))
       if (mounts.length > 0) print(`[reset] Unmounting ${mounts.length} mounted directories in "/var/lib/kubelet"`)
-      for (const path of mounts) await runProgram('umount', ['-f', ...(reset.unmountFlags ?? []), path])
+      for (const path of mounts) await runProgram('umount', [...context.umountOptions, path])
       print(`[reset] Deleting contents of directories: [${[manifestDirectory, '/var/lib/kubelet', reset.certificatesDir].join(' ')}]`)
       for (const directory of [manifestDirectory, reset.certificatesDir, ...stateDirectories]) files.empty(directory)
       print(`[reset] Deleting files: [${kubeconfigs.map((name) => `/etc/kubernetes/${name}.conf`).join(' ')}]`)
