@@ -100,3 +100,14 @@ describe('beside those of kubeadm', () => {
     expect((pod as unknown as Command).spec.volumes).toEqual(expected.spec.volumes)
   })
 })
+
+describe.each(['kube-controller-manager', 'kube-scheduler'] as const)('the probes of %s', (name) => {
+  it.each([
+    ['192.168.50.11', '192.168.50.11'],
+    ['0.0.0.0', '127.0.0.1'],
+    ['::', '127.0.0.1'],
+  ])('reach --bind-address=%s at %s', (value, host) => {
+    const pod = controlPlanePod(name, { ...options, extras: { [name]: { args: [{ name: 'bind-address', value }] } } })
+    expect(containerOf(pod)).toMatchObject({ livenessProbe: { httpGet: { host } }, startupProbe: { httpGet: { host } } })
+  })
+})

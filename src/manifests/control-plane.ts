@@ -90,7 +90,7 @@ function apiServer(options: ControlPlaneOptions): StaticPod {
 function controllerManager(options: ControlPlaneOptions): StaticPod {
   const { certificatesDir: pki, controllerManagerPort: port, podSubnet, startTimeoutMs } = options
   const kubeconfig = '/etc/kubernetes/controller-manager.conf'
-  const healthz = { host: '127.0.0.1', path: '/healthz', port: 'probe-port', scheme: 'HTTPS' }
+  const healthz = { host: probeHost(options.extras?.['kube-controller-manager']), path: '/healthz', port: 'probe-port', scheme: 'HTTPS' }
   return staticPod({
     name: 'kube-controller-manager',
     image: options.image('kube-controller-manager'),
@@ -128,7 +128,8 @@ function controllerManager(options: ControlPlaneOptions): StaticPod {
 function scheduler(options: ControlPlaneOptions): StaticPod {
   const { schedulerPort: port, startTimeoutMs } = options
   const kubeconfig = '/etc/kubernetes/scheduler.conf'
-  const probe = (path: string) => ({ host: '127.0.0.1', path, port: 'probe-port', scheme: 'HTTPS' })
+  const host = probeHost(options.extras?.['kube-scheduler'])
+  const probe = (path: string) => ({ host, path, port: 'probe-port', scheme: 'HTTPS' })
   return staticPod({
     name: 'kube-scheduler',
     image: options.image('kube-scheduler'),
@@ -146,6 +147,12 @@ function scheduler(options: ControlPlaneOptions): StaticPod {
     requests: { cpu: '100m' },
     volumes: [['kubeconfig', kubeconfig, 'FileOrCreate']],
   })
+}
+
+/** A component that binds one address of the host does not listen on the loopback address. */
+function probeHost(extras: ComponentExtras | undefined): string {
+  const address = extras?.args?.findLast(({ name }) => name === 'bind-address')?.value
+  return !address || ['0.0.0.0', '::'].includes(address) ? '127.0.0.1' : address
 }
 
 function sorted(volumes: readonly HostPath[]): HostPath[] {

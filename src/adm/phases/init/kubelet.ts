@@ -1,6 +1,7 @@
 import { localUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { resources } from '../../../client/resources.js'
-import type { Node } from '../../../api/types/core-v1.js'
+import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
+import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { scaledDuration } from '../../../base/timeout-scale.js'
 import { kubeletConfiguration, kubeletConfigurationText } from '../../kubelet/config.js'
 import { withResolvConf } from '../../kubelet/resolv-conf.js'
@@ -9,6 +10,8 @@ import { flagsText, kubeletConfigPath, kubeletFlagsPath } from '../../service/ku
 import type { NodeRegistration } from '../../config/types.js'
 import type { NodeFiles } from '../../machine/node-files.js'
 import { waitForApi } from '../../machine/wait-for-api.js'
+import { waitForComponent } from '../../machine/wait-for-component.js'
+import { manifestDirectory } from '../../manifests/manifests.js'
 import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext, patched } from './context.js'
 import { compactFlagsText } from '../../compact/node.js'
@@ -64,7 +67,8 @@ export const waitControlPlanePhase: Phase<InitContext> = {
     print(
       `[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods. This can take up to ${scaledDuration(timeout)}`,
     )
-    const tookMs = await waitForApi({
+    const startedAtMs = clock.monotonic()
+    await waitForApi({
       // The control plane endpoint could lead to another node's API server.
       url: localUrl(init.localAPIEndpoint),
       caPem: certificatesOf(context).pemOf('ca'),
@@ -74,6 +78,18 @@ export const waitControlPlanePhase: Phase<InitContext> = {
       // A later phase marks the Node, so the kubelet must have registered it.
       also: async () => (await context.client()).resource<Node>(resources.nodes).get('', init.nodeRegistration.name),
     })
-    print(`[wait-control-plane] The control plane is healthy after ${(tookMs / 1000).toFixed(1)}s`)
+    await waitForControllers(context, timeout)
+    print(`[wait-control-plane] The control plane is healthy after ${((clock.monotonic() - startedAtMs) / 1000).toFixed(1)}s`)
   },
+}
+
+/** Waits for the controller manager and the scheduler, except for one that has no manifest because its phase was skipped. */
+export async function waitForControllers({ files, clock }: Pick<InitContext, 'files' | 'clock'>, timeout: string): Promise<void> {
+  for (const name of ['kube-controller-manager', 'kube-scheduler']) {
+    const path = `${manifestDirectory}/${name}.yaml`
+    const text = files.read(path)
+    if (text === undefined) continue
+    const container = (parseYamlFile(text, path) as Pod | null)?.spec?.containers.find((each) => each.name === name)
+    if (container) await waitForComponent({ container, probe: container.livenessProbe, timeout, clock })
+  }
 }

@@ -1,12 +1,8 @@
 /** Upgrades one node's control plane to the installed Quorate, and rolls back if a component does not become healthy. */
 import { join } from 'node:path'
 import type { Container } from '../../../api/types/core-v1.js'
-import { parseDurationMs } from '../../../base/duration.js'
-import { messageOf, QuorateError } from '../../../base/errors.js'
-import { retry } from '../../../base/poll.js'
-import { scaled, scaledDuration, slowMachineHint } from '../../../base/timeout-scale.js'
+import { QuorateError } from '../../../base/errors.js'
 import { phaseLine } from '../../preflight/check.js'
-import { networkProbe } from '../../../kubelet/runtimes/native/network-probe.js'
 import { kubeletClientBinding } from '../../../manifests/bootstrap-objects.js'
 import type { StaticPod } from '../../../manifests/static-pod.js'
 import { renew, renewableNames } from '../../certs/renew.js'
@@ -15,6 +11,7 @@ import { hostSurvey } from '../../etcd/host-survey.js'
 import { moveLeader } from '../../etcd/operations.js'
 import { saveSnapshot } from '../../etcd/save.js'
 import { socketPath } from '../../machine/cri-socket.js'
+import { waitForComponent } from '../../machine/wait-for-component.js'
 import { manifestDirectory, writePod } from '../../manifests/manifests.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import { failureOutput, withComponents } from '../../service/components.js'
@@ -25,9 +22,6 @@ import { type Phase, runPhases } from '../phase.js'
 import type { UpgradeContext } from './context.js'
 import { beginRestart, endRestart, interruptedRollback, rollBack } from './recovery.js'
 import { restartImpactOf } from './restart-impact.js'
-
-const pollMs = 200
-const requestTimeoutMs = 5_000
 
 export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
   name: 'control-plane',
@@ -107,29 +101,18 @@ async function transferLeadership(context: UpgradeContext, changes: readonly Man
   print(`[upgrade/etcd] Transferred etcd leadership to ${to}`)
 }
 
-/** Waits until the pod passes the probe that the kubelet also uses. */
 async function waitForPod({ clock, print, init, files }: UpgradeContext, { metadata: { name }, spec }: StaticPod): Promise<void> {
-  const timeout = init.timeouts.upgradeManifests
   const [container] = (spec as { containers: [Container] }).containers
-  const probe = container.readinessProbe ?? container.livenessProbe ?? {}
-  const network = networkProbe()
-  let last = ''
+  const probe = container.readinessProbe ?? container.livenessProbe
   try {
-    await retry({ clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: pollMs }, () =>
-      network.probe({ kind: 'Readiness', probe, container, podIp: '127.0.0.1', uid: '', timeoutMs: scaled(requestTimeoutMs) }),
-    )
-    return print(`[upgrade/staticpods] Component "${name}" upgraded successfully!`)
+    await waitForComponent({ container, probe, timeout: init.timeouts.upgradeManifests, clock })
   } catch (error) {
-    last = messageOf(error)
-  } finally {
-    network.close()
+    // The rollback replaces the pod, which deletes its log.
+    const { criSocket } = init.nodeRegistration
+    const hasRuntime = files.kind(socketPath(criSocket)) === 'socket'
+    const output = hasRuntime ? await failureOutput(container.name, criSocket, clock).catch(() => undefined) : undefined
+    if (output) print(`[upgrade/staticpods] The log of "${name}" ends with:\n${output}`)
+    throw error
   }
-  // The rollback replaces the pod, which deletes its log.
-  const { criSocket } = init.nodeRegistration
-  const hasRuntime = files.kind(socketPath(criSocket)) === 'socket'
-  const output = hasRuntime ? await failureOutput(container.name, criSocket, clock).catch(() => undefined) : undefined
-  if (output) print(`[upgrade/staticpods] The log of "${name}" ends with:\n${output}`)
-  throw new QuorateError('ComponentDown', `${name} did not become healthy within ${scaledDuration(timeout)}: ${last}`, {
-    remedy: slowMachineHint,
-  })
+  print(`[upgrade/staticpods] Component "${name}" upgraded successfully!`)
 }

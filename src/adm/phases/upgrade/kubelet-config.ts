@@ -1,4 +1,8 @@
-import type { ConfigMap } from '../../../api/types/core-v1.js'
+import type { ConfigMap, Node } from '../../../api/types/core-v1.js'
+import { parseDurationMs } from '../../../base/duration.js'
+import { QuorateError } from '../../../base/errors.js'
+import { pollUntil } from '../../../base/poll.js'
+import { scaledDuration, slowMachineHint } from '../../../base/timeout-scale.js'
 import { resources } from '../../../client/resources.js'
 import { parseKubeletConfigMap } from '../../config/stored.js'
 import { loadBalancerPod } from '../../endpoint/manifests.js'
@@ -13,6 +17,8 @@ import { withHostSettings } from '../init/kubelet.js'
 import type { Phase } from '../phase.js'
 import type { UpgradeContext } from './context.js'
 import { beginRestart, endRestart } from './recovery.js'
+
+const pollMs = 200
 
 export const upgradeKubeletConfigPhase: Phase<UpgradeContext> = {
   name: 'kubelet-config',
@@ -34,7 +40,24 @@ export const upgradeKubeletConfigPhase: Phase<UpgradeContext> = {
     print('[upgrade/kubelet-config] Restarting the kubelet')
     await (isControlPlane ? service.start() : restartWorker(context))
     endRestart(files)
+    await waitForKubelet(context)
   },
+}
+
+/** The service manager reports a successful start even if the kubelet exits immediately, or if a drop-in runs another one. */
+async function waitForKubelet({ clock, init, plan, service, client }: UpgradeContext): Promise<void> {
+  const { name } = init.nodeRegistration
+  const timeout = init.timeouts.upgradeManifests
+  const nodes = (await client()).resource<Node>(resources.nodes)
+  const isUpgraded = (): Promise<boolean> =>
+    nodes.get('', name).then(
+      ({ status }) => status?.nodeInfo?.kubeletVersion === plan.target.text,
+      () => false,
+    )
+  if (await pollUntil({ clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: pollMs }, isUpgraded)) return
+  throw new QuorateError('ComponentDown', `the kubelet on ${name} did not report ${plan.target.text} within ${scaledDuration(timeout)}`, {
+    remedy: `Check the kubelet log with "${service.logs}", fix the cause, and run the command again. ${slowMachineHint}`,
+  })
 }
 
 async function restartWorker({ service, files, clock }: UpgradeContext): Promise<void> {
