@@ -129,7 +129,14 @@ describe('the command line that a component gets', () => {
 
   it('is checked together with the flags that init sets', async () => {
     await expect(validate(apiServer({ 'disable-admission-plugins': 'NodeRestriction' }))).rejects.toThrow('both enabled and disabled')
-    expect((await validate(apiServer({ 'secure-port': '7443' }))).warnings).toEqual(matching(/probes use port 6443/))
+  })
+
+  it('must have the port of the probes', async () => {
+    const text = cluster({ scheduler: { extraArgs: args({ 'secure-port': '7443' }) } })
+    await expect(validate(text)).rejects.toThrow('probes use port 10259')
+    const probe = { httpGet: { port: 7443 } }
+    const container = { name: 'kube-scheduler', livenessProbe: probe, readinessProbe: probe, startupProbe: probe }
+    expect((await validate(text + patch('probes', 'kube-scheduler.json', { spec: { containers: [container] } }))).warnings).toEqual([])
   })
 
   it('is checked after patches', async () => {
@@ -225,10 +232,17 @@ describe('kubernetesVersion', () => {
     },
   )
 
-  it('may be a label or another patch release of the version that is served', async () => {
+  it('may be a label or the minor version of the release that is served', async () => {
     const minor = `1.${minorVersionOf(kubernetesVersion)}`
-    for (const label of ['stable', `stable-${minor}`]) expect((await validate(cluster({ kubernetesVersion: label }))).warnings).toEqual([])
-    expect((await validate(cluster({ kubernetesVersion: `v${minor}.99` }))).warnings).toEqual(matching(/serves only/))
+    for (const label of ['stable', `stable-${minor}`, `v${minor}`])
+      expect((await validate(cluster({ kubernetesVersion: label }))).warnings).toEqual([])
+  })
+
+  it('may be another patch release only if the user ignores ComponentSettings', async () => {
+    const text = cluster({ kubernetesVersion: `v1.${minorVersionOf(kubernetesVersion)}.99` })
+    await expect(validate(text)).rejects.toThrow('serves only')
+    const waiver = init({ nodeRegistration: { ignorePreflightErrors: ['ComponentSettings'] } })
+    expect((await validate(text + waiver)).warnings).toEqual(matching(/serves only/))
   })
 })
 

@@ -118,10 +118,12 @@ export async function validateComponents(text: string, name: string, facts: Mach
 
 function reviewVersion(cluster: ClusterConfiguration, findings: Findings): void {
   const [release = ''] = cluster.kubernetesVersion.split('+')
-  if (release === kubernetesVersion || imageOf(cluster, 'kube-apiserver') !== nativeImage('kube-apiserver')) return
+  // A version without a patch number pins only the minor version.
+  const isServed = `${kubernetesVersion}.`.startsWith(`${release}.`)
+  if (isServed || imageOf(cluster, 'kube-apiserver') !== nativeImage('kube-apiserver')) return
   const text = `kubernetesVersion is ${cluster.kubernetesVersion}, but this release of Quorate serves only Kubernetes ${kubernetesVersion}. Remove the setting, or set it to ${kubernetesVersion}. ${useUpstream()}.`
   if (minorVersionOf(release) !== minorVersionOf(kubernetesVersion)) findings.errors.add(text)
-  else findings.warnings.add(warning(text, { changesNoResult: 'the patch releases of a minor version have the same API' }))
+  else findings.unhonored.add(text)
 }
 
 /** Kubernetes' API server does not start with such addresses, unless another program maintains its endpoints. */

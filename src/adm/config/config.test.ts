@@ -123,6 +123,26 @@ certificateValidityPeriod: tomorrow
     expect(load(`${head}kind: InitConfiguration\nnodeRegistration: { name: Host-1 }\n`).init.nodeRegistration.name).toBe('host-1')
   })
 
+  it.each([
+    ['kubeadm.k8s.io/v1beta5', 'ClusterConfiguration', 'Use kubeadm.k8s.io/v1beta4'],
+    ['kubelet.config.k8s.io/v1', 'KubeletConfiguration', 'Use kubelet.config.k8s.io/v1beta1'],
+    ['kubeproxy.config.k8s.io/v1alpha1', 'ProxyConfiguration', 'Kind=KubeProxyConfiguration'],
+    ['quorate.dev/v1alpha1', 'Endpoint', 'Kind=EndpointConfiguration'],
+    ['kubeadm.k8s.io/v1beta4', 'EndpointConfiguration', 'Use quorate.dev/v1alpha1'],
+    ['kubeadm.k8s.io/v1beta4', 'NetworkConfiguration', 'Use quorate.dev/v1alpha1'],
+  ])('is not loaded without a document of %s, Kind=%s', (apiVersion, kind, advice) => {
+    expect(() => load(`${head}kind: InitConfiguration\n---\napiVersion: ${apiVersion}\nkind: ${kind}\n`)).toThrow(advice)
+  })
+
+  it("is loaded without an unknown kind of kubeadm's group, as in kubeadm", () => {
+    expect(load(`${head}kind: InitConfiguration\n---\n${head}kind: Other\n`).warnings).toEqual([expect.stringContaining('Kind=Other')])
+  })
+
+  it("is not loaded without a misspelled field of Quorate's own documents", () => {
+    const text = 'apiVersion: quorate.dev/v1alpha1\nkind: EndpointConfiguration\nvirtualIp: 192.168.50.5\n'
+    expect(() => load(text)).toThrow('virtualIp: Invalid value: unknown field')
+  })
+
   it('is loaded without its unknown fields and documents, with warnings', () => {
     const loaded = load(`${head}kind: ClusterConfiguration
 clusterName: a

@@ -1,7 +1,7 @@
 /**
  * Reads a configuration file with YAML documents for kubeadm, the kubelet and kube-proxy, in any order. An invalid file is rejected with
- * all its errors. As in kubeadm, unknown fields and documents are dropped with a warning. A v1beta3 document is converted to v1beta4, with
- * a deprecation warning.
+ * all its errors. As in kubeadm, unrelated documents and the unknown fields of Kubernetes' documents are dropped with a warning. A v1beta3
+ * document is converted to v1beta4, with a deprecation warning.
  */
 import { isStringInShape, type Shape, shaped } from '../../api/codec/config-shape.js'
 import { type FieldPath, parseYamlDocuments, type TypedWord } from '../../api/codec/yaml/yaml-file.js'
@@ -48,6 +48,7 @@ export function readDocuments(text: string, source: string, { strict = false }: 
   const kubeadm: Partial<Record<DocumentKind, Record<string, unknown>>> = {}
   const others: Partial<Record<'kubelet' | 'kubeProxy' | 'endpoint' | 'network', Record<string, unknown>>> = {}
   const warnings: string[] = []
+  const deprecations: string[] = []
   const errors: string[] = []
   const strictErrors = strict ? errors : warnings
   const kinds = new Set<unknown>()
@@ -55,7 +56,9 @@ export function readDocuments(text: string, source: string, { strict = false }: 
   const fitted = (shape: Shape, kind: string, document: Record<string, unknown>) => {
     const read = shaped(shape, document)
     errors.push(...read.errors.map((error) => `${kind}: ${fieldErrorText(error)}`))
-    strictErrors.push(...read.unknown.map((error) => `${kind}: ${fieldErrorText(error)}`))
+    // kubeadm's tolerance does not extend to Quorate's own documents.
+    const unknownFields = isKind(kind) ? strictErrors : errors
+    unknownFields.push(...read.unknown.map((error) => `${kind}: ${fieldErrorText(error)}`))
     return read.value as Record<string, unknown>
   }
   for (const value of parsed(text, source, strictErrors)) {
@@ -72,17 +75,19 @@ export function readDocuments(text: string, source: string, { strict = false }: 
     else if (apiVersion === networkApiVersion && kind === networkKind) others.network = fitted(networkShape, networkKind, value)
     else if (apiVersion === kubeadmApiVersion && isKind(kind)) kubeadm[kind] = fitted(schemas[kind], kind, value)
     else if (apiVersion === oldApiVersion && isKind(kind)) {
-      warnings.push(`${kind} uses the deprecated apiVersion ${oldApiVersion}. Run "quorate config migrate" to convert the file.`)
+      deprecations.push(`${kind} uses the deprecated apiVersion ${oldApiVersion}. Run "quorate config migrate" to convert the file.`)
       kubeadm[kind] = fitted(schemas[kind], kind, fromV1beta3(kind, value))
       startTimeout ??= oldStartTimeout(value)
     } else if (unsupportedApiVersions.has(String(apiVersion)))
       errors.push(
         `${String(kind)} uses the unsupported apiVersion ${String(apiVersion)}. Convert the file with "kubeadm config migrate" from kubeadm v1.22.`,
       )
-    else
-      strictErrors.push(
-        `unknown document type ${String(apiVersion)}, Kind=${String(kind)} (the kinds of ${kubeadmApiVersion} are ${Object.keys(schemas).join(', ')})`,
-      )
+    else {
+      const meant = meantType(String(apiVersion), String(kind))
+      const problem = `unknown document type ${String(apiVersion)}, Kind=${String(kind)}`
+      if (meant) errors.push(`${problem}. Use ${meant}.`)
+      else strictErrors.push(`${problem} (the kinds of ${kubeadmApiVersion} are ${Object.keys(schemas).join(', ')})`)
+    }
     kinds.add(kind)
   }
   if (errors.length > 0) throw badConfig(source, errors)
@@ -91,7 +96,19 @@ export function readDocuments(text: string, source: string, { strict = false }: 
     const timeouts = isRecord(init.timeouts) ? init.timeouts : {}
     kubeadm.InitConfiguration = { ...init, timeouts: { ...timeouts, controlPlaneComponentHealthCheck: startTimeout } }
   }
-  return { kubeadm, ...others, warnings: warnings.map((line) => warning(line, { sameAs: 'kubeadm' })) }
+  const converted = deprecations.map((line) => warning(line, { changesNoResult: 'the conversion keeps every setting' }))
+  return { kubeadm, ...others, warnings: [...converted, ...warnings.map((line) => warning(line, { sameAs: 'kubeadm' }))] }
+}
+
+/** Returns the type that an unknown document's group and kind suggest, or undefined if the document is for another program. */
+function meantType(apiVersion: string, kind: string): string | undefined {
+  const hasGroupOf = (known: string): boolean => apiVersion.split('/')[0] === known.split('/')[0]
+  if (hasGroupOf(kubeadmApiVersion) && isKind(kind)) return `${kubeadmApiVersion}, Kind=${kind}`
+  if (hasGroupOf(kubeletApiVersion)) return `${kubeletApiVersion}, Kind=KubeletConfiguration`
+  if (hasGroupOf(proxyApiVersion)) return `${proxyApiVersion}, Kind=KubeProxyConfiguration`
+  if (hasGroupOf(endpointApiVersion) || kind === endpointKind || kind === networkKind)
+    return `${endpointApiVersion}, Kind=${endpointKind} or Kind=${networkKind}`
+  return undefined
 }
 
 /** Appends a message to `strictErrors` for each duplicate key. The last value of such a key wins. */

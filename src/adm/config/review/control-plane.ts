@@ -57,15 +57,13 @@ export async function reviewControlPlane(
   findings.add(where, checked)
   findings.add(where, { ignored: privilegedAddOns(flags) })
   const probePort = container.ports?.find(({ name }) => name === 'probe-port')?.containerPort
-  if (probePort !== undefined && probePort !== flags.int('secure-port'))
-    findings.warnings.add(
-      warning(
-        `${where}: --secure-port is ${flags.string('secure-port')}, but the pod's probes use port ${probePort} and will fail. ${
-          component === 'kube-apiserver' ? 'Set localAPIEndpoint.bindPort instead.' : 'Change probe-port with a patch.'
-        }`,
-        { sameAs: 'kubeadm' },
-      ),
+  const usesProbePort = container.livenessProbe?.httpGet?.port === 'probe-port'
+  if (usesProbePort && probePort !== undefined && probePort !== flags.int('secure-port')) {
+    const nextStep = component === 'kube-apiserver' ? 'Set localAPIEndpoint.bindPort instead.' : 'Change probe-port with a patch.'
+    findings.errors.add(
+      `${where}: --secure-port is ${flags.string('secure-port')}, but the pod's probes use port ${probePort} and would fail. ${nextStep}`,
     )
+  }
   // The paths of the generated flags are those of files that the command creates.
   const plain = podOf(component, { ...settings, cluster: { ...cluster, [section]: {} } }).spec as PodSpec
   const generated = new Set(pathsIn(commandOf(plain.containers[0])).map(({ path }) => path))
@@ -112,7 +110,7 @@ async function reviewFile({ component, where, flag, path, flags, files, onHost }
         ? 'no hostPath volume of the pod contains it. Mount the file'
         : `${hostPath} does not exist on this host. Create the file`
     const line = `${where}: the file of --${flag} was not checked, because ${cause} before ${component} starts.`
-    findings.warnings.add(warning(line, { sameAs: 'kubeadm' }))
+    findings.warnings.add(warning(line, { changesNoResult: 'the command waits for the component, and fails if it does not start' }))
     findings.unchecked.add(line)
     return
   }
