@@ -114,8 +114,8 @@ export const nodeChecks: readonly Check<PreflightContext>[] = [
   },
   disk('/etc/kubernetes', () => '/etc/kubernetes', configBytesMin),
   disk('/var/lib/kubelet', () => '/var/lib/kubelet', configBytesMin),
-  ...['nft', 'mount'].map((name) => program(name, fail)),
-  ...['conntrack', 'ip'].map((name) => program(name, (cause, remedy) => warn(cause, remedy, kubeadmContinues))),
+  // Unlike Kubernetes, Quorate runs conntrack to delete stale UDP flows, and ip to set routes and addresses.
+  ...['nft', 'mount', 'conntrack', 'ip'].map(program),
   {
     id: 'MachineID',
     run: ({ machine }) =>
@@ -138,13 +138,11 @@ export const networkChecks: readonly Check<PreflightContext>[] = [
   ...firewallChecks,
 ]
 
-function program(name: string, severity: typeof fail): Check<PreflightContext> {
+function program(name: string): Check<PreflightContext> {
   return {
     id: `FileExisting-${name}`,
     run: ({ machine }) =>
-      machine.hasProgram(name)
-        ? undefined
-        : severity(`${name} not found in system path`, `Install ${name}${hostInstallHint(machine, name)}.`),
+      machine.hasProgram(name) ? undefined : fail(`${name} not found in system path`, `Install ${name}${hostInstallHint(machine, name)}.`),
   }
 }
 

@@ -139,6 +139,8 @@ describe('preflight', () => {
     ['VirtualIP', { taken: true }],
     ['FileContent--proc-sys-net-ipv4-ip_forward', { files: { '/proc/sys/net/ipv4/ip_forward': '0\n' } }],
     ['FileExisting-nft', { programs: ['conntrack', 'mount', 'ip'] }],
+    ['FileExisting-conntrack', { programs: ['nft', 'mount', 'ip'] }],
+    ['FileExisting-ip', { programs: ['nft', 'mount', 'conntrack'] }],
     ['NumCPU', { cpus: 1 }],
     ['Mem', { memory: 2 ** 30 }],
     ['FileAvailable--etc-kubernetes-manifests-kube-apiserver.yaml', { files: { '/etc/kubernetes/manifests/kube-apiserver.yaml': 'x' } }],
@@ -165,7 +167,6 @@ describe('preflight', () => {
   it.each<[string, Fake]>([
     ['Hostname', { nameless: true }],
     ['Swap', { files: { '/proc/swaps': 'Filename\n/dev/sda2 partition\n' } }],
-    ['FileExisting-conntrack', { programs: ['nft', 'mount', 'ip'] }],
     ['CgroupDriver', { files: systemd, runtime: { cgroupDriver: 'cgroupfs' } }],
     ['Firewalld', { services: ['firewalld'] }],
     ['MachineID', { files: { '/etc/machine-id': '' } }],
