@@ -54,7 +54,7 @@ export async function planWorkerUpgrade(client: Client, { targetText, name }: { 
   return { target, cluster, nodes, errors }
 }
 
-/** Returns a warning for each build in the cluster that may be newer than the installed one. */
+/** Returns a warning for each build in the cluster that may be newer than the installed one. kubeadm also applies such a build. */
 export function buildWarnings({ target, cluster, nodes }: UpgradePlan): Warning[] {
   const others = [cluster, ...nodes.map(({ version }) => version)].filter((version) => isOrderUnknown(version, target))
   return [...new Set(others.map(({ buildId }) => buildId))].map((buildId) =>

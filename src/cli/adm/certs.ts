@@ -89,6 +89,7 @@ async function contextOf({ config, certDir, rootfs, kubeconfig }: CertsFlags): P
   const source = configSource(config, certDir ? { cluster: { certificatesDir: certDir } } : {})
   const text = config === undefined && kubeconfig !== undefined ? await readConfigurationText(files, kubeconfig) : undefined
   const loaded = loadInit(text === undefined ? source : { ...source, text, name: 'the cluster' }, machineFacts())
+  loaded.warnings.forEach(printWarning)
   return { loaded, files, nowMs: realClock().now() }
 }
 

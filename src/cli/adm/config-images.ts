@@ -5,8 +5,9 @@ import { type ConfigSource, loadInit } from '../../adm/config/load.js'
 import { imagesOf, isBuiltInImage, pullImages } from '../../adm/images/images.js'
 import { socketPath } from '../../adm/machine/cri-socket.js'
 import { machineFacts } from '../../adm/machine/facts.js'
-import { inspectRuntime } from '../../adm/machine/runtime-settings.js'
+import { type InspectedRuntime, inspectRuntime } from '../../adm/machine/runtime-settings.js'
 import { imagesOutput } from '../../adm/output/objects.js'
+import { messageOf, QuorateError } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
 import { warning } from '../../base/warning.js'
 import { withExamples } from '../../component-base/help-examples.js'
@@ -54,8 +55,7 @@ function sourceOf({ config, featureGates, imageRepository, kubernetesVersion, cr
 }
 
 /** Returns the runtime's sandbox image. Without one, it warns on stderr, so that scripts can still read the output. */
-async function sandboxOf(criSocket: string): Promise<{ image: string; isPresent: boolean } | undefined> {
-  const runtime = await inspectRuntime(socketPath(criSocket)).catch(() => undefined)
+function sandboxOf(runtime: InspectedRuntime | undefined, criSocket: string): { image: string; isPresent: boolean } | undefined {
   if (runtime?.sandboxImage !== undefined) return { image: runtime.sandboxImage, isPresent: runtime.hasSandboxImage }
   const reason = runtime
     ? 'the container runtime does not report it. Look it up in the configuration of the runtime.'
@@ -69,8 +69,10 @@ async function list(flags: ImagesFlags): Promise<void> {
   const source = sourceOf(flags)
   // As in kubeadm, a list needs no choice between several runtimes.
   const criSocket = await chosenCriSocket(flags, source, 'InitConfiguration').catch(() => undefined)
-  const { init, cluster } = loadInit(source, { ...machineFacts(), criSocket })
-  const sandbox = await sandboxOf(init.nodeRegistration.criSocket)
+  const { init, cluster, warnings } = loadInit(source, { ...machineFacts(), criSocket })
+  warnings.forEach(printWarning)
+  const endpoint = init.nodeRegistration.criSocket
+  const sandbox = sandboxOf(await inspectRuntime(socketPath(endpoint)).catch(() => undefined), endpoint)
   const images = [...imagesOf(cluster), ...(sandbox ? [sandbox.image] : [])]
   const { output = 'text' } = flags
   process.stdout.write(output === 'text' ? `${images.join('\n')}\n` : objectsText([imagesOutput(images)], output))
@@ -79,13 +81,21 @@ async function list(flags: ImagesFlags): Promise<void> {
 async function pull(flags: ImagesFlags): Promise<void> {
   const source = sourceOf(flags)
   const criSocket = await chosenCriSocket(flags, source, 'InitConfiguration')
-  const { init, cluster } = loadInit(source, { ...machineFacts(), criSocket })
+  const { init, cluster, warnings } = loadInit(source, { ...machineFacts(), criSocket })
+  warnings.forEach(printWarning)
+  const endpoint = init.nodeRegistration.criSocket
+  const runtime = await inspectRuntime(socketPath(endpoint)).catch((error: unknown) => {
+    throw new QuorateError('PullFailed', `cannot pull images with the container runtime at ${endpoint}: ${messageOf(error)}`, {
+      remedy: 'Start the runtime and run this command as root, or specify a different socket with --cri-socket.',
+      cause: error,
+    })
+  })
   const images = imagesOf(cluster)
   for (const image of images.filter(isBuiltInImage)) console.log(`[config/images] ${image} is built into Quorate`)
   const others = images.filter((image) => !isBuiltInImage(image))
-  const sandbox = await sandboxOf(init.nodeRegistration.criSocket)
+  const sandbox = sandboxOf(runtime, endpoint)
   // An imported sandbox image may have no registry to pull from.
   if (sandbox?.isPresent) console.log(`[config/images] ${sandbox.image} is already on this host`)
   else if (sandbox) others.push(sandbox.image)
-  await pullImages(others, init.nodeRegistration.criSocket, realClock(), (image) => console.log(`[config/images] Pulled ${image}`))
+  await pullImages(others, endpoint, realClock(), (image) => console.log(`[config/images] Pulled ${image}`))
 }

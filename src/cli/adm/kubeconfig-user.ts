@@ -10,6 +10,7 @@ import { nodeFiles } from '../../adm/machine/node-files.js'
 import { realClock } from '../../base/real-clock.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { configOption, configSource, listOption, rootfsOption } from './options.js'
+import { printWarning } from './output.js'
 
 interface UserFlags {
   readonly config?: string
@@ -33,7 +34,8 @@ export function addKubeconfigUser(kubeconfig: Command): void {
     .addOption(configOption())
     .addOption(rootfsOption())
     .action(async ({ config, rootfs, clientName, org = [], token, validityPeriod }: UserFlags) => {
-      const { init, cluster } = loadInit(configSource(config), machineFacts())
+      const { init, cluster, warnings } = loadInit(configSource(config), machineFacts())
+      warnings.forEach(printWarning)
       const nowMs = realClock().now()
       const files = nodeFiles(rootfs)
       const certificates = new CertificateDirectory(files, cluster, nowMs)

@@ -5,14 +5,16 @@ import { clusterClient } from '../../adm/machine/cluster-client.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { clusterConfigurationText, readClusterConfiguration } from '../../adm/objects/kubeadm-config.js'
 import { upgradePlanOutput } from '../../adm/output/objects.js'
+import { ignoredByUser, isIgnored } from '../../adm/preflight/check.js'
 import { readUpgradeSettings, type UpgradeSettings } from '../../adm/upgrade/configuration.js'
 import { buildWarnings, planUpgrade, type UpgradePlan } from '../../adm/upgrade/plan.js'
 import { gitVersion, kubernetesVersion, releaseVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 import { table } from '../../base/table.js'
 import { escapeLine } from '../../base/terminal-text.js'
+import { warning } from '../../base/warning.js'
 import { withExamples } from '../../component-base/help-examples.js'
-import { configOption, addIgnoredOptions, readText } from './options.js'
+import { configOption, addIgnoredOptions, ignoredErrorsOption, readText } from './options.js'
 import { formatOption, objectsText, type OutputFormat, printWarning } from './output.js'
 
 interface PlanFlags extends UpgradeSettings {
@@ -23,13 +25,14 @@ interface PlanFlags extends UpgradeSettings {
 
 /** `command` must already have --kubeconfig and --print-config. */
 export function addUpgradePlan(command: Command): void {
-  // These flags have no effect, because there is only one target version and planning runs no pre-flight checks.
-  addIgnoredOptions(command, '--etcd-upgrade <bool>', '--ignore-preflight-errors <checks>')
+  // This flag has no effect, because the plan does not cover etcd.
+  addIgnoredOptions(command, '--etcd-upgrade <bool>')
     .argument(
       '[version]',
       `Kubernetes version to upgrade to. It must be the version that the installed Quorate provides (default: ${kubernetesVersion})`,
     )
     .addOption(configOption())
+    .addOption(ignoredErrorsOption())
     .addOption(formatOption())
     .action(showPlan)
   withExamples(command, [
@@ -40,20 +43,25 @@ export function addUpgradePlan(command: Command): void {
 async function showPlan(version: string | undefined, { config, kubeconfig, output, ...flags }: PlanFlags): Promise<void> {
   const settings = config === undefined ? {} : readUpgradeSettings(readText(config), config, 'plan', printWarning)
   assertOwnVersion(version ?? settings.kubernetesVersion)
-  const { printConfig } = { ...settings, ...flags }
+  const { printConfig, ignorePreflightErrors = [] } = { ...settings, ...flags }
   const client = clusterClient(nodeFiles(), [kubeconfig ?? kubeconfigPath('admin')])
   try {
     const plan = await planUpgrade(client, gitVersion)
-    for (const warning of buildWarnings(plan)) printWarning(warning)
+    buildWarnings(plan).forEach(printWarning)
     if (printConfig) console.error(clusterConfigurationText(await readClusterConfiguration(client)))
     if (output === 'text') console.log(planText(plan))
     else process.stdout.write(objectsText([upgradePlanOutput(plan)], output))
+    if (plan.errors.length > 0 && !isIgnored('VersionSkew', ignorePreflightErrors))
+      throw new QuorateError('PreflightFailed', `cannot upgrade to ${gitVersion}:\n  ${plan.errors.join('\n  ')}`, {
+        remedy: 'Fix the cause, or pass --ignore-preflight-errors=VersionSkew.',
+      })
+    for (const problem of plan.errors) printWarning(warning(problem, ignoredByUser))
   } finally {
     await client.close()
   }
 }
 
-export function planText({ target, cluster, nodes, errors }: UpgradePlan): string {
+export function planText({ target, cluster, nodes }: UpgradePlan): string {
   const pending = nodes.filter(({ needsUpgrade }) => needsUpgrade)
   const first = pending.find(({ role }) => role === 'control-plane')
   const command = (name: string) => (name === first?.name ? `quorate upgrade apply ${kubernetesVersion}` : 'quorate upgrade node')
@@ -72,7 +80,6 @@ export function planText({ target, cluster, nodes, errors }: UpgradePlan): strin
           '',
           'Upgrade one node at a time, in this order. On each node, install this version of Quorate and then run the command shown.',
         ]),
-    ...errors.map((problem) => `[ERROR] ${escapeLine(problem)}`),
   ].join('\n')
 }
 

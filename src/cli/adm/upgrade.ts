@@ -17,7 +17,7 @@ import { findPhase, type Phase, runPhases } from '../../adm/phases/phase.js'
 import type { UpgradeContext } from '../../adm/phases/upgrade/context.js'
 import { manifestChanges } from '../../adm/phases/upgrade/control-plane.js'
 import { recoverNode, type UpgradedNode } from '../../adm/phases/upgrade/recovery.js'
-import { upgradeApplyPhases, upgradeNodePhases } from '../../adm/phases/upgrade/upgrade.js'
+import { checkUpgrade, upgradeApplyPhases, upgradeNodePhases } from '../../adm/phases/upgrade/upgrade.js'
 import { kubeletService } from '../../adm/service/choose.js'
 import { componentUnits } from '../../adm/service/component-units.js'
 import { type UpgradeSettings, readUpgradeSettings } from '../../adm/upgrade/configuration.js'
@@ -141,9 +141,10 @@ async function run(phases: readonly Phase<UpgradeContext>[], flags: UpgradeFlags
     for (const warning of [...buildWarnings(context.plan), ...accepted]) printWarning(warning)
     if (flags.printConfig) console.log(clusterConfigurationText(context.cluster))
     if (!flags.dryRun) return runPhases(phases, context, flags.skipPhases)
+    const skipped = new Set(flags.skipPhases)
+    if (!skipped.has('preflight') && phases.some(({ name }) => name === 'preflight')) checkUpgrade(context)
     console.log(planText(context.plan))
     if (context.isControlPlane) for (const change of manifestChanges(context)) process.stdout.write(escapeText(manifestDiff(change)))
-    const skipped = new Set(flags.skipPhases)
     for (const { name, description, when } of phases)
       if (!skipped.has(name) && when?.(context) !== false) console.log(`[dryrun] Would run phase ${name}: ${description}`)
   }

@@ -16,26 +16,29 @@ import type { UpgradeContext } from './context.js'
 import { upgradeControlPlanePhase } from './control-plane.js'
 import { upgradeKubeletConfigPhase } from './kubelet-config.js'
 
+/** Throws QuorateError PreflightFailed if a problem that the user has not ignored blocks the upgrade. */
+export function checkUpgrade({ print, plan, force, ignoredErrors }: UpgradeContext): void {
+  print('[preflight] Running pre-flight checks')
+  const down = plan.nodes.filter(({ role, ready }) => role === 'control-plane' && !ready).map(({ name }) => name)
+  const findings = [
+    ...plan.errors.map((problem) => ({ id: 'VersionSkew', problem })),
+    ...(down.length > 0 ? [{ id: 'ControlPlaneNodesReady', problem: `these control plane nodes are not Ready: ${down.join(', ')}` }] : []),
+  ]
+  const ignored = force ? ['all'] : ignoredErrors
+  for (const { id, problem } of findings)
+    print(`\t${isIgnored(id, ignored) ? checkLine(id, warning(problem, ignoredByUser)) : `[ERROR ${id}]: ${problem}`}`)
+  if (findings.some(({ id }) => !isIgnored(id, ignored)))
+    throw new QuorateError('PreflightFailed', 'the upgrade pre-flight checks failed: nothing was changed', {
+      remedy: 'Fix the errors above, or ignore a check with --ignore-preflight-errors=ID.',
+    })
+}
+
 const preflightPhase: Phase<UpgradeContext> = {
   name: 'preflight',
   description: 'Run upgrade pre-flight checks',
-  async run({ print, plan, force, ignoredErrors, confirmed }) {
-    print('[preflight] Running pre-flight checks')
-    const down = plan.nodes.filter(({ role, ready }) => role === 'control-plane' && !ready).map(({ name }) => name)
-    const findings = [
-      ...plan.errors.map((problem) => ({ id: 'VersionSkew', problem })),
-      ...(down.length > 0
-        ? [{ id: 'ControlPlaneNodesReady', problem: `these control plane nodes are not Ready: ${down.join(', ')}` }]
-        : []),
-    ]
-    const ignored = force ? ['all'] : ignoredErrors
-    for (const { id, problem } of findings)
-      print(`\t${isIgnored(id, ignored) ? checkLine(id, warning(problem, ignoredByUser)) : `[ERROR ${id}]: ${problem}`}`)
-    if (findings.some(({ id }) => !isIgnored(id, ignored)))
-      throw new QuorateError('PreflightFailed', 'the upgrade pre-flight checks failed: nothing was changed', {
-        remedy: 'Fix the errors above, or ignore a check with --ignore-preflight-errors=ID.',
-      })
-    if (!(await confirmed()))
+  async run(context) {
+    checkUpgrade(context)
+    if (!(await context.confirmed()))
       throw new QuorateError('NotConfirmed', 'upgrade canceled: nothing was changed', {
         remedy: 'Answer "y" at the prompt, or pass --yes.',
       })
