@@ -2,11 +2,11 @@
  * Stops the kubelet for a setting that it cannot honor. Releases up to 0.6.0 started with such settings, and their nodes must still start.
  * The first start of such a node therefore records the settings that it has, and only those stay tolerated.
  */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
-import { writeFileAtomically } from '../../base/node/files.js'
+import { readIfPresent, writeFileAtomically } from '../../base/node/files.js'
 import { changesResult, type IgnoredSetting, ignoredText, logIgnored } from '../../component-base/ignored/ignored-settings.js'
 
 /** Logs the settings, or throws BadConfiguration. */
@@ -21,7 +21,7 @@ export interface GuardOptions {
 /** Create the guard before the kubelet writes any other file, because those show that the node has run before. */
 export function settingsGuard({ rootDir, certDir, logger }: GuardOptions): SettingsGuard {
   const file = join(rootDir, 'tolerated-settings')
-  const recorded = existsSync(file) ? readFileSync(file, 'utf8') : undefined
+  const recorded = readIfPresent(file)
   const isFromEarlierRelease = recorded === undefined && [join(rootDir, 'pods'), join(certDir, 'kubelet.crt')].some(existsSync)
   const tolerated = new Set(recorded?.split('\n').filter(Boolean))
   const record = (): void => {
