@@ -138,6 +138,11 @@ certificateValidityPeriod: tomorrow
     expect(load(`${head}kind: InitConfiguration\n---\n${head}kind: Other\n`).warnings).toEqual([expect.stringContaining('Kind=Other')])
   })
 
+  it('is loaded without the hosts of the SSH provider', () => {
+    const text = `${head}kind: InitConfiguration\n---\napiVersion: quorate.dev/v1alpha1\nkind: Hosts\n`
+    expect(load(text).warnings).toEqual([expect.stringContaining('Kind=Hosts')])
+  })
+
   it("is not loaded without a misspelled field of Quorate's own documents", () => {
     const text = 'apiVersion: quorate.dev/v1alpha1\nkind: EndpointConfiguration\nvirtualIp: 192.168.50.5\n'
     expect(() => load(text)).toThrow('virtualIp: Invalid value: unknown field')

@@ -106,6 +106,8 @@ function meantType(apiVersion: string, kind: string): string | undefined {
   if (hasGroupOf(kubeadmApiVersion) && isKind(kind)) return `${kubeadmApiVersion}, Kind=${kind}`
   if (hasGroupOf(kubeletApiVersion)) return `${kubeletApiVersion}, Kind=KubeletConfiguration`
   if (hasGroupOf(proxyApiVersion)) return `${proxyApiVersion}, Kind=KubeProxyConfiguration`
+  // The file of `provider ssh` also works as the configuration of `init`.
+  if (kind === 'Hosts') return undefined
   if (hasGroupOf(endpointApiVersion) || kind === endpointKind || kind === networkKind)
     return `${endpointApiVersion}, Kind=${endpointKind} or Kind=${networkKind}`
   return undefined

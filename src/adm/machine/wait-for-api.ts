@@ -22,8 +22,9 @@ export interface ApiWait {
 const pollMs = 200
 const requestTimeoutMs = 5_000
 
-/** Throws QuorateError ControlPlaneNotHealthy after the timeout, with the last reason. */
-export async function waitForApi({ url, caPem, timeout, clock, logs, also }: ApiWait): Promise<void> {
+/** Returns how long it took, in milliseconds. Throws QuorateError ControlPlaneNotHealthy after the timeout, with the last reason. */
+export async function waitForApi({ url, caPem, timeout, clock, logs, also }: ApiWait): Promise<number> {
+  const startedAtMs = clock.monotonic()
   const transport = httpsTransport({ url, tls: { ca: caPem }, clock })
   try {
     await retry({ clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: pollMs }, async () => {
@@ -31,6 +32,7 @@ export async function waitForApi({ url, caPem, timeout, clock, logs, also }: Api
       if (status !== 200) throw new Error(`the API server returned HTTP ${status}`)
       await also?.()
     })
+    return clock.monotonic() - startedAtMs
   } catch (error) {
     throw new QuorateError(
       'ControlPlaneNotHealthy',
