@@ -22,11 +22,10 @@ const noPulls = {
   impact: { changesNoResult: 'the field affects only the pulls during the preflight checks' },
 }
 
-function pullRules(parent: string): Rules {
-  return {
-    [`${parent}.imagePullPolicy`]: { ...noPulls, accepted: ['IfNotPresent', 'Never'] },
-    [`${parent}.imagePullSerial`]: { ...noPulls, accepted: [true] },
-  }
+const serialPulls = { ...noPulls, accepted: [true] }
+
+function upgradePullRules(parent: string): Rules {
+  return { [`${parent}.imagePullPolicy`]: { ...noPulls, accepted: ['IfNotPresent', 'Never'] }, [`${parent}.imagePullSerial`]: serialPulls }
 }
 
 const timeouts: Rules = {
@@ -38,8 +37,8 @@ const timeouts: Rules = {
 }
 
 const rules: Partial<Record<DocumentKind, Rules>> = {
-  InitConfiguration: { ...pullRules('nodeRegistration'), ...timeouts },
-  JoinConfiguration: { ...pullRules('nodeRegistration'), ...timeouts },
+  InitConfiguration: { 'nodeRegistration.imagePullSerial': serialPulls, ...timeouts },
+  JoinConfiguration: { 'nodeRegistration.imagePullSerial': serialPulls, ...timeouts },
   ClusterConfiguration: {
     'dns.imageRepository': { reason: builtInDns, impact: mirror },
     'etcd.local.imageRepository': { reason: hostEtcd, impact: mirror },
@@ -49,8 +48,8 @@ const rules: Partial<Record<DocumentKind, Rules>> = {
     },
   },
   UpgradeConfiguration: {
-    ...pullRules('apply'),
-    ...pullRules('node'),
+    ...upgradePullRules('apply'),
+    ...upgradePullRules('node'),
     ...timeouts,
     diff: {
       reason: '"quorate upgrade diff" reads no configuration file',

@@ -4,7 +4,7 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import { CriClient } from '../../kubelet/runtimes/cri/api/client.js'
 import { controlPlaneComponents } from '../../manifests/control-plane.js'
 import { nativeImage } from '../../manifests/images.js'
-import type { ClusterConfiguration } from '../config/types.js'
+import type { ClusterConfiguration, NodeRegistration } from '../config/types.js'
 import { socketPath } from '../machine/cri-socket.js'
 import { imageOf } from '../manifests/manifests.js'
 
@@ -40,4 +40,15 @@ export async function pullImages(
   } finally {
     client.close()
   }
+}
+
+/** With the policy Always, pulls the images of an imageRepository again. The kubelet would keep using an outdated copy of a tag. */
+export async function refreshImages(
+  cluster: ClusterConfiguration,
+  { imagePullPolicy, criSocket }: NodeRegistration,
+  { clock, print }: { readonly clock: Clock; readonly print: (line: string) => void },
+): Promise<void> {
+  if (imagePullPolicy !== 'Always') return
+  const images = imagesOf(cluster).filter((image) => !isBuiltInImage(image))
+  await pullImages(images, criSocket, clock, (image) => print(`[preflight] Pulled ${image}`))
 }

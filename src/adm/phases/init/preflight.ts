@@ -1,4 +1,5 @@
 import { usesBuiltInNetwork } from '../../config/addons.js'
+import { refreshImages } from '../../images/images.js'
 import { checksFor, runChecks } from '../../preflight/check.js'
 import { firstChecks } from '../../preflight/first-checks.js'
 import { controlPlaneChecks, familiesOf, networkChecks, nodeChecks } from '../../preflight/init-checks.js'
@@ -26,5 +27,6 @@ export const preflightPhase: Phase<InitContext> = {
     const checks = checksFor(initContext, [...nodeChecks, ...networkChecks, ...controlPlaneChecks, ...firstChecks])
     const { warnings } = await runChecks(checks, context, ignored)
     for (const warning of warnings) print(`\t${warning}`)
+    if (!initContext.dryRun) await refreshImages(cluster, init.nodeRegistration, initContext)
   },
 }

@@ -8,6 +8,7 @@ import { kubeletClientBinding } from '../../../manifests/bootstrap-objects.js'
 import { etcdAccess } from '../../etcd/access.js'
 import { addMember, memberEndpoints, promoteMember } from '../../etcd/membership.js'
 import { changeMembers } from '../../etcd/operations.js'
+import { refreshImages } from '../../images/images.js'
 import { memberPod, peerUrlOf, writePod } from '../../manifests/manifests.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import { assertShared, kubeadmCertsName, writeShared } from '../../objects/kubeadm-certs.js'
@@ -44,6 +45,7 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
     const ignored = [...ignoredErrors, ...(join.nodeRegistration.ignorePreflightErrors ?? [])]
     const { warnings } = await runChecks(checksFor(context, controlPlaneChecks).filter(isApplicable), checked, ignored)
     for (const line of warnings) print(`\t${line}`)
+    if (!context.dryRun) await refreshImages(cluster, join.nodeRegistration, context)
     if (!cluster.controlPlaneEndpoint)
       throw new QuorateError(
         'EndpointUnstable',
