@@ -95,8 +95,8 @@ async function followTheirManifests(host: Host): Promise<void> {
   }, soon)
   expect(await listener()).toBeUndefined()
 
-  // A manifest from an earlier release has no annotation, and its mounts never mattered.
-  await write(wrong.replace(/ {2}annotations:\n.*run-as.*\n/, ''))
+  // A manifest from an earlier release has no annotations, and its mounts never mattered.
+  await write(wrong.replace(/ {2}annotations:\n( {4}.*\n)+/, ''))
   await vi.waitFor(async () => expect(await listener()).toBe('kubelet'), soon)
 
   await write(manifest)
