@@ -13,6 +13,15 @@ export interface NameConstraints {
   readonly excluded: readonly Element[]
 }
 
+/** The policy extensions. Policies are object identifiers in hex. Each limit is a number of certificates, and Infinity if it is not set. */
+export interface PolicyRules {
+  readonly policies: readonly string[]
+  readonly mappings: readonly { readonly from: string; readonly to: string }[]
+  readonly requireExplicitPolicy: number
+  readonly inhibitPolicyMapping: number
+  readonly inhibitAnyPolicy: number
+}
+
 export interface Certificate {
   readonly x509: X509Certificate
   /** The encoded names in hex, because an issuer must match byte for byte. */
@@ -30,6 +39,7 @@ export interface Certificate {
   readonly extendedUsages: readonly Element[]
   readonly alternativeNames: readonly Element[] | undefined
   readonly nameConstraints: NameConstraints | undefined
+  readonly policyRules: PolicyRules
   readonly hasUnhandledExtension: boolean
 }
 
@@ -40,16 +50,17 @@ interface Extension {
 }
 
 const nameConstraintsId = '2.5.29.30'
-const policyConstraintsId = '2.5.29.36'
-/** The extensions that may be critical. The numbered ones are about CRLs and policies, and restrict nothing alone. */
+const crlDistributionPointsId = '2.5.29.31'
+const policyIds = { policies: '2.5.29.32', mappings: '2.5.29.33', constraints: '2.5.29.36', inhibitAny: '2.5.29.54' } as const
+/** The extensions that may be critical. */
 const handledIds = [
   oids.keyUsage,
   oids.basicConstraints,
   oids.subjectAltName,
   oids.extendedKeyUsage,
   nameConstraintsId,
-  policyConstraintsId,
-  ...[31, 32, 33, 54].map((arc) => `2.5.29.${arc}`),
+  crlDistributionPointsId,
+  ...Object.values(policyIds),
 ]
 /** The signature algorithms that use MD2, MD5 or SHA-1, with RSA, DSA or ECDSA. */
 const weakAlgorithmIds = [
@@ -62,6 +73,7 @@ const weakAlgorithmIds = [
 ]
 const keyCertSignBit = 0b100
 const explicitTag = (number: number): number => 0xa0 | number
+const implicitTag = (number: number): number => 0x80 | number
 
 /** Throws if the certificate is malformed. */
 export function readCertificate(x509: X509Certificate): Certificate {
@@ -88,6 +100,7 @@ export function readCertificate(x509: X509Certificate): Certificate {
     extendedUsages: childrenOf(extensionValue(oids.extendedKeyUsage)),
     alternativeNames: alternativeNames && childrenOf(alternativeNames),
     nameConstraints: nameConstraints && readNameConstraints(nameConstraints),
+    policyRules: readPolicyRules(extensionValue),
     hasUnhandledExtension: extensions.some(isUnhandled),
   }
 }
@@ -127,7 +140,25 @@ function isUnhandled({ id, isCritical, value }: Extension): boolean {
 function readBasicConstraints(value: Element): NonNullable<Certificate['basicConstraints']> {
   const parts = childrenOf(value)
   const length = parts.find(({ tag }) => tag === tags.integer)
-  return { isCa: isTrue(parts[0]), intermediatesMax: length ? Number.parseInt(hexOf(length.content), 16) : Number.POSITIVE_INFINITY }
+  return { isCa: isTrue(parts[0]), intermediatesMax: limitOf(length) }
+}
+
+function readPolicyRules(extensionValue: (id: string) => Element | undefined): PolicyRules {
+  const idsIn = (item: Element): string[] => childrenOf(item).map(({ whole }) => hexOf(whole))
+  const constraints = childrenOf(extensionValue(policyIds.constraints))
+  return {
+    policies: childrenOf(extensionValue(policyIds.policies)).flatMap((policy) => idsIn(policy).slice(0, 1)),
+    mappings: childrenOf(extensionValue(policyIds.mappings))
+      .map(idsIn)
+      .map(([from = '', to = '']) => ({ from, to })),
+    requireExplicitPolicy: limitOf(constraints.find(({ tag }) => tag === implicitTag(0))),
+    inhibitPolicyMapping: limitOf(constraints.find(({ tag }) => tag === implicitTag(1))),
+    inhibitAnyPolicy: limitOf(extensionValue(policyIds.inhibitAny)),
+  }
+}
+
+function limitOf(integer: Element | undefined): number {
+  return integer ? Number.parseInt(hexOf(integer.content), 16) : Number.POSITIVE_INFINITY
 }
 
 function readNameConstraints(value: Element): NameConstraints {

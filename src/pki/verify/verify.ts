@@ -2,12 +2,13 @@
  * Verifies a certificate by the rules of Go's crypto/x509, and with its messages, so that a certificate works here if and only if it works
  * with Kubernetes. OpenSSL's rules differ. For example, it takes a certificate that has its CA's subject for a self-signed one.
  *
- * As in Go, revocation is not checked. Unlike in Go, certificate policies are not checked either.
+ * As in Go, revocation is not checked.
  */
 import { oids } from '../certificates.js'
 import { hasOid } from '../der-reader.js'
 import type { Certificate } from './certificate.js'
 import { constraintProblem, hostProblem } from './names.js'
+import { hasValidPolicies } from './policies.js'
 
 export interface VerifyOptions {
   /** The trusted certificates. They do not have to be self-signed, and can include the leaf itself. */
@@ -39,7 +40,7 @@ export function verifyCertificate(leaf: Certificate, options: VerifyOptions): Ve
   const isRoot = roots.some(({ x509 }) => x509.raw.equals(leaf.x509.raw))
   let problem = unknownCa
   for (const chain of isRoot ? [[leaf]] : signedChains(leaf, options)) {
-    const found = issuersProblem(chain, nowMs) ?? usageProblem(chain, usage) ?? namesProblem(chain)
+    const found = issuersProblem(chain, nowMs) ?? usageProblem(chain, usage) ?? namesProblem(chain) ?? policiesProblem(chain)
     if (!found) return { chain }
     problem = found
   }
@@ -111,4 +112,8 @@ function namesProblem(chain: Chain): string | undefined {
     }
   }
   return undefined
+}
+
+function policiesProblem(chain: Chain): string | undefined {
+  return hasValidPolicies(chain) ? undefined : 'no valid chains built: all candidate chains have invalid policies'
 }
