@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { serviceNameLabel } from '../../api/well-known.js'
 import { createCa, createLeaf, type KeyPair } from '../../pki/certificates.js'
 import { guardedDial, type SimulatedNetwork, verifiedDial } from './guarded-dial.js'
@@ -9,9 +9,9 @@ import { guardedDial, type SimulatedNetwork, verifiedDial } from './guarded-dial
 const podIp = '192.0.2.1'
 const closed = /^127\.0\.0\.1:\d+ is a port of your machine.*, open it$/
 
-async function listen(server: Server = createServer((socket) => socket.end())) {
+async function listen(server: Server = createServer((socket) => socket.end()), address = '127.0.0.1') {
   const seen = { connections: 0 }
-  server.on('connection', () => seen.connections++).listen(0, '127.0.0.1')
+  server.on('connection', () => seen.connections++).listen(0, address)
   await once(server, 'listening')
   onTestFinished(() => void server.close())
   return { port: (server.address() as AddressInfo).port, seen, server }
@@ -67,6 +67,29 @@ it('guards the connections that a tunnel does not take', async () => {
   const dial = guardedDial(networkWith({}, { tunnel }))
   await expect(dial('198.51.100.1', port)).rejects.toThrow('tunneled')
   await expect(dial(podIp, port)).rejects.toThrow(closed)
+})
+
+describe.runIf(process.platform === 'linux')('a host name (only Linux listens on 127.0.0.2)', () => {
+  // The test's server on the second loopback address stands for another machine.
+  const remote = { address: '127.0.0.2', family: 4 }
+  const local = { address: '127.0.0.1', family: 4 }
+  const isLocal = (address: string): boolean => address === local.address
+
+  it('is not resolved again after its addresses were checked', async () => {
+    const { port } = await listen(undefined, remote.address)
+    const resolve = vi.fn().mockResolvedValueOnce([remote]).mockResolvedValue([local])
+    const socket = await guardedDial(networkWith(), { resolve, isLocal })('localhost', port)
+    onTestFinished(() => void socket.destroy())
+    expect(socket.remoteAddress).toBe(remote.address)
+    expect(resolve.mock.calls).toEqual([['localhost']])
+  })
+
+  it('is rejected if any of its addresses belongs to this machine', async () => {
+    const { port, seen } = await listen(undefined, remote.address)
+    const dial = guardedDial(networkWith(), { resolve: async () => [remote, local], isLocal })
+    await expect(dial('localhost', port)).rejects.toThrow(closed)
+    expect(seen.connections).toBe(0)
+  })
 })
 
 describe('a server in place of a pod', async () => {

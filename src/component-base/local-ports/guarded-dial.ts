@@ -23,6 +23,13 @@ export interface SimulatedNetwork extends Pick<HostedDeps, 'tunnel'> {
   readonly allowHalfOpen?: boolean
 }
 
+/** Resolves names, and recognizes this machine's addresses. Tests replace it. */
+export interface AddressResolver {
+  readonly resolve: (host: string) => Promise<LookupAddress[]>
+  readonly isLocal: (address: string) => boolean
+}
+
+const systemResolver: AddressResolver = { resolve: (host) => lookup(host, { all: true }), isLocal: isThisMachine }
 const connectTimeoutMs = 10_000
 
 /** Returns the dial function for a caller that sends nothing until the object's caBundle has verified the server. */
@@ -32,14 +39,14 @@ export function verifiedDial({ route, tunnel, allowHalfOpen }: SimulatedNetwork)
 }
 
 /** Returns the dial function for any other caller. */
-export function guardedDial(network: SimulatedNetwork): Dial {
+export function guardedDial(network: SimulatedNetwork, { resolve, isLocal }: AddressResolver = systemResolver): Dial {
   const { route, tunnel, localPorts, list, allowHalfOpen } = network
   const verified = verifiedDial(network)
   const direct: Dial = async (host, port) => {
     // The connection uses the addresses that were checked, because a second lookup could return others.
-    const addresses = await lookup(host, { all: true })
+    const addresses = await resolve(host)
     const openChecked = (): Promise<Socket> => open({ host, port, allowHalfOpen, ...resolvedTo(addresses) })
-    const local = addresses.find(({ address }) => isThisMachine(address))
+    const local = addresses.find(({ address }) => isLocal(address))
     if (local && !(await hasStandIn(port, list, openChecked)))
       throw new Error(closedPortMessage({ host: local.address, port }, localPorts.howToOpen(port)))
     return openChecked()
