@@ -1,7 +1,6 @@
 /** The sysctls that are needed to forward pod traffic and to apply policies to it. */
 import type { IpFamily } from '../api/ip.js'
 import { messageOf } from '../base/errors.js'
-import type { Logger } from '../base/logger.js'
 import type { NetworkHost } from './host/host.js'
 
 interface Setting {
@@ -21,31 +20,26 @@ function settingsOf(families: readonly IpFamily[]): Setting[] {
   ]
 }
 
-/** Sets the sysctls. A failure is logged with its consequence, and does not stop the others. */
-export async function applySettings(host: NetworkHost, logger: Logger, families: readonly IpFamily[]): Promise<void> {
-  const settings = settingsOf(families)
-  const values = await Promise.all(settings.map(({ path }) => host.readSetting(path)))
-  // The bridge sysctls exist only after br_netfilter has been loaded.
-  if (settings.some(({ path }, i) => path.startsWith('net/bridge/') && values[i] === undefined))
-    await loadModule(host, logger, 'br_netfilter')
-  for (const [i, { path, why }] of settings.entries()) {
-    if (values[i] === '1') continue
+/** Sets all sysctls that it can, and then throws if one is still off. */
+export async function applySettings(host: NetworkHost, families: readonly IpFamily[]): Promise<void> {
+  const problems: string[] = []
+  for (const { path, why } of settingsOf(families)) {
     try {
-      await host.writeSetting(path, '1')
+      // The bridge sysctls exist only after br_netfilter has been loaded.
+      if (path.startsWith('net/bridge/') && (await host.readSetting(path)) === undefined) await loadModule(host, 'br_netfilter')
+      if ((await host.readSetting(path)) !== '1') await host.writeSetting(path, '1')
     } catch (error) {
-      logger.error('Failed to set a kernel parameter', { setting: path.replaceAll('/', '.'), consequence: why, error: messageOf(error) })
+      problems.push(`cannot set ${path.replaceAll('/', '.')} to 1, without which ${why}: ${messageOf(error)}`)
     }
   }
+  if (problems.length > 0) throw new Error(problems.join('; '))
 }
 
-async function loadModule(host: NetworkHost, logger: Logger, name: string): Promise<void> {
+async function loadModule(host: NetworkHost, name: string): Promise<void> {
   try {
     await host.run('modprobe', [name])
   } catch (error) {
-    logger.error('Failed to load a kernel module', {
-      module: name,
-      error: messageOf(error),
-      remedy: `Run "modprobe ${name}" on the host, and list the module in a file in /etc/modules-load.d.`,
-    })
+    const remedy = `Run "modprobe ${name}" on the host, and list the module in a file in /etc/modules-load.d`
+    throw new Error(`${messageOf(error)}. ${remedy}`, { cause: error })
   }
 }

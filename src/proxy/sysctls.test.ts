@@ -15,6 +15,7 @@ describe('settings of connection tracking', () => {
   it('scale with the CPU count above a minimum, unless maxPerCore is 0', () => {
     expect(conntrackMax({ maxPerCore: 32_768, min: 131_072, cores: 2 })).toBe(131_072)
     expect(conntrackMax({ maxPerCore: 32_768, min: 131_072, cores: 8 })).toBe(262_144)
+    expect(conntrackMax({ maxPerCore: 32_768, min: 131_072, cores: 64 })).toBe(1_048_576)
     expect(conntrackMax({ maxPerCore: 0, min: 131_072, cores: 8 })).toBe(0)
   })
 
@@ -25,7 +26,7 @@ describe('settings of connection tracking', () => {
     const logged: unknown[] = []
     const logger = {
       ...silentLogger,
-      error: (_message: string, fields?: Readonly<Record<string, unknown>>) => void logged.push(fields?.['name']),
+      warn: (_message: string, fields?: Readonly<Record<string, unknown>>) => void logged.push(fields?.['name']),
     }
     const settings = { max: 131_072, tcpEstablishedMs: 86_400_000, tcpCloseWaitMs: 0, tcpBeLiberal: false, udpMs: 0, udpStreamMs: 0 }
     await setConntrack(settings, logger, dir)
@@ -33,6 +34,21 @@ describe('settings of connection tracking', () => {
     expect(readFileSync(file('udp_timeout'), 'utf8')).toBe('30\n')
     // This also happens in a network namespace, where the maximum belongs to the host.
     expect(logged).toEqual(['nf_conntrack_max'])
+  })
+
+  it("keep the host's values in place of the defaults, but not of a value that the user chose", async () => {
+    const root = join(dir, 'missing')
+    const defaults = {
+      max: 131_072,
+      tcpEstablishedMs: 86_400_000,
+      tcpCloseWaitMs: 3_600_000,
+      tcpBeLiberal: false,
+      udpMs: 0,
+      udpStreamMs: 0,
+    }
+    await expect(setConntrack(defaults, silentLogger, root)).resolves.toBeUndefined()
+    await expect(setConntrack({ ...defaults, tcpEstablishedMs: 10_000 }, silentLogger, root)).rejects.toThrow('established to 10:')
+    await expect(setConntrack({ ...defaults, tcpBeLiberal: true }, silentLogger, root)).rejects.toThrow('be_liberal to 1:')
   })
 
   it.each([

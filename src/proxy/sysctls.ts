@@ -1,8 +1,8 @@
-/** Sets the conntrack sysctls. A failure, for example in a namespace or with a read-only /proc, is only logged. */
+/** Sets the conntrack sysctls. */
 import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { runProgram } from '../base/node/run-program.js'
-import { messageOf } from '../base/errors.js'
+import { messageOf, QuorateError } from '../base/errors.js'
 import type { Logger } from '../base/logger.js'
 import { warning } from '../base/warning.js'
 
@@ -17,6 +17,13 @@ export interface ConntrackSettings {
 }
 
 const directory = '/proc/sys/net/netfilter'
+/** The timeouts, in seconds, that kube-proxy sets unless its configuration has others. */
+const defaultTimeouts: Readonly<Record<string, number>> = {
+  nf_conntrack_tcp_timeout_established: 86_400,
+  nf_conntrack_tcp_timeout_close_wait: 3_600,
+}
+/** Bounds the table's memory on a host with many CPUs. */
+const scaledEntriesMax = 2 ** 20
 
 /** After a boot, the sysctls do not exist until the first rule that tracks connections loads this module. */
 export async function loadConntrack(logger: Logger): Promise<void> {
@@ -29,7 +36,7 @@ export async function loadConntrack(logger: Logger): Promise<void> {
   )
 }
 
-/** Tests pass `root` to replace /proc/sys/net/netfilter. */
+/** Throws if it cannot set a value that the user chose. Tests pass `root` to replace /proc/sys/net/netfilter. */
 export async function setConntrack(settings: ConntrackSettings, logger: Logger, root = directory): Promise<void> {
   const seconds = (ms: number) => Math.floor(ms / 1000)
   const wanted: readonly (readonly [name: string, value: number])[] = [
@@ -49,12 +56,20 @@ export async function setConntrack(settings: ConntrackSettings, logger: Logger, 
       if (name === 'nf_conntrack_max' && Number(current) > value) continue
       if (current !== String(value)) await writeFile(file, String(value))
     } catch (error) {
-      logger.error('Failed to set a kernel parameter', { name, value, error: messageOf(error) })
+      if (name !== 'nf_conntrack_max' && value !== defaultTimeouts[name])
+        throw new QuorateError('BadConfig', `cannot set net.netfilter.${name} to ${value}: ${messageOf(error)}`, {
+          remedy: "Set that value on the host, or remove it from the conntrack section of kube-proxy's configuration.",
+          cause: error,
+        })
+      // A node in a container cannot set the host's table size, and a rootless one cannot set the timeouts either.
+      logger.warn(warning("Keeping the host's value of a kernel parameter", { sameAs: 'kind' }), { name, value, error: messageOf(error) })
     }
   }
 }
 
-/** Returns the conntrack table size, which scales with the CPU count and has a minimum. */
+/** Returns the conntrack table size, which scales with the CPU count between two limits. */
 export function conntrackMax({ maxPerCore, min, cores }: { maxPerCore: number; min: number; cores: number }): number {
-  return maxPerCore === 0 ? 0 : Math.max(maxPerCore * cores, min)
+  if (maxPerCore === 0) return 0
+  const scaled = maxPerCore * cores
+  return scaled > scaledEntriesMax ? scaledEntriesMax : Math.max(scaled, min)
 }

@@ -45,11 +45,6 @@ export class RouteKeeper {
     const uplink = main && (await linkOf(host, main.text))
     if (!main || !uplink)
       throw new Error(main ? `no network interface has this node's IP address ${main.text}` : 'this node has no InternalIP')
-    if (!this.#areSettingsMade) {
-      const families = [...new Set(local.podCidrs.map(({ family }) => family))]
-      await applySettings(host, logger, families)
-      this.#areSettingsMade = true
-    }
     const others = [...nodes].filter(({ name }) => name !== local.name)
     const reach = await reachOf(
       host,
@@ -61,6 +56,12 @@ export class RouteKeeper {
       logger.info('Updated the routes', { routes: plan.routes.length, tunnels: plan.tunnels.length })
     this.tunnels = plan.tunnels.length
     this.#logProblems(plan)
+    // A failure here leaves running pods their routes, but a new node gets no pods that would bypass NetworkPolicies.
+    if (!this.#areSettingsMade) {
+      const families = [...new Set(local.podCidrs.map(({ family }) => family))]
+      await applySettings(host, families)
+      this.#areSettingsMade = true
+    }
     const mtu = network.mtu || podMtu(uplink.mtu, plan, network, main.family)
     const text = conflist({ bridge: network.bridge, podCidrs: local.podCidrs, mtu, leases: network.leases })
     if (await confDir.write(text))
