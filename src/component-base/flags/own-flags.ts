@@ -36,6 +36,7 @@ export const permissiveConfigFlag: FlagDefinition = {
 export const simulatedNodesMax = 5_000
 
 export const apiServerOwnFlags: readonly FlagDefinition[] = [
+  { ...permissiveConfigFlag, help: 'Start although --runtime-config has api/all=true, or --endpoint-reconciler-type is unknown.' },
   {
     name: 'enable-resource-metrics',
     type: 'bool',

@@ -3,6 +3,7 @@
  * that set up a component print the former and reject the latter, because few users read a component's log.
  */
 import { isDeepStrictEqual } from 'node:util'
+import { QuorateError } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import { isRecord } from '../../base/record.js'
 import { type Warning, type WarningReason, warning } from '../../base/warning.js'
@@ -48,7 +49,15 @@ export function warningsAndErrors(ignored: readonly IgnoredSetting[], prefix = '
   return { warnings, errors }
 }
 
+/** Logs the harmless settings of a component that starts. Throws BadConfig if a setting changes a result. */
 export function logIgnored(logger: Logger, ignored: readonly IgnoredSetting[]): void {
+  const { errors } = warningsAndErrors(ignored)
+  if (errors.length > 0) throw new QuorateError('BadConfig', errors.join(' '), { remedy: 'Correct or remove each setting.' })
+  logTolerated(logger, ignored)
+}
+
+/** Logs all settings. It is for those that the user has accepted, and those with which an existing cluster must still start. */
+export function logTolerated(logger: Logger, ignored: readonly IgnoredSetting[]): void {
   for (const { setting, reason, impact } of ignored) {
     if (impact === changesResult) logger.error('Ignoring a setting', { setting, reason })
     else logger.warn(warning('Ignoring a setting', impact), { setting, reason })

@@ -109,6 +109,13 @@ describe('quorate kube-apiserver', () => {
     await server.stop()
     await expect(start('--version=v1.36.0')).rejects.toThrow(/must match major\/minor\/patch/)
   })
+  it('starts with api/all=true only if it is permissive', async () => {
+    await expect(start('--runtime-config=api/all=true')).rejects.toThrow('--runtime-config=api/all=true is not honored')
+    await expect(start('--endpoint-reconciler-type=leases')).rejects.toThrow('--endpoint-reconciler-type is not honored')
+    const { server, port } = await start('--runtime-config=api/all=true', '--permissive-config')
+    expect(hosted.has(`127.0.0.1:${port}`)).toBe(true)
+    await server.stop()
+  })
   it('reports the same release in every field of /version', async () => {
     const { server, port } = await start()
     const answer = await hosted.get(`127.0.0.1:${port}`)?.transport()?.request({ method: 'GET', path: '/version', headers: {} })

@@ -22,7 +22,8 @@ import { authorizationOf, checkAuthorizationFlags } from './authorization.js'
 import { componentProbes } from '../../apiserver/virtual/component-probes.js'
 import { openEncryption } from './encryption.js'
 import { readFlagFile } from '../../component-base/flags/flag-files.js'
-import { runtimeConfig, unservedApis } from './runtime-config.js'
+import { runtimeConfig } from './runtime-config.js'
+import { ignoredValues } from './ignored-values.js'
 import { reportedVersion } from './reported-version.js'
 import type { HostedApiServer, HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../component-base/components/component.js'
@@ -35,7 +36,8 @@ import { authenticationInfoOf, type End, maxRequestBytes, serverOptions, shutdow
 import { usage } from '../../component-base/flags/usage.js'
 import { checkTestFlags, TestFeatures } from './test-features.js'
 import { ignoredFlags } from '../../component-base/ignored/ignored-flags.js'
-import { changesResult, type IgnoredSetting, logIgnored } from '../../component-base/ignored/ignored-settings.js'
+import { permissiveConfigFlag } from '../../component-base/flags/own-flags.js'
+import { type IgnoredSetting, logIgnored, logTolerated } from '../../component-base/ignored/ignored-settings.js'
 import { tlsLimits } from '../tls-limits.js'
 import { fileChecks } from './file-checks.js'
 import { listenFailed } from '../../apiserver/component-server/serve.js'
@@ -89,21 +91,10 @@ export const kubeApiserver: ComponentMain = {
   },
 }
 
-const otherReconciler: IgnoredSetting = {
-  setting: '--endpoint-reconciler-type',
-  reason: 'the types are lease and none, so lease is used',
-  impact: { changesNoResult: 'the kubernetes Service lists the running API servers with either type' },
-}
-
-const unknownReconciler: IgnoredSetting = { ...otherReconciler, impact: changesResult }
-
 function ignoredOf(flags: Flags): IgnoredSetting[] {
-  const reconciler = flags.string('endpoint-reconciler-type')
   return [
     ...ignoredFlags(flags, { component: 'kube-apiserver', switched: switchedGates }),
-    ...unservedApis(flags.list('runtime-config')),
-    ...(reconciler === 'master-count' ? [otherReconciler] : []),
-    ...(['lease', 'none', 'master-count'].includes(reconciler) ? [] : [unknownReconciler]),
+    ...ignoredValues(flags.list('runtime-config'), flags.string('endpoint-reconciler-type')),
   ]
 }
 
@@ -120,7 +111,8 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
   const metrics = componentMetrics(reportedVersion(flags))
   const { isEnabled, measure } = featuresOf(flags, { component: 'kube-apiserver', switched: switchedGates, logger })
   measure(metrics)
-  logIgnored(logger, ignoredOf(flags))
+  const report = flags.bool(permissiveConfigFlag.name) ? logTolerated : logIgnored
+  report(logger, ignoredOf(flags))
   const encryption = await openEncryption(flags, deps, metrics)
   ends.push(() => encryption?.close())
   const storeAddress: StoreAddress = {

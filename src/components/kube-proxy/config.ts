@@ -7,7 +7,7 @@ import type { HostedDeps } from '../../client/hosted.js'
 import { configOf, type Document, type KubeProxyConfig } from '../../proxy/config.js'
 import { parseFlagPath } from '../../component-base/flags/flag-files.js'
 import { isRecord } from '../../base/record.js'
-import { logIgnored } from '../../component-base/ignored/ignored-settings.js'
+import { logTolerated } from '../../component-base/ignored/ignored-settings.js'
 import { ignoredProxyFields } from './ignored-fields.js'
 
 const apiVersion = 'kubeproxy.config.k8s.io/v1alpha1'
@@ -15,7 +15,8 @@ const apiVersion = 'kubeproxy.config.k8s.io/v1alpha1'
 export function kubeProxyConfig(flags: Flags, deps: HostedDeps): KubeProxyConfig {
   const file = flags.string('config')
   const document = file === '' ? documentOfFlags(flags) : readDocument(file, deps)
-  logIgnored(deps.logger, ignoredProxyFields(document))
+  // An upgrade keeps the ConfigMap, and an exit for a gate that an earlier release accepted would stop the Services of every node.
+  logTolerated(deps.logger, ignoredProxyFields(document))
   return configOf(document, flags.string('hostname-override'))
 }
 

@@ -25,7 +25,7 @@ import { parseFlagPath } from '../../component-base/flags/flag-files.js'
 import { type DocumentedFlags, usage } from '../../component-base/flags/usage.js'
 import { ignoredFlags } from '../../component-base/ignored/ignored-flags.js'
 import { permissiveConfigFlag } from '../../component-base/flags/own-flags.js'
-import { logIgnored, warningsAndErrors } from '../../component-base/ignored/ignored-settings.js'
+import { logIgnored, logTolerated, warningsAndErrors } from '../../component-base/ignored/ignored-settings.js'
 import { type Candidacy, runCandidate, scaledElection } from '../candidate.js'
 import { tlsLimits } from '../tls-limits.js'
 import { checkSchedulerFile } from './config-file.js'
@@ -152,7 +152,7 @@ function readConfig(flags: Flags, { resolvePath, logger }: HostedDeps): Schedule
   const { errors } = warningsAndErrors(ignored)
   if (errors.length > 0 && !flags.bool(permissiveConfigFlag.name))
     throw new QuorateError('BadConfig', `--config: cannot use ${file}: ${errors.join(' ')}`, { remedy: 'Correct or remove each field.' })
-  logIgnored(logger, ignored)
+  logTolerated(logger, ignored)
   return { ...config, unschedulableMsMax }
 }
 

@@ -31,6 +31,11 @@ it('lets an earlier scheduler keep its configuration file', () => {
   expect(flagsOf('kube-apiserver:v1.37.0_quorate.0.6.0', '--config=/a')).toEqual(['--config=/a'])
 })
 
+it('lets an earlier API server keep api/all=true', () => {
+  const all = '--runtime-config=api/all=true'
+  expect(flagsOf('kube-apiserver:v1.37.0_quorate.0.6.0', all)).toEqual([all, '--permissive-config=true'])
+})
+
 it.each(['v1.37.0_quorate.0.7.0', 'v1.37.0_quorate.0.10.0', 'v1.36.0'])('leaves a manifest with the tag %s unchanged', (tag) => {
   const flags = ['--feature-gates=ComponentSLIs=true', '--config=/a']
   expect(flagsOf(`kube-scheduler:${tag}`, ...flags)).toEqual(flags)

@@ -7,7 +7,8 @@ import { currentFlagsAnnotation } from '../../api/well-known.js'
 import type { Logger } from '../../base/logger.js'
 import { parseBool } from '../../base/parse-bool.js'
 import { permissiveConfigFlag } from '../../component-base/flags/own-flags.js'
-import { changesResult, logIgnored } from '../../component-base/ignored/ignored-settings.js'
+import { changesResult, logTolerated } from '../../component-base/ignored/ignored-settings.js'
+import { needsPermissiveConfig } from '../../component-base/ignored/permissive-config.js'
 
 const earlierImage = /^quorate\/(kube-[a-z-]+):v1\.3[67]\.\d+_quorate\.0\.[1-6]\.0\b/
 
@@ -58,7 +59,8 @@ export function currentFlags(component: string, words: readonly string[], logger
     if (ignoredFlag.test(word)) return []
     return word.startsWith(gatesFlag) ? withoutIgnoredGates(word, logger) : word
   })
-  if (component === 'kube-scheduler' && command.some((word) => /^--config(=|$)/.test(word)))
+  const hasSchedulerFile = component === 'kube-scheduler' && command.some((word) => /^--config(=|$)/.test(word))
+  if (hasSchedulerFile || (component === 'kube-apiserver' && command.some(needsPermissiveConfig)))
     command.push(`--${permissiveConfigFlag.name}=true`)
   return command
 }
@@ -66,7 +68,7 @@ export function currentFlags(component: string, words: readonly string[], logger
 function withoutIgnoredGates(word: string, logger: Logger): string[] {
   const items = word.slice(gatesFlag.length).split(',')
   const reason = 'the component no longer accepts it. Remove it from the manifest'
-  logIgnored(
+  logTolerated(
     logger,
     items.filter(isIgnored).map((item) => ({ setting: `${gatesFlag}${item}`, reason, impact: changesResult })),
   )

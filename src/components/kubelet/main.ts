@@ -55,7 +55,7 @@ import { table } from './flags.js'
 import { componentMetrics } from '../../component-base/process-metrics.js'
 import { readFlagPath } from '../../component-base/flags/flag-files.js'
 import { usage } from '../../component-base/flags/usage.js'
-import { changesResult, logIgnored } from '../../component-base/ignored/ignored-settings.js'
+import { changesResult, logTolerated } from '../../component-base/ignored/ignored-settings.js'
 import { supportedTlsLimits, tlsLimits } from '../tls-limits.js'
 import { flagDocuments } from './config-sources.js'
 import { ignoredKubeletFlags } from './ignored-fields.js'
@@ -183,7 +183,7 @@ async function start(
   const gates = featuresOf(flags, { component: 'kubelet', logger, configured: config.configuration.featureGates })
   const rootDir = resolvePath(flags.string('root-dir'))
   const guard: SettingsGuard = deps.isLocalNode
-    ? (ignored) => logIgnored(logger, ignored)
+    ? (ignored) => logTolerated(logger, ignored)
     : settingsGuard({ rootDir, certDir: resolvePath(flags.string('cert-dir')), logger })
   guard([...config.ignored, ...(deps.isLocalNode ? [] : unmetConditions(config.hostConditions))])
   const hasServer = config.configuration.enableServer && config.port > 0

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import { writeFileAtomically } from '../../base/node/files.js'
-import { changesResult, type IgnoredSetting, ignoredText, logIgnored } from '../../component-base/ignored/ignored-settings.js'
+import { changesResult, type IgnoredSetting, ignoredText, logTolerated } from '../../component-base/ignored/ignored-settings.js'
 
 /** Logs the settings, or throws BadConfiguration. */
 export type SettingsGuard = (ignored: readonly IgnoredSetting[]) => void
@@ -43,6 +43,6 @@ export function settingsGuard({ rootDir, certDir, logger }: GuardOptions): Setti
       throw new QuorateError('BadConfiguration', `cannot start the kubelet: ${rejected.map(ignoredText).join(' ')}`, {
         remedy: "Correct the cause, or remove each setting from the kubelet's configuration file or flags.",
       })
-    logIgnored(logger, ignored)
+    logTolerated(logger, ignored)
   }
 }

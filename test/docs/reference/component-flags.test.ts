@@ -62,7 +62,7 @@ const configuration: Record<string, string[]> = {
 /** Differences from Kubernetes that the flag tables do not show. */
 const differences: Record<string, string> = {
   'kube-apiserver':
-    '`up` and `init` reject `--runtime-config=api/all=true`, because alpha and beta versions are not served. The default of `--cert-dir` is not used: without the flag, a generated certificate is kept only in memory.',
+    '`--runtime-config=api/all=true` is an error without `--permissive-config`, because alpha and beta versions are not served. The default of `--cert-dir` is not used: without the flag, a generated certificate is kept only in memory.',
   kubelet:
     'The default of `--container-runtime-endpoint` is not used: the kubelet connects to a runtime only if the flag or the configuration file names one. With `--config`, the defaults of KubeletConfiguration replace those of the flags. They disable anonymous requests and enable webhook authentication and authorization.',
 }
