@@ -11,3 +11,13 @@ it("points the API server of an IPv6 node at an address on which the node's etcd
   const [server] = urls(componentPod('kube-apiserver', owner, nodeFiles()), 'etcd-servers')
   expect(urls(memberPod(owner, etcdVersionOf('etcd Version: 3.6.0', 'etcd', '')), 'listen-client-urls')).toContain(server)
 })
+
+it.each([
+  ['api/all=true', true],
+  ['batch/v1=false', false],
+])('lets the API server start with a waived setting: %s', (value, isPermissive) => {
+  const defaults = defaultCluster({})
+  const cluster = { ...defaults, apiServer: { ...defaults.apiServer, extraArgs: [{ name: 'runtime-config', value }] } }
+  const owner = { cluster, nodeName: 'cp-1', endpoint: { advertiseAddress: '10.0.0.1', bindPort: 6443 }, startTimeout: '4m0s' }
+  expect(JSON.stringify(componentPod('kube-apiserver', owner, nodeFiles())).includes('--permissive-config=true')).toBe(isPermissive)
+})

@@ -5,6 +5,8 @@ import { etcdPod, type EtcdVersion } from '../../manifests/etcd.js'
 import { nativeImage } from '../../manifests/images.js'
 import { type ComponentExtras, type HostPath, manifestText, type StaticPod } from '../../manifests/static-pod.js'
 import { parseDurationMs } from '../../base/duration.js'
+import { permissiveConfigFlag } from '../../component-base/flags/own-flags.js'
+import { needsPermissiveConfig } from '../../component-base/ignored/permissive-config.js'
 import type { ApiEndpoint, ClusterConfiguration, ControlPlaneComponent } from '../config/types.js'
 import { clusterDefaults } from '../config/defaults.js'
 import type { NodeFiles } from '../machine/node-files.js'
@@ -53,12 +55,19 @@ export function componentPod(
     image: (component) => imageOf(cluster, component),
     hostAuthorities: hostCaDirectories.filter(([, path]) => path === '/etc/ssl/certs' || files.exists(path)),
     extras: {
-      'kube-apiserver': extrasOf(cluster.apiServer),
+      'kube-apiserver': withWaivedSettings(extrasOf(cluster.apiServer)),
       'kube-controller-manager': extrasOf(cluster.controllerManager),
       'kube-scheduler': extrasOf(cluster.scheduler),
     },
   })
   return hostedIfCompact(containerPod(pod), cluster)
+}
+
+/** The check of the configuration has rejected such a value unless the user waived it, so the API server must start with it. */
+function withWaivedSettings(extras: ComponentExtras): ComponentExtras {
+  const { args = [] } = extras
+  if (!args.some(({ name, value }) => needsPermissiveConfig(`--${name}=${value}`))) return extras
+  return { ...extras, args: [...args, { name: permissiveConfigFlag.name, value: 'true' }] }
 }
 
 export interface EtcdMember {
