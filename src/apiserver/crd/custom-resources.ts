@@ -78,6 +78,7 @@ export class CustomResources {
       start: async (signal) => {
         signal.addEventListener('abort', () => {
           this.#stopped = true
+          this.#apiServices.stop()
         })
         const end = this.#lister.onChange((name, definition) => {
           void this.#enqueue(name)

@@ -5,8 +5,10 @@
 import type { GroupVersionKind } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
 import type { APIService } from '../../api/types/apiregistration-v1.js'
+import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { retried, warning } from '../../base/warning.js'
 import type { ServerAccess, ServerLister } from '../access.js'
 import type { Resources } from '../resources.js'
 
@@ -15,16 +17,21 @@ type GroupVersion = Pick<GroupVersionKind, 'group' | 'version'>
 const apiServices = { group: 'apiregistration.k8s.io', version: 'v1', resource: 'apiservices' }
 const automanaged = 'kube-aggregator.kubernetes.io/automanaged'
 const priorities = { groupPriorityMinimum: 1000, versionPriority: 100 }
+const retryMs = 1_000
 
 export interface LocalApiServicesDeps {
   readonly access: ServerAccess
   readonly resources: Resources
+  readonly clock: Clock
   readonly logger: Logger
 }
 
 export class LocalApiServices {
   readonly #deps: LocalApiServicesDeps
   readonly #lister: ServerLister<APIService>
+  readonly #stopping = new AbortController()
+  /** The names of the APIServices that wait for another attempt. */
+  readonly #failed = new Set<string>()
 
   constructor(deps: LocalApiServicesDeps) {
     this.#deps = deps
@@ -44,13 +51,30 @@ export class LocalApiServices {
     for (const service of this.#lister.list()) look(service)
   }
 
+  /** Cancels the retries. */
+  stop(): void {
+    this.#stopping.abort()
+  }
+
   /** Syncs the APIService after a resource in the group version was added or removed. */
   update(of: GroupVersion): void {
     this.#sync(of).catch((error: unknown) => {
       // Another writer won the race, and its change triggers a new sync.
       if (['AlreadyExists', 'Conflict', 'NotFound'].some((reason) => hasReason(error, reason))) return
-      this.#deps.logger.error('Failed to write the APIService', { name: nameOf(of), error: messageOf(error) })
+      this.#deps.logger.warn(warning('Failed to write the APIService', retried), { name: nameOf(of), error: messageOf(error) })
+      this.#retry(of)
     })
+  }
+
+  #retry(of: GroupVersion): void {
+    const name = nameOf(of)
+    if (this.#failed.has(name)) return
+    this.#failed.add(name)
+    const again = (): void => {
+      this.#failed.delete(name)
+      this.update(of)
+    }
+    this.#deps.clock.sleep(retryMs, this.#stopping.signal).then(again, () => undefined)
   }
 
   async #sync(of: GroupVersion): Promise<void> {

@@ -35,6 +35,8 @@ export type Serve = (rest: RestRequest) => Promise<void>
 /** The API server needs its own requests to apply the rules, and a test needs its helpers to observe their effects. */
 const exemptUsers = new Set(['system:apiserver', testHelperUser])
 
+const retryMs = 1_000
+
 const noAuthor = 'the rule is inactive, because an earlier release stored it without its author. Delete the rule and create it again.'
 
 const isForWatches = ({ spec }: ActiveRule): boolean => spec.effect.endsWith('Watch')
@@ -100,7 +102,9 @@ export class FaultInjector {
 
   /** Reloads when a rule is created or deleted. Each change to the CRD replaces the cache that reports this. */
   #followRules(signal: AbortSignal): void {
-    const reload = (): void => void this.reload().catch(() => undefined)
+    // Without a retry, a test would pass although its fault was never injected.
+    const retry = (): Promise<void> => this.#deps.clock.sleep(retryMs, signal).then(reload, () => undefined)
+    const reload = (): void => void this.reload().catch(retry)
     let followed: ServedResource | undefined
     const follow = (): void => {
       const served = this.#deps.resources.find(faultRules)

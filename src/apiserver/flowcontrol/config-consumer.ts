@@ -6,6 +6,7 @@ import { findCondition } from '../../api/conditions.js'
 import type { FlowSchema, FlowSchemaCondition, PriorityLevelConfiguration } from '../../api/types/flowcontrol-v1.js'
 import { type Clock, timestamp } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
+import { retried, warning } from '../../base/warning.js'
 import type { Logger } from '../../base/logger.js'
 import type { Random } from '../../base/random.js'
 import type { ServerAccess } from '../access.js'
@@ -32,7 +33,7 @@ export function configConsumer({ access, clock, random, logger, flowControl }: C
   const schemas = access.lister<FlowSchema>(resource('flowschemas'))
   const levels = access.lister<PriorityLevelConfiguration>(resource('prioritylevelconfigurations'))
   const configure = () => flowControl.configure(schemas.list(), levels.list())
-  const writeStatuses = async () => {
+  const writeStatuses = async (retry: () => void) => {
     for (const schema of schemas.list()) {
       const condition = danglingCondition(schema, levels, clock.now())
       if (!condition) continue
@@ -41,7 +42,11 @@ export function configConsumer({ access, clock, random, logger, flowControl }: C
         .resource<FlowSchema>(resource('flowschemas'))
         .patch('', schema.metadata.name ?? '', { type: 'apply', body, force: true }, { subresource: 'status', fieldManager })
         .catch((error: unknown) => {
-          logger.error('Failed to update the FlowSchema status', { name: schema.metadata.name ?? '', error: messageOf(error) })
+          logger.warn(warning('Failed to update the FlowSchema status', retried), {
+            name: schema.metadata.name ?? '',
+            error: messageOf(error),
+          })
+          retry()
         })
     }
   }
@@ -66,7 +71,10 @@ export function configConsumer({ access, clock, random, logger, flowControl }: C
         }
       }
       const reconfigure = later(configure, () => settleMs)
-      const restate = later(writeStatuses, () => statusAfterMs.least + random.next() * statusAfterMs.spread)
+      const restate: () => void = later(
+        () => writeStatuses(restate),
+        () => statusAfterMs.least + random.next() * statusAfterMs.spread,
+      )
       for (const lister of [schemas, levels])
         lister.onChange(() => {
           reconfigure()
