@@ -41,6 +41,8 @@ export interface Runtime {
    * runtime that enforces no limits omits this method.
    */
   resizePod?(pod: Pod, had: ReadonlyMap<string, ResourceRequirements>): Promise<void>
+  /** Reports whether the container gets a share of the node's swap with the resources in this spec. */
+  usesSwap?(pod: Pod, container: Container): boolean
   /** Removes exited containers in the given order, so that they start again as if they had never run (KEP-5532). Their logs are kept. */
   forgetContainers(uid: string, names: readonly string[]): Promise<void>
   /**

@@ -40,6 +40,7 @@ import { createIptablesChains } from './iptables-chains.js'
 import { defaultNodeIps } from './node-ips.js'
 import type { OtherRuntime, OtherRuntimeOptions } from './other-runtime.js'
 import { pullSecrets } from '../runtimes/cri/pull-secrets.js'
+import { kubeletFields } from '../configuration/kubelet-fields.js'
 
 export interface CriNodeOptions extends OtherRuntimeOptions {
   readonly endpoint: string
@@ -117,10 +118,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
       dns: {
         servers: configuration.clusterDNS,
         domain: configuration.clusterDomain,
-        host:
-          configuration.resolvConf === ''
-            ? withoutResolvConf
-            : parseResolvConf(resolvConfText(resolvePath(configuration.resolvConf), deps)),
+        host: configuration.resolvConf === '' ? withoutResolvConf : parseResolvConf(resolvConfText(options)),
       },
     },
     node: {
@@ -270,12 +268,16 @@ function readiness({ runtime, network }: RuntimeHealth): NodeState | undefined {
   return { type: 'Ready', status: 'False', reason: 'KubeletNotReady', message }
 }
 
-/** Pods start without the host's name servers if the file cannot be read. */
-function resolvConfText(path: string, { logger }: HostedDeps): string {
+function resolvConfText({ configuration: { resolvConf }, deps, cannotHonor }: CriNodeOptions): string {
   try {
-    return readTextFile(path)
+    return readTextFile(deps.resolvePath(resolvConf))
   } catch (error) {
-    logger.error('Could not read resolv.conf', { path, error: messageOf(error) })
+    if (resolvConf === kubeletFields.resolvConf.default)
+      deps.logger.warn(warning('Could not read resolv.conf', { changesNoResult: 'the host itself has no name servers to pass on' }), {
+        path: resolvConf,
+        error: messageOf(error),
+      })
+    else cannotHonor('resolvConf', `the kubelet cannot read ${resolvConf}: ${messageOf(error)}`)
     return ''
   }
 }

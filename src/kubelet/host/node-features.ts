@@ -328,9 +328,7 @@ export async function openNodeFeatures(options: NodeFeaturesOptions): Promise<No
         .catch((error: unknown) => logger.error('Failed to open the device plugin and pod resources sockets', { error: messageOf(error) }))
       dynamic.drivers.start()
       dynamic.claims.start((uid) => !started.synced || pods.active().some(({ metadata }) => metadata.uid === uid))
-      registry
-        .start()
-        .catch((error: unknown) => logger.error('Failed to watch for CSI, DRA and device plugins', { error: messageOf(error) }))
+      void registry.start()
     },
     async stop() {
       pressure.stop()

@@ -68,6 +68,15 @@ describe.skipIf(process.platform === 'win32')('scanning for plugins (needs Unix 
     expect(events).toEqual(['add gpu', 'remove gpu', 'add gpu', 'remove gpu'])
   })
 
+  it('keeps scanning if it cannot watch the directory', async () => {
+    rmSync(join(root, 'first'), { recursive: true })
+    await watcher.start()
+    mkdirSync(join(root, 'first'))
+    await listen('first/gpu')
+    await clock.advance(10_000)
+    await vi.waitFor(() => expect(events).toEqual(['add gpu']))
+  })
+
   it('runs one scan at a time, and repeats it for a socket that appears meanwhile', async () => {
     await listen('first/gpu')
     duringRegistration = async () => {

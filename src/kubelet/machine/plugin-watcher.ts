@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
+import { retried, warning } from '../../base/warning.js'
 import { bool, repeatedStrings, sparseMessage, string } from '../../base/proto-messages.js'
 
 /**
@@ -62,11 +63,19 @@ export class PluginWatcher {
   }
 
   async start(): Promise<void> {
-    const { directory } = this.#options
-    await mkdir(directory, { recursive: true, mode: 0o750 })
-    this.#watcher = watch(directory, () => void this.scan())
-    this.#watcher.on('error', () => undefined)
-    this.#watcher.unref()
+    const { directory, logger } = this.#options
+    try {
+      await mkdir(directory, { recursive: true, mode: 0o750 })
+      this.#watcher = watch(directory, () => void this.scan())
+      this.#watcher.on('error', () => undefined)
+      this.#watcher.unref()
+    } catch (error) {
+      // This happens on a host that has used up its inotify instances.
+      logger.warn(
+        warning('Cannot watch for plugins, checking periodically instead', { changesNoResult: 'the periodic scan finds the same plugins' }),
+        { error: messageOf(error) },
+      )
+    }
     await this.scan()
     this.#plan()
   }
@@ -117,7 +126,7 @@ export class PluginWatcher {
     for (const [path, inode] of present) {
       if (this.#sockets.has(path) || this.#stopped) continue
       await this.#register(path, inode).catch((error: unknown) =>
-        logger.error('Failed to register a plugin', { socket: path, error: messageOf(error) }),
+        logger.warn(warning('Failed to register a plugin', retried), { socket: path, error: messageOf(error) }),
       )
     }
   }

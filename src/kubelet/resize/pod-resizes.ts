@@ -10,6 +10,7 @@ import type { PodHost, PodRecord } from '../worker/pod-record.js'
 import { changedResources, allocationInSpec, allocationInStatus, isSame, resizableContainers, wholePod } from './allocation.js'
 import { checkResizeFit } from './fit.js'
 import { allocatedPod, isOver, newResize, type Resize, resizeMessage } from './resize.js'
+import { checkResizeSwap } from './swap.js'
 
 /**
  * Resizes running pods in place (KEP-1287). It first allocates the resources or defers the resize. It then updates each container through
@@ -85,8 +86,11 @@ export class PodResizes {
       resize.pending = undefined
       return
     }
-    const [share, before] = [shareOf(pod), shareOf(allocatedPod(pod, resize))]
-    const blocker = host.node && checkResizeFit({ wanted: share, allocated: before, node: host.node, usage: host.usage })
+    const current = allocatedPod(pod, resize)
+    const share = shareOf(pod)
+    const blocker =
+      checkResizeSwap(pod, current, (version, container) => this.#options.runtime.usesSwap?.(version, container) ?? false) ??
+      (host.node && checkResizeFit({ wanted: share, allocated: shareOf(current), node: host.node, usage: host.usage }))
     if (blocker) {
       const isNews = resize.pending?.message !== blocker.message || resize.pending.generation !== generation
       resize.pending = { ...blocker, generation }

@@ -86,6 +86,10 @@ export class MixedRuntime implements Runtime {
     await this.#of(pod.metadata.uid ?? '').resizePod?.(pod, had)
   }
 
+  usesSwap(pod: Pod, container: Container): boolean {
+    return this.#of(pod.metadata.uid ?? '').usesSwap?.(pod, container) ?? false
+  }
+
   forgetContainers(uid: string, names: readonly string[]): Promise<void> {
     return this.#of(uid).forgetContainers(uid, names)
   }

@@ -463,7 +463,7 @@ export class VolumeManager implements PodResources {
         if (!type.follows && !type.requiresRemount?.(spec)) continue
         await this.#setUpOne(state.pod, { ...spec, volume: volumeOf(state.pod, spec) }, type).catch((error: unknown) => {
           const { onWarning, logger } = this.#options
-          logger.error('Failed to update the files of a volume', { pod: state.pod.metadata.name, error: messageOf(error) })
+          logger.warn(warning('Failed to update the files of a volume', retried), { pod: state.pod.metadata.name, error: messageOf(error) })
           onWarning?.(state.pod, 'FailedMount', messageOf(error))
         })
       }

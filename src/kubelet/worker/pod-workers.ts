@@ -1,5 +1,5 @@
 import { messageOf } from '../../base/errors.js'
-import { warning } from '../../base/warning.js'
+import { retried, warning } from '../../base/warning.js'
 import { keyOf } from '../../api/object.js'
 import { isMirrorPod } from '../../api/pods/pod-state.js'
 import { sameJson } from '../../api/same-json.js'
@@ -371,7 +371,10 @@ export class PodWorkers {
     record.unmounting = record.pod.spec?.volumes?.some((each) => each.persistentVolumeClaim ?? each.ephemeral ?? each.csi) ?? false
     if (record.unmounting) return
     void this.#options.runtime.endPod(record.uid).catch((error: unknown) => {
-      this.#options.logger.error('Failed to stop a pod sandbox', { pod: podText(record.pod), error: messageOf(error) })
+      this.#options.logger.warn(warning('Failed to stop a pod sandbox', retried), { pod: podText(record.pod), error: messageOf(error) })
+      // The sandbox still holds the pod's IP address and host ports.
+      record.unmounting = true
+      this.wake(record.uid)
     })
   }
 

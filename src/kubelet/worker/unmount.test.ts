@@ -40,6 +40,22 @@ test('a pod with a CSI volume is deleted only after the volume is unmounted', as
   }
 })
 
+test('the sandbox of a completed pod is stopped again after a failure', async () => {
+  const node = await SimKubelet.start((options) => new MountingRuntime(options))
+  try {
+    node.runtime.isDriverDown = true
+    await node.run('job', { restartPolicy: 'Never', containers: [{ name: 'c', image: 'i' }] }, { 'sim.quorate.dev/exit-code': '0' })
+    await node.turns(5_000)
+    const { metadata: stored, status } = await node.get('job')
+    expect([status?.phase, node.runtime.cleaned]).toEqual(['Succeeded', []])
+    node.runtime.isDriverDown = false
+    await node.turns(30_000)
+    expect(node.runtime.cleaned).toEqual([`end ${stored.uid}`])
+  } finally {
+    await node.stop()
+  }
+})
+
 test('the runtime of a mixed node cleans up after a pod that never had a sandbox', async () => {
   const options = { clock: new VirtualClock(), version: '0' }
   const containers = new MountingRuntime(options)

@@ -7,7 +7,8 @@ import { join } from 'node:path'
 import type { Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
-import type { NodeStatus, Pod, ResourceRequirements } from '../../../api/types/core-v1.js'
+import { retried, warning } from '../../../base/warning.js'
+import type { Container, NodeStatus, Pod, ResourceRequirements } from '../../../api/types/core-v1.js'
 import { isStaticPod } from '../../pods/source.js'
 import {
   type ByteStream,
@@ -41,6 +42,7 @@ import { MainProcesses } from './main-processes.js'
 import { Poller, type PollerOptions } from './poller.js'
 import type { PullRecords } from './pull-records/pull-records.js'
 import { resizeContainers } from './resize.js'
+import { usesSwap } from './resources.js'
 import { Sandboxes, type SandboxesOptions } from './sandboxes.js'
 import { StatsCollector } from './stats.js'
 import { joinConnection, streamCommand, streamPort } from './streaming/commands.js'
@@ -65,6 +67,8 @@ export interface CriRuntimeOptions extends Omit<SandboxesOptions, 'cache'>, Omit
   readonly onPulled?: PullObserver
 }
 
+const volumeRetryMs = 10_000
+
 export class CriRuntime implements Runtime {
   readonly name: string
   readonly version: string
@@ -83,6 +87,7 @@ export class CriRuntime implements Runtime {
   /** The latest version of each pod, for later operations such as preStop hooks. */
   readonly #specs = new Map<string, Pod>()
   readonly #starting = new Set<Promise<void>>()
+  readonly #stopping = new AbortController()
   #handler: (uid: string) => void = () => undefined
   #notice: (uid: string, notice: Notice) => void = () => undefined
   #healthHandler: () => void = () => undefined
@@ -162,6 +167,7 @@ export class CriRuntime implements Runtime {
 
   /** Stops polling. Containers keep running. */
   stop(): void {
+    this.#stopping.abort()
     this.#poller.stop()
     this.#health.stop()
     this.#housekeeping.stop()
@@ -217,15 +223,29 @@ export class CriRuntime implements Runtime {
 
   observed(pod: Pod): void {
     const uid = pod.metadata.uid ?? ''
-    const { resources, logger } = this.#options
     const first = !this.#specs.has(uid)
     this.#specs.set(uid, pod)
-    // Resume updating the volumes of a pod that was running before a kubelet restart.
-    if (first && this.#cache.get(uid)?.view.containers.some(({ state }) => state !== 'exited') && !resources.mounted(uid))
-      resources.setUp(pod).catch((error: unknown) => {
-        logger.error('Failed to set up the volumes of a pod that was already running', { pod: pod.metadata.name, error: messageOf(error) })
-      })
-    resources.observed(pod)
+    if (first) this.#resumeVolumes(uid)
+    this.#options.resources.observed(pod)
+  }
+
+  /** Resumes updating the volumes of a pod that was running before a kubelet restart. Its token would otherwise expire. */
+  #resumeVolumes(uid: string): void {
+    const { resources, clock, logger } = this.#options
+    const pod = this.#specs.get(uid)
+    const isRunning = this.#cache.get(uid)?.view.containers.some(({ state }) => state !== 'exited')
+    if (!pod || !isRunning || resources.mounted(uid)) return
+    resources.setUp(pod).catch((error: unknown) => {
+      logger.warn(warning('Failed to set up the volumes of a running pod', retried), { pod: pod.metadata.name, error: messageOf(error) })
+      clock.sleep(volumeRetryMs, this.#stopping.signal).then(
+        () => this.#resumeVolumes(uid),
+        () => undefined,
+      )
+    })
+  }
+
+  usesSwap(pod: Pod, container: Container): boolean {
+    return usesSwap(pod, container, this.#options.node)
   }
 
   runPod(pod: Pod, _sandbox: SandboxOptions): Promise<void> {

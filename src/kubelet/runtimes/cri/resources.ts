@@ -52,6 +52,10 @@ export function resourcesOf(pod: Pod, container: AnyContainer, node: NodeResourc
   }
 }
 
+export function usesSwap(pod: Pod, { resources }: Container, node: NodeResources): boolean {
+  return swapOf(pod, quantityValue(resources?.requests?.memory), quantityValue(resources?.limits?.memory), node) > 0
+}
+
 /** Returns a container's share of the swap, which is its share of the node's memory (KEP-2400). */
 function swapOf(pod: Pod, request: number, limit: number, { memoryBytes, swapBytes = 0 }: NodeResources): number {
   if (swapBytes === 0 || isCritical(pod) || qosClassOf(pod) !== 'Burstable' || request === limit || request > memoryBytes) return 0
