@@ -18,6 +18,7 @@ import { allocatedPod } from '../resize/resize.js'
 import { checkDeadline } from './active-deadline.js'
 import { admitPod, preemption } from './admission.js'
 import { knownStatus, restartsBefore, setApiPod } from './api-pod.js'
+import { withPendingHooks } from './pending-hooks.js'
 import { replacingUntilMs, resetBackoffs, withImageRestarts } from './image-change.js'
 import type { PodWorkersOptions } from './options.js'
 import { PodEvents, podText } from './pod-events.js'
@@ -349,7 +350,7 @@ export class PodWorkers {
       pod: withImageRestarts(allocatedPod(record.pod, record.resize), record.replaced, runtime),
       resize: record.resize,
       old,
-      runtime,
+      runtime: withPendingHooks(record, runtime),
       probes: this.#probes,
       waiting,
       podFailure: record.podFailure,

@@ -23,6 +23,8 @@ export interface HookTarget {
 const outputMax = 1024
 /** Upstream's timeout for an HTTP hook. */
 const httpTimeoutMs = 30_000
+/** OpenSSL's messages for a server that responds without TLS. */
+const notTls = /wrong version number|packet length too long/
 
 /** Runs a hook, and rejects with upstream's message if it fails. */
 export async function runHook(handler: LifecycleHandler, target: HookTarget, clock: Clock, timeoutMs: number): Promise<void> {
@@ -36,6 +38,7 @@ export async function runHook(handler: LifecycleHandler, target: HookTarget, clo
   else if (httpGet)
     await runHttpHook(httpGet, target, Math.min(timeoutMs, httpTimeoutMs)).catch(failed(`HTTP lifecycle hook (${httpGet.path ?? ''})`))
   else if (sleep) await clock.sleep(Math.min((sleep.seconds ?? 0) * 1000, timeoutMs))
+  else throw new Error('invalid handler: tcpSocket is not supported in lifecycle hooks')
 }
 
 async function runCommand(command: readonly string[], target: HookTarget, timeoutMs: number): Promise<void> {
@@ -47,7 +50,18 @@ async function runCommand(command: readonly string[], target: HookTarget, timeou
   throw new Error(`command '${command.join(' ')}' exited with ${exitCode}: ${wrong}, message: ${JSON.stringify(all)}`)
 }
 
-function runHttpHook(
+/** As in Kubernetes, any response is a success, and an HTTPS hook falls back to HTTP without its credentials. */
+async function runHttpHook(action: HTTPGetAction, target: HookTarget, timeoutMs: number): Promise<void> {
+  try {
+    await sendRequest(action, target, timeoutMs)
+  } catch (error) {
+    if (!notTls.test(messageOf(error))) throw error
+    const httpHeaders = (action.httpHeaders ?? []).filter(({ name }) => name.toLowerCase() !== 'authorization')
+    await sendRequest({ ...action, scheme: 'HTTP', httpHeaders }, target, timeoutMs).catch(() => Promise.reject(error as Error))
+  }
+}
+
+function sendRequest(
   { host, port, path = '/', scheme, httpHeaders = [] }: HTTPGetAction,
   { container, podIp }: HookTarget,
   timeoutMs: number,
@@ -60,15 +74,13 @@ function runHttpHook(
     const options = {
       host: host || podIp,
       port: number,
-      path,
+      path: path.startsWith('/') ? path : `/${path}`,
       headers: { 'user-agent': `kube-lifecycle/1.${kubernetesMinor}`, ...headers },
       timeout: timeoutMs,
     }
     const outgoing = send({ ...options, rejectUnauthorized: false }, (response) => {
       response.resume()
-      const status = response.statusCode ?? 0
-      if (status >= 200 && status < 400) resolve()
-      else reject(new Error(`response status code ${status}`))
+      resolve()
     })
     outgoing.once('timeout', () => outgoing.destroy(new Error('i/o timeout')))
     outgoing.once('error', reject)

@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Container, Pod } from '../../../api/types/core-v1.js'
 import { silentLogger } from '../../../base/logger.js'
 import { seededRandom } from '../../../base/random.js'
@@ -92,6 +92,40 @@ describe.skipIf(process.platform === 'win32')('containers as processes', () => {
     await runtime.runPod(pod, sandbox)
     await runtime.startContainer(pod, pod.spec?.containers[0] as Container, 0)
   }
+
+  const hook = (script: string) => ({ exec: { command: ['sh', '-c', script] } })
+  const exited = (uid: string) => vi.waitFor(() => expect(runtime.pod(uid)?.containers[0]?.state).toBe('exited'), 10_000)
+
+  it('run their postStart hook once, and their preStop hook once before the signal', async () => {
+    const lifecycle = { postStart: hook('echo started >> hooks'), preStop: hook('echo stopping >> hooks') }
+    const pod = podOf('a', 'sleep 100', { lifecycle, workingDir: dir })
+    await start(pod)
+    await start(pod)
+    runtime.stopContainer('uid-a', 'main', 30_000)
+    runtime.stopContainer('uid-a', 'main', 40_000)
+    await exited('uid-a')
+    expect(readFileSync(join(dir, 'hooks'), 'utf8')).toBe('started\nstopping\n')
+  })
+
+  it('stop if their postStart hook fails, even if their preStop hook fails too', async () => {
+    const reasons: string[] = []
+    runtime.notices((_, { reason }) => reasons.push(reason))
+    const pod = podOf('a', 'sleep 100', { lifecycle: { postStart: hook('exit 3'), preStop: hook('exit 4') } })
+    await expect(start(pod)).rejects.toMatchObject({ reason: 'PostStartHookError', message: expect.stringContaining('exited with 3') })
+    await exited('uid-a')
+    expect(reasons).toEqual(['FailedPostStartHook', 'FailedPreStopHook'])
+  })
+
+  it('do not wait for their hooks after the start is canceled or the grace period is shortened', async () => {
+    const lifecycle = { postStart: { sleep: { seconds: 60 } }, preStop: { sleep: { seconds: 60 } } }
+    const starting = start(podOf('a', 'sleep 100', { lifecycle }))
+    await vi.waitFor(() => expect(runtime.pod('uid-a')?.containers[0]?.state).toBe('running'))
+    runtime.cancelStarts('uid-a')
+    await expect(starting).rejects.toThrow('the pod is terminating')
+    runtime.stopContainer('uid-a', 'main', 60_000)
+    runtime.stopContainer('uid-a', 'main', 1_000)
+    await exited('uid-a')
+  })
 
   it('run exec commands with the same environment and volumes', async () => {
     await start(podOf('a', 'sleep 100', { env: [{ name: 'WHO', value: 'me' }], volumeMounts: [{ name: 'v', mountPath: '/data' }] }))

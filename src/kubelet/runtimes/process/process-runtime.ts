@@ -11,13 +11,22 @@ import { relay } from '../../../base/node/backpressure.js'
 import { spawn } from '../../../base/node/child-process.js'
 import { findProgram, thisProgramHost } from '../../../base/node/find-program.js'
 import { accountDirectory, serviceAccountKubeconfig } from '../../../pki/kubeconfig.js'
-import { type CommandResult, type ExecRequest, type ExitStatus, RuntimeError, type SandboxOptions, type Streams } from '../../runtime.js'
+import {
+  type CommandResult,
+  type ExecRequest,
+  type ExitStatus,
+  type Notice,
+  RuntimeError,
+  type SandboxOptions,
+  type Streams,
+} from '../../runtime.js'
 import { podDirectory, type PodResources } from '../../volumes/pod-resources.js'
 import { run } from '../native/host-process.js'
 import { NativeRuntime } from '../native/native-runtime.js'
 import { feed } from '../native/port-forward.js'
 import type { Program } from '../native/program.js'
 import { argumentsOfProcess, environmentOfProcess, type PathMap, pathMap } from './process-context.js'
+import { ProcessHooks } from './process-hooks.js'
 
 export interface ProcessRuntimeOptions extends ComponentDeps {
   readonly version: string
@@ -40,6 +49,8 @@ export class ProcessRuntime extends NativeRuntime {
   readonly #options: ProcessRuntimeOptions
   /** The context of each container by "UID/NAME", which exec commands reuse. */
   readonly #contexts = new Map<string, ProcessContext>()
+  readonly #hooks: ProcessHooks
+  #notice: (uid: string, notice: Notice) => void = () => undefined
 
   constructor(options: ProcessRuntimeOptions) {
     super({
@@ -49,6 +60,36 @@ export class ProcessRuntime extends NativeRuntime {
       program: (_, { pod, container }) => this.#program(pod, container),
     })
     this.#options = options
+    this.#hooks = new ProcessHooks({
+      clock: options.clock,
+      logger: options.logger,
+      exec: (uid, container, command, timeoutMs) => this.execSync(uid, container, command, timeoutMs),
+      signal: (uid, container, graceMs) => super.stopContainer(uid, container, graceMs),
+      recordEvent: (uid, notice) => this.#notice(uid, notice),
+    })
+  }
+
+  notices(handler: (uid: string, notice: Notice) => void): void {
+    this.#notice = handler
+  }
+
+  override async startContainer(pod: Pod, container: Container, attempt: number): Promise<void> {
+    const known = this.pod(pod.metadata.uid ?? '')?.containers ?? []
+    if (known.some((each) => each.name === container.name && each.attempt === attempt)) return
+    await super.startContainer(pod, container, attempt)
+    await this.#hooks.started(pod, container)
+  }
+
+  cancelStarts(uid: string): void {
+    this.#hooks.cancelStarts(uid)
+  }
+
+  override stopContainer(uid: string, container: string, graceMs: number): void {
+    if (this.#isRunning(uid, container)) this.#hooks.stop(uid, container, graceMs)
+  }
+
+  #isRunning(uid: string, container: string): boolean {
+    return this.pod(uid)?.containers.findLast(({ name }) => name === container)?.state === 'running'
   }
 
   override async runPod(pod: Pod, sandbox: SandboxOptions): Promise<void> {
@@ -110,6 +151,7 @@ export class ProcessRuntime extends NativeRuntime {
   }
 
   override async removePod(uid: string): Promise<void> {
+    this.#hooks.forget(uid)
     await super.removePod(uid)
     for (const key of this.#contexts.keys()) if (key.startsWith(`${uid}/`)) this.#contexts.delete(key)
     await this.#options.resources.remove(uid)
@@ -133,9 +175,9 @@ export class ProcessRuntime extends NativeRuntime {
   /** Runs a command with the container's environment and working directory. */
   #command(uid: string, container: string, command: readonly string[], streams: Streams): Promise<ExitStatus> {
     const { signal } = streams
-    const running = this.pod(uid)?.containers.findLast(({ name }) => name === container)?.state === 'running'
     const around = this.#contexts.get(`${uid}/${container}`)
-    if (!running || !around) return Promise.reject(new RuntimeError('ContainerNotRunning', `container not found ("${container}")`))
+    if (!this.#isRunning(uid, container) || !around)
+      return Promise.reject(new RuntimeError('ContainerNotRunning', `container not found ("${container}")`))
     const [file = '', ...args] = command.map(around.map)
     return new Promise((resolve) => {
       const child = spawn(file, args, { ...around, stdio: 'pipe', ...(signal ? { signal, killSignal: 'SIGKILL' } : {}) })
