@@ -11,18 +11,21 @@ import type { Claimed } from './claims.js'
 import { mayStillRun } from './csi/driver.js'
 
 const errorCondition = 'NodeResizeError'
+/** The resizer sets it if the driver needs no call on the nodes. */
+const notRequiredAnnotation = 'volume.kubernetes.io/node-expansion-not-required'
 const resizeConditions: ReadonlySet<string> = new Set(['FileSystemResizePending', 'Resizing', 'ControllerResizeError', errorCondition])
 /** With these codes, a driver reports that a retry with the same size cannot succeed. */
 const infeasibleCodes: ReadonlySet<number> = new Set([grpcCode.invalidArgument, grpcCode.outOfRange, grpcCode.notFound])
 
-/** Calls `expand` if the PVC is waiting for the node, and throws its error. */
+/** Calls `expand` if the PVC is waiting for the node, and throws its error. Returns the size that the volume then has on this node. */
 export async function expandClaimed(
   { client, clock }: { readonly client: Client; readonly clock: Clock },
   claimed: Claimed,
   expand: (bytes: number) => Promise<void>,
-): Promise<void> {
+  bytesOnNode: number | undefined,
+): Promise<number> {
   const storage = dueSize(claimed)
-  if (storage === undefined) return
+  if (storage === undefined) return followOtherNode(claimed.claim, expand, bytesOnNode)
   let { claim } = claimed
   if (stepOf(claim) === 'NodeResizePending') claim = await patchStatus(client, claim, inStep('NodeResizeInProgress'))
   try {
@@ -33,6 +36,19 @@ export async function expandClaimed(
   }
   const conditions = (claim.status?.conditions ?? []).filter(({ type }) => !resizeConditions.has(type))
   await patchStatus(client, claim, { capacity: { storage }, conditions, ...inStep(null) })
+  return quantityValue(storage)
+}
+
+/** The first node that expands a ReadWriteMany volume completes the PVC's status, but every node that has mounted it needs the call. */
+async function followOtherNode(
+  { metadata, spec, status }: PersistentVolumeClaim,
+  expand: (bytes: number) => Promise<void>,
+  bytesOnNode: number | undefined,
+): Promise<number> {
+  const bytes = quantityValue(status?.capacity?.storage)
+  const needsEveryNode = spec?.accessModes?.includes('ReadWriteMany') && metadata.annotations?.[notRequiredAnnotation] === undefined
+  if (needsEveryNode && bytesOnNode !== undefined && bytes > bytesOnNode) await expand(bytes)
+  return bytes
 }
 
 /** Returns the size that the node must expand the volume to, or undefined if it is not the node's turn. */

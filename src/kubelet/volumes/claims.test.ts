@@ -72,8 +72,11 @@ describe('the volume of a PVC', () => {
   const patch = (body: object, options = {}) => claims().patch('default', 'data', { type: 'merge', body }, options)
 
   /** Binds a PVC that has 1Gi and requests more to a PV that has 3Gi. */
-  async function bind(status: object, { request = '3Gi', source = { csi: { driver: 'disk.test', volumeHandle: 'h' } } as object } = {}) {
-    const accessModes = ['ReadWriteOnce' as const]
+  async function bind(
+    status: object,
+    { request = '3Gi', source = { csi: { driver: 'disk.test', volumeHandle: 'h' } } as object, isShared = false } = {},
+  ) {
+    const accessModes = [isShared ? ('ReadWriteMany' as const) : ('ReadWriteOnce' as const)]
     const spec = { accessModes, resources: { requests: { storage: request } }, volumeName: 'pv' }
     const { uid = '' } = (await claims().create({ metadata: { name: 'data', namespace: 'default' }, spec })).metadata
     const conditions = [{ type: 'FileSystemResizePending', status: 'True' }]
@@ -147,6 +150,20 @@ describe('the volume of a PVC', () => {
     await volumes.setUp(pod())
     expect(sizes).toEqual([size])
     expect(await state()).toEqual([`${size}Gi`, undefined, []])
+  })
+
+  it.each([
+    ['is shared', true, {}, [3]],
+    ['is not shared', false, {}, []],
+    ['needs no call on the nodes', true, { 'volume.kubernetes.io/node-expansion-not-required': 'true' }, []],
+  ])('follows the expansion by another node as needed if it %s', async (_, isShared, annotations, expected) => {
+    await bind(inStep('ControllerResizeInProgress'), { isShared })
+    await volumes.setUp(pod())
+    await patch({ metadata: { annotations } })
+    await patch({ status: { capacity: { storage: '3Gi' }, allocatedResourceStatuses: null } }, { subresource: 'status' })
+    await volumes.setUp(pod())
+    await volumes.setUp(pod())
+    expect(sizes).toEqual(expected)
   })
 
   it.each(['ControllerResizeInProgress', 'NodeResizeInfeasible'])('is not expanded in the state %s', async (step) => {

@@ -93,6 +93,8 @@ interface PodState {
   readonly inUse: Set<string>
   /** The ReadWriteOncePod PVs that no other pod may use until this one is torn down. */
   readonly exclusive: Set<string>
+  /** The size in bytes that each expandable PV has on this node. */
+  readonly sizes: Map<string, number>
   mounted: boolean
   /** The pod's last queued operation, which the next one waits for. */
   work: Promise<unknown>
@@ -284,6 +286,7 @@ export class VolumeManager implements PodResources {
         volumes: new Map(),
         inUse: new Set(),
         exclusive: new Set(),
+        sizes: new Map(),
         mounted: false,
         work: Promise.resolve(),
         refreshing: false,
@@ -475,7 +478,11 @@ export class VolumeManager implements PodResources {
     const { client, onWarning } = this.#options
     try {
       const claimed = known ?? (await claimedVolume(client, pod, spec.volume))
-      if (claimed) await expandClaimed(this.#options, claimed, async (bytes) => type.expand?.(this.#requestOf(pod, spec, type), bytes))
+      if (!claimed) return
+      const sizes = this.#pods.get(pod.metadata.uid ?? '')?.sizes
+      const expand = async (bytes: number): Promise<void> => type.expand?.(this.#requestOf(pod, spec, type), bytes)
+      const size = await expandClaimed(this.#options, claimed, expand, sizes?.get(specName(spec)))
+      sizes?.set(specName(spec), size)
     } catch (error) {
       const message = `NodeExpandVolume.NodeExpandVolume failed for volume "${specName(spec)}" : ${messageOf(error)}`
       onWarning?.(pod, 'VolumeResizeFailed', message)
