@@ -84,7 +84,8 @@ function flagParagraphs(flags: DocumentedFlags) {
   const accepted = definitions.filter(({ name }) => implemented.has(name) && !logFlags.includes(name))
   const others = definitions.filter(({ name }) => !implemented.has(name) && !handledByCommand.has(name)).sort(byName)
   const ignored = reference ? accepted.filter(({ name }) => withoutEffect.has(name)) : []
-  ignored.push(...others.filter(({ name }) => name in equivalentValues || hasNoEffect(flags, name)))
+  // The parser accepts any --read-only-port, but the kubelet then rejects it.
+  ignored.push(...others.filter(({ name }) => name !== 'read-only-port' && (name in equivalentValues || hasNoEffect(flags, name))))
   const atDefault = others.filter((flag) => !ignored.includes(flag))
   const supported = reference
     ? [
