@@ -62,7 +62,7 @@ const configuration: Record<string, string[]> = {
 /** Differences from Kubernetes that the flag tables do not show. */
 const differences: Record<string, string> = {
   'kube-apiserver':
-    '`up` and `init` reject `--runtime-config=api/all=true`, because alpha and beta versions are not served. The default of `--cert-dir` is not used: without the flag, a generated certificate is kept only in memory.',
+    '`--runtime-config=api/all=true` is an error without `--permissive-config`, because alpha and beta versions are not served. The default of `--cert-dir` is not used: without the flag, a generated certificate is kept only in memory.',
   kubelet:
     'The default of `--container-runtime-endpoint` is not used: the kubelet connects to a runtime only if the flag or the configuration file names one. With `--config`, the defaults of KubeletConfiguration replace those of the flags. They disable anonymous requests and enable webhook authentication and authorization.',
 }
@@ -84,7 +84,8 @@ function flagParagraphs(flags: DocumentedFlags) {
   const accepted = definitions.filter(({ name }) => implemented.has(name) && !logFlags.includes(name))
   const others = definitions.filter(({ name }) => !implemented.has(name) && !handledByCommand.has(name)).sort(byName)
   const ignored = reference ? accepted.filter(({ name }) => withoutEffect.has(name)) : []
-  ignored.push(...others.filter(({ name }) => name in equivalentValues || hasNoEffect(flags, name)))
+  // The parser accepts any --read-only-port, but the kubelet then rejects it.
+  ignored.push(...others.filter(({ name }) => name !== 'read-only-port' && (name in equivalentValues || hasNoEffect(flags, name))))
   const atDefault = others.filter((flag) => !ignored.includes(flag))
   const supported = reference
     ? [
