@@ -9,6 +9,7 @@ import {
   isWhole,
   recoveryOf,
   reinstatementOf,
+  runsOnHostOf,
   selfOf,
   storedReplacement,
   unrecordedOrigin,
@@ -198,13 +199,16 @@ export class FenceState {
     const rejected = reinstatementOf([own])?.replaced ?? []
     if (this.#views.all().every(({ clusterId }) => clusterId === own.clusterId)) return []
     const { views, fresh } = this.#viewsFor(own)
-    return fresh.flatMap(({ url, clusterId, kubernetesUid }) => {
+    const members = clusterIn(fresh, own.clusterId)
+    const isServing = !this.#replacement && isMajority(members)
+    return fresh.flatMap((other) => {
+      const { url, clusterId, kubernetesUid } = other
       if (clusterId === own.clusterId || kubernetesUid !== own.kubernetesUid || storedReplacement(clusterIn(views, clusterId))) return []
       // `unfence --force` could not store the fence in a cluster that it rejected.
       const wasRejected = rejected.includes(clusterId)
-      const record = replacementOf(clusterId, views, wasRejected ? [own] : clusterIn(fresh, own.clusterId))
-      const isDue = record && (wasRejected || (record.hasYielded && !this.#replacement))
-      return isDue ? [{ url, key: replacementKey, record }] : []
+      const isDue = wasRejected || (isServing && members.every((member) => runsOnHostOf([other], [member])))
+      const record = isDue ? replacementOf(clusterId, views, wasRejected ? [own] : members) : undefined
+      return record ? [{ url, key: replacementKey, record }] : []
     })
   }
 
