@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest'
-import { closeEtcdPorts, restoreWithEtcdctl } from './testdata/model/events.js'
+import { closeEtcdPorts, restoreWithEtcdctl, returnDisk } from './testdata/model/events.js'
 import { situation } from './testdata/model/situations.js'
 
 const commands = [
@@ -117,5 +117,17 @@ it('a member that etcdctl restored behind a partition yields when that heals', a
   restoreWithEtcdctl(s.world, s.world.host('c'), 'backup')
   expect(s.serving()).toBe('abc')
   s.partition('')
+  expect(s.serving()).toBe('ab')
+})
+
+it('a recovery yields if its data returns after its host has rejoined the old cluster', async () => {
+  const s = await situation()
+  s.partition('c')
+  await s.on('c').recover()
+  s.world.stop(s.world.host('c'))
+  s.partition('')
+  await s.rejoin('c', 'a')
+  expect(s.serving()).toBe('abc')
+  returnDisk(s.world, s.world.host('c'))
   expect(s.serving()).toBe('ab')
 })

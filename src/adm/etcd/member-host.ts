@@ -2,6 +2,7 @@
 import { fileDigest } from '../../base/node/file-digest.js'
 import { readStoredView, type StoredView } from '../../storage/etcd/fence/history.js'
 import { readSnapshot, type SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
+import { ownHost } from './host-survey.js'
 import { type MemberMachine, type MemberSettings, memberSettings, setDataAside, setMemberFlags, stopMember } from './member-machine.js'
 import { commitData, stageData, startWithNewData, type StepsAfterStart, unfinishedNote, withStaging } from './replace-data.js'
 import { ownDirectory, type SurvivorDirectory } from './survivor-directory.js'
@@ -13,6 +14,8 @@ export interface MemberHost extends MemberSettings {
   print(line: string): void
   /** Throws QuorateError SnapshotUnusable. */
   readSnapshot(file: string, options: { checkDigest: boolean }): Promise<{ info: SnapshotInfo; digest: string; view: StoredView }>
+  /** Reads the member's database, or the latest one that was set aside if that is unreadable. */
+  storedView(): StoredView
   /** Returns the note of an interrupted run that had already moved the old data aside. */
   unfinishedNote(): string | undefined
   /** Calls `use` with an empty directory on the member's disk, and removes it afterward. */
@@ -41,6 +44,7 @@ export function memberHost(untagged: MemberMachine, tag: string): MemberHost {
     async readSnapshot(file, options) {
       return { info: readSnapshot(file, options), digest: await fileDigest(file, 'sha256'), view: readStoredView(file) }
     },
+    storedView: () => ownHost(member, files)?.storedView() ?? { members: [] },
     unfinishedNote: () => unfinishedNote(machine),
     withStaging: (use) => withStaging(machine, use),
     stage: (snapshot, lastRevision, prepare) => stageData(machine, snapshot, lastRevision, prepare),

@@ -11,6 +11,7 @@ import { type Finding, findAfterElection, type FoundCluster, seenText } from './
 import type { MemberHost } from './member-host.js'
 import { addMember, promoteMember } from './membership.js'
 import { withMembers, workingUrls } from './operations.js'
+import { withdrawRecovery } from './unfence.js'
 import { fencedAtEndpoints, respondsAt } from './verdict.js'
 
 const nameAMember = 'Specify a member of the cluster to join with --endpoints https://HOST:2379.'
@@ -20,9 +21,11 @@ export async function rejoinCluster(host: MemberHost, timeout: string): Promise<
   const { survey, name, peerUrl, print } = host
   const { clock } = survey
   const found = await findAfterElection(survey)
-  const { members } = clusterStateOf(clusterToJoin(found, host), found)
+  const cluster = clusterToJoin(found, host)
+  const { members } = clusterStateOf(cluster, found)
   const others = members.filter(({ member }) => !isOwn(member, peerUrl))
   assertQuorumAmong(others, found)
+  await withdrawRecovery(host.storedView(), cluster, survey)
   await withMembers(workingUrls(others), survey, async (client) => {
     // The old member is removed while it still votes. In a cluster of two, the other member has no quorum alone.
     for (const { member } of members) if (isOwn(member, peerUrl)) await client.remove(member.id)

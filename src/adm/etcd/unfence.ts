@@ -6,6 +6,7 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import { warning, warningLine } from '../../base/warning.js'
 import { endpointOf, reinstatementOf, roundOf, storedReplacement } from '../../storage/etcd/fence/cluster-views.js'
 import { fenceNoticeMs } from '../../storage/etcd/fence/fence.js'
+import type { StoredView } from '../../storage/etcd/fence/history.js'
 import type { MemberView } from '../../storage/etcd/fence/member-view.js'
 import { boundedList, type KeyedRecord, reinstatementKey, type Replacement, replacementKey } from '../../storage/etcd/fence/records.js'
 import { type Finding, findCurrentCluster, type FoundCluster, hostsOf, seenText, unreachableError } from './current-cluster.js'
@@ -64,6 +65,17 @@ export async function liftFence(survey: SurveyOptions, options: UnfenceOptions):
   const members = running.flatMap((each) => each.members).flatMap(({ clientUrls }) => clientUrls[0] ?? [])
   const toRejoin = [...new Set([...members, ...silent.values()])].toSorted()
   return { lifted: true, clusterId: hexId(clusterId), endpoint, toRejoin }
+}
+
+/** Call it before a host rejoins `cluster`. A recovery that ran only on that host must not fence the cluster if its data ever returns. */
+export async function withdrawRecovery({ recovery, replacement, members }: StoredView, cluster: FoundCluster, survey: SurveyOptions): Promise<void> {
+  if (!recovery || recovery.isUnconfirmed || recovery.formerEndpoints.length < 2 || replacement || members.length > 1) return
+  const views = viewsOf(cluster.reports)
+  const { clusterId } = cluster.latest
+  const rejected = reinstatementOf(views)?.replaced ?? []
+  if ([clusterId, ...rejected].includes(recovery.clusterId)) return
+  const record = { clusterId, round: roundOf(views) + 1, replaced: boundedList([recovery.clusterId, ...rejected]) }
+  await store(cluster, { key: reinstatementKey, record }, survey)
 }
 
 /** With endpoints on both sides, each run would reverse the previous one. */

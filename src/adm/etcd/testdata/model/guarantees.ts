@@ -85,8 +85,10 @@ export class Guarantees {
     for (const other of this.#states.keys()) this.#choices.add(`${other.age} ${raft.id}`)
   }
 
-  /** Call it when an operator lets a host join a cluster. That confirms a restore with etcd's own tools. */
-  joined(raft: Raft): void {
+  /** Call it when an operator lets a host join a cluster. That confirms a restore with etcd's own tools, and ends the host's own. */
+  joined(raft: Raft, host: Host): void {
+    for (const { state } of [host.disk ?? [], host.setAside].flat())
+      if (state.members.length === 1 && state.raft !== raft) this.#choices.add(`${state.raft.age} ${raft.id}`)
     if (this.#ofEtcdctl.has(raft)) this.#grown.add(raft)
   }
 

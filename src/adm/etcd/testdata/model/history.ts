@@ -228,7 +228,7 @@ class History {
 
   async #rejoin(host: Host | undefined, endpoints = this.#chance(0.6) ? this.#pick(this.world.serving())?.name : undefined): Promise<void> {
     if (!host) return
-    if (endpoints !== undefined) this.guarantees.joined(this.world.host(endpoints).disk.state.raft)
+    if (endpoints !== undefined) this.guarantees.joined(this.world.host(endpoints).disk.state.raft, host)
     const assertServing = endpoints === undefined ? this.guarantees.beforeHarmlessCommand(host) : undefined
     const { outcome } = await this.#run('rejoin', host, (shell) => shell.rejoin(), { endpoints })
     this.#settle()

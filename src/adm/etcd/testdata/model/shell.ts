@@ -139,6 +139,7 @@ export class Shell {
         const state = world.snapshots.get(file)
         return { info: infoOf(state), digest: `${file} ${state.raft.age} ${state.index}`, view: storedViewOf(state) }
       },
+      storedView: () => this.#storedView(),
       unfinishedNote: () => (host.disk && host.disk.state.members.length < 2 ? host.disk.note : undefined),
       withStaging: (use) => use(`/staging/${host.name}`),
       stage: async (file, lastRevision, prepare) => {
