@@ -162,6 +162,7 @@ describe.skipIf(missing !== undefined)(`quorate init, join and reset on hosts of
   it('resets a control plane node, removes its etcd member and joins it again', { timeout: 240_000 }, async () => {
     await done(third, 'reset', '--force')
     await expectNothingLeft(third)
+    expect((await third.exec(['find', '/etc/kubernetes', '/var/lib/etcd', '-type', 'f'])).stdout).toBe('')
     expect(await members(second)).not.toContain('cp-3')
     await kubectl(second, 'delete', 'node', 'cp-3')
     await joins(third)

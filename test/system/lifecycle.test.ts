@@ -24,6 +24,12 @@ describe.skipIf(missing !== undefined)(`a machine before, during and after it is
     )
     return stdout
   }
+  /** Runs the command that a repeated reset prints. One more reset removes the directories that are then empty. */
+  const deleteLastCopy = async (host: Host) => {
+    const [command = 'false'] = /rm -r .*/.exec(await done(host, 'reset', '--force')) ?? []
+    await host.must(['sh', '-c', command])
+    await done(host, 'reset', '--force')
+  }
   const wait = ['kubectl', '--kubeconfig=/etc/kubernetes/admin.conf', 'wait', '--for=condition=Ready', '--timeout=5s']
   /** A control plane that has just started refuses connections for a while. */
   const ready = (host: Host) => vi.waitFor(() => host.must([...wait, `node/${host.name}`]), { timeout: 90_000, interval: 500 })
@@ -71,6 +77,7 @@ describe.skipIf(missing !== undefined)(`a machine before, during and after it is
     })
     await host.exec(['pkill', '-9', '-f', 'quorate.js init'])
     await done(host, 'reset', '--force')
+    await deleteLastCopy(host)
     expect(difference(before, await traces(host))).toEqual([])
 
     await done(host, 'init', ...flags)
@@ -80,7 +87,9 @@ describe.skipIf(missing !== undefined)(`a machine before, during and after it is
     await host.must(['/etc/rc2.d/S99kubelet', 'start'])
     await ready(host)
     expect(await host.must(['iptables-save'])).toContain('KUBE-IPTABLES-HINT')
-    for (let times = 0; times < 2; times++) await done(host, 'reset', '--force')
+    await done(host, 'reset', '--force')
+    await host.must(['sh', '-c', 'ls /etc/kubernetes/before-reset-*/pki/ca.key /var/lib/etcd/before-reset-*/member/snap/db'])
+    await deleteLastCopy(host)
     expect(difference(before, await traces(host))).toEqual([])
     await host.powerCut()
   })

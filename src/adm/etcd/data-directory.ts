@@ -8,10 +8,14 @@ import type { NodeFiles } from '../machine/node-files.js'
 
 export const packagedDataPath = '/var/lib/etcd/default'
 
-/** Returns the paths in a data directory, except for the data of the distribution's etcd service. */
+/** The start of the names of the directories in which `reset` has set data aside. They belong to no later cluster. */
+export const resetPrefix = 'before-reset-'
+
+/** Returns the paths in a data directory, except for the data of the distribution's etcd service and of clusters before a reset. */
 export function clusterDataIn(files: NodeFiles, dataDir: string): string[] {
   return files
     .list(dataDir)
+    .filter((name) => !name.startsWith(resetPrefix))
     .map((name) => posix.join(dataDir, name))
     .filter((path) => path !== packagedDataPath)
 }

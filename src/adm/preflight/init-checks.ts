@@ -197,7 +197,7 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
       if (dir === undefined || clusterDataIn(machine.files, dir).length === 0) return undefined
       return fail(
         `${dir} is not empty`,
-        'The directory contains data from another cluster. Move the data elsewhere, or run "quorate reset" to delete it.',
+        'The directory contains data from another cluster. Move the data elsewhere, or run "quorate reset" to set it aside.',
       )
     },
   },

@@ -59,7 +59,10 @@ function withFlags(command: Command): Command {
     .option('--cert-dir <dir>', 'Directory that contains the certificates to delete (default: /etc/kubernetes/pki)')
     .option('--cleanup-tmp-dir', 'Also delete /etc/kubernetes/tmp, which holds the backups made during upgrades')
     .addOption(criSocketOption())
-    .option('-f, --force', 'Skip the confirmation prompt, and continue even if etcd would be left without quorum')
+    .option(
+      '-f, --force',
+      'Skip the confirmation prompt, and continue even if etcd would be left without quorum. The last copy of the data is still set aside',
+    )
     .addOption(dryRunOption())
     .addOption(ignoredErrorsOption())
 }
@@ -74,6 +77,7 @@ async function run(path: string | undefined, flags: ResetFlags): Promise<void> {
   const dryRun = flags.dryRun === true || given.dryRun === true
   const { files, service } = machineOf(flags.rootfs, launcher, { dryRun, print })
   const force = flags.force === true || given.force === true
+  const skipped = [...(given.skipPhases ?? []), ...(flags.skipPhases ?? [])]
   const context = {
     reset: {
       ...given,
@@ -90,10 +94,11 @@ async function run(path: string | undefined, flags: ResetFlags): Promise<void> {
     print,
     ignoredErrors: [...(given.ignorePreflightErrors ?? []), ...(flags.ignorePreflightErrors ?? [])],
     force,
+    removesMember: path === undefined ? !skipped.includes('remove-etcd-member') : path !== 'cleanup-node',
     confirmed: async () => force || askConfirmation('[reset] Are you sure you want to proceed? [y/N]: '),
   }
   await withHostLock(context, async () => {
-    if (path === undefined) await runPhases(resetPhases, context, [...(given.skipPhases ?? []), ...(flags.skipPhases ?? [])])
+    if (path === undefined) await runPhases(resetPhases, context, skipped)
     else await runPhases([findPhase(resetPhases, path)], context)
   })
 }

@@ -3,7 +3,7 @@ import { quorumOf } from '../../../base/quorum.js'
 import type { MemberState } from '../../etcd/cluster-state.js'
 import { peerUrlOf } from '../../etcd/testdata/model/host.js'
 import { situation } from '../../etcd/testdata/model/situations.js'
-import { leaveCluster, removalBlockerOf } from './etcd-member.js'
+import { leaveCluster, planDeparture, removalBlockerOf } from './etcd-member.js'
 
 /** Builds a cluster from a string such as "a b- c", where "-" marks an unhealthy member. */
 function cluster(text: string): Parameters<typeof removalBlockerOf>[0] {
@@ -33,23 +33,41 @@ describe('removing an etcd member', () => {
 })
 
 describe('leaving the current cluster', () => {
+  const blockedBy = (text: RegExp) => ({ keptBy: [], blocker: expect.stringMatching(text) })
+  const removeA = (s) => leaveCluster(peerUrlOf('a'), s.on('a').survey).then(() => s.off('a'))
+
   it.each([
-    ['a running member', () => undefined, 'a', { others: 2 }, ['remove a']],
-    ['a stopped member', (s) => s.off('a'), 'a', { others: 2 }, ['remove a']],
-    ['a member that the others need', (s) => s.off('b'), 'a', { blocker: expect.stringContaining('would lose quorum') }, []],
-    ['the only member', (s) => s.recoverOnC(), 'c', { others: 0 }, []],
-    ['a fenced member', (s) => s.recoverOnC(), 'a', { others: 1 }, []],
-    [
-      'a fenced member with the only reachable data',
-      (s) => s.recoverOnC().then(() => s.off('c')),
-      'a',
-      { blocker: expect.stringMatching(/^.*fenced.*$/) },
-      [],
-    ],
+    ['a running member', () => undefined, 'a', { keptBy: ['b', 'c'] }, ['remove a']],
+    ['a stopped member', (s) => s.off('a'), 'a', { keptBy: ['b', 'c'] }, ['remove a']],
+    ['a member that was already removed', removeA, 'a', { keptBy: ['b', 'c'] }, []],
+    ['a member with unreadable data', (s) => [s.off('b'), s.damage('b')], 'b', { keptBy: [] }, ['remove b']],
+    ['a member of a corrupt cluster', (s) => s.raise('a', 'CORRUPT', 'b'), 'a', { keptBy: [] }, ['remove a']],
+    ['a member that the others need', (s) => s.off('b'), 'a', blockedBy(/would lose quorum/), []],
+    ['the last running member', (s) => s.off('bc'), 'a', blockedBy(/has lost quorum/), []],
+    ['a member of a silent cluster', (s) => s.off('abc'), 'a', blockedBy(/^no etcd member is reachable.*$/), []],
+    ['a removed member whose cluster has no quorum', (s) => removeA(s).then(() => s.off('b')), 'a', { keptBy: [] }, []],
+    ['the only member', (s) => s.recoverOnC(), 'c', { keptBy: [] }, []],
+    ['the only member, which is stopped', (s) => s.recoverOnC({ othersReturn: false }).then(() => s.off('c')), 'c', { keptBy: [] }, []],
+    ['a fenced member', (s) => s.recoverOnC(), 'a', { keptBy: [] }, []],
+    ['a replaced member that is stopped', (s) => s.recoverOnC({ othersReturn: false }), 'a', { keptBy: [] }, []],
+    ['a fenced member with the only reachable data', (s) => s.recoverOnC().then(() => s.off('c')), 'a', blockedBy(/^.*fenced.*$/), []],
   ])('as %s', async (_, prepare, host, outcome, changes) => {
     const s = await situation()
     await prepare(s)
     const shell = s.on(host)
+    expect([await planDeparture(peerUrlOf(host), shell.survey), shell.changes]).toMatchObject([outcome, []])
     expect([await leaveCluster(peerUrlOf(host), shell.survey), shell.changes]).toEqual([outcome, changes])
+  })
+
+  it('does not count on the others if the removal fails', async () => {
+    const shell = (await situation()).on('a', { gate: () => Promise.reject(new Error('etcdserver: unhealthy cluster')) })
+    expect(await leaveCluster(peerUrlOf('a'), shell.survey)).toEqual(blockedBy(/unhealthy cluster/))
+  })
+
+  it('takes one shared ID for no proof, because a restore with etcdctl can repeat it', async () => {
+    const s = await situation()
+    await removeA(s)
+    await leaveCluster(peerUrlOf('b'), s.on('b').survey)
+    expect(await leaveCluster(peerUrlOf('a'), s.on('a').survey)).toEqual({ keptBy: [] })
   })
 })

@@ -5,7 +5,6 @@
 import { readIfPresent } from '../../../base/node/files.js'
 import { runProgram } from '../../../base/node/run-program.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
-import { scaled } from '../../../base/timeout-scale.js'
 import { removeIptablesChains } from '../../../kubelet/host/iptables-chains.js'
 import type { ResetConfiguration } from '../../config/types.js'
 import { stateDirectory } from '../../endpoint/manifests.js'
@@ -17,17 +16,18 @@ import type { Clock } from '../../../base/clock.js'
 import { warning } from '../../../base/warning.js'
 import { clusterDataIn, packagedDataPath } from '../../etcd/data-directory.js'
 import { memberService } from '../../etcd/etcd-service.js'
-import { hostSurvey } from '../../etcd/host-survey.js'
 import { memberServicePath, ownMember } from '../../etcd/own-member.js'
 import { hasSystemd } from '../../service/choose.js'
 import { removeComponentUnits } from '../../service/component-units.js'
 import { stopComponents } from '../../service/components.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
 import type { Launcher } from '../../service/machine-service.js'
-import { leaveCluster } from './etcd-member.js'
+import { type Departure, leaveCluster, planDeparture } from './etcd-member.js'
+import { departureOf, etcdDataDir, etcdDirectory, type Fate, fateLines, fateOf, saferOf } from './fate.js'
 import { hasPodProcesses, removeIfEmpty, removePodCgroups } from './leftovers.js'
 import { mountsUnder } from './mounts.js'
 import { removeSandboxes } from './sandboxes.js'
+import { encryptionFileOf, setAside, setAsideAdvice } from './set-aside.js'
 import { kubeadmContinues, phaseLine, runChecks } from '../../preflight/check.js'
 import { privilegedCheck } from '../../preflight/init-checks.js'
 import { thisMachine } from '../../preflight/machine.js'
@@ -45,10 +45,12 @@ export interface ResetContext extends PhaseContext {
   /** Set by --force. The host is reset even if etcd needs its member for quorum. */
   readonly force: boolean
   readonly ignoredErrors: readonly string[]
+  /** False if the user has left out the phase that removes the etcd member. */
+  readonly removesMember: boolean
+  /** Set by the first phase that checks the cluster. */
+  fate?: Fate
 }
 
-/** Where etcd keeps its data unless its manifest says otherwise. */
-const etcdDirectory = '/var/lib/etcd'
 /** The directories that belong only to the kubelet. */
 const stateDirectories = ['/var/lib/kubelet', '/var/lib/dockershim', '/var/run/kubernetes', '/var/log/pods', '/var/log/containers']
 /** The pod network's IP address allocations. */
@@ -60,29 +62,23 @@ const kubeconfigs = ['admin', 'super-admin', 'kubelet', 'bootstrap-kubelet', 'co
 /** The components that leave rules, routes and interfaces in the kernel, and remove them with --cleanup. */
 const cleaners = ['kube-proxy', 'network']
 
-const responseTimeoutMs = 2_000
-
 /** kubeadm also continues after a step that fails, and never removes rules, routes or slices. */
 function resetWarning(text: string): string {
   return phaseLine('reset', warning(text, kubeadmContinues))
-}
-
-class MemberNeeded extends QuorateError {
-  constructor(why: string) {
-    super('MemberNeeded', `cannot reset this host: ${why}. Nothing was changed`, {
-      remedy:
-        'Recover the other members first ("quorate etcd status" lists them). To reset this host without removing its member from etcd, run "quorate reset --force".',
-    })
-  }
 }
 
 export const resetPhases: readonly Phase<ResetContext>[] = [
   {
     name: 'preflight',
     description: 'Run reset pre-flight checks',
-    async run({ print, confirmed, files, ignoredErrors, dryRun }) {
+    async run(context) {
+      const { print, confirmed, files, ignoredErrors, dryRun } = context
       const { warnings } = await runChecks([privilegedCheck], { machine: thisMachine(files) }, ignoredErrors)
       for (const line of warnings) print(`\t${line}`)
+      const departure = await departureOf(context, planDeparture)
+      if (context.removesMember) assertNotBlocked(context, departure)
+      context.fate = await fateOf(context, departure)
+      for (const line of fateLines(context.fate)) print(`[reset] ${line}`)
       if (dryRun) return
       print(resetWarning('Changes made to this host by "init" or "join" will be reverted.'))
       if (await confirmed()) return
@@ -96,22 +92,16 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
     description: 'Remove the local etcd member from the etcd cluster',
     when: ({ files }) => ownMember(files) !== undefined,
     would: () => 'remove the local etcd member from the etcd cluster',
-    async run({ print, files, clock, force }) {
+    async run(context) {
+      const { print } = context
       print('[reset] Removing the local etcd member from the etcd cluster')
-      const leftBehind = (why: string) => {
-        print(resetWarning(`the etcd member was not removed: ${why}`))
-        print('[reset] If the cluster has other members, run "quorate etcd member remove NAME --delete-node" on one of them')
-      }
-      try {
-        const survey = { ...hostSurvey({}, files, clock), timeoutMs: scaled(responseTimeoutMs) }
-        const outcome = await leaveCluster(ownMember(files)?.flag('initial-advertise-peer-urls') ?? '', survey)
-        if ('blocker' in outcome && !force) throw new MemberNeeded(outcome.blocker)
-        if ('blocker' in outcome) return leftBehind(outcome.blocker)
-        if (outcome.others === 0) print('[reset] This is the only etcd member, so all cluster data will be deleted')
-      } catch (error) {
-        if (error instanceof MemberNeeded) throw error
-        leftBehind(messageOf(error).replaceAll(/\n\s*/g, ' '))
-      }
+      // The cluster may have changed while the prompt was open.
+      const departure = await departureOf(context, leaveCluster)
+      assertNotBlocked(context, departure)
+      context.fate = saferOf(context.fate, await fateOf(context, departure))
+      if (departure.blocker === undefined) return
+      print(resetWarning(`the etcd member was not removed: ${departure.blocker}`))
+      print('[reset] If the cluster has other members, run "quorate etcd member remove NAME --delete-node" on one of them')
     },
   },
   {
@@ -127,6 +117,8 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
     async run(context) {
       const { print, files, service, reset } = context
       const dataDir = etcdDataDir(files)
+      const encryptionFile = encryptionFileOf(files)
+      const fate = context.fate ?? (await fateOf(context, await departureOf(context, planDeparture)))
       // These go first, so that no command resumes on a host that is partly reset.
       for (const path of [unfinishedSetupPath, unfinishedUpgradePath]) files.remove(path)
       print('[reset] Stopping the kubelet service')
@@ -142,11 +134,14 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       const mounts = mountsUnder(readIfPresent('/proc/self/mountinfo') ?? '', files.locate('/var/lib/kubelet'))
       if (mounts.length > 0) print(`[reset] Unmounting ${mounts.length} mounted directories in "/var/lib/kubelet"`)
       for (const path of mounts) await runProgram('umount', [...context.umountOptions, path])
+      // The manifests outlast this step, so that the next run finds the same data after an interruption.
+      setAside(context, fate, dataDir, encryptionFile)
+      if (dataDir !== undefined) deleteEtcdData(context, dataDir)
+      if (ownMember(files)?.runsAs === 'service') files.remove(memberServicePath)
       print(`[reset] Deleting contents of directories: [${[manifestDirectory, '/var/lib/kubelet', reset.certificatesDir].join(' ')}]`)
       for (const directory of [manifestDirectory, reset.certificatesDir, ...stateDirectories]) files.empty(directory)
       print(`[reset] Deleting files: [${kubeconfigs.map((name) => `/etc/kubernetes/${name}.conf`).join(' ')}]`)
       for (const name of kubeconfigs) files.remove(`/etc/kubernetes/${name}.conf`)
-      if (dataDir !== undefined) deleteEtcdData(context, dataDir)
       files.remove(stateDirectory)
       files.remove(networkState)
       removePodCgroups(files)
@@ -159,6 +154,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
         '/etc/kubernetes',
       ])
       if (reset.cleanupTmpDir) files.remove('/etc/kubernetes/tmp')
+      for (const line of setAsideAdvice(context, dataDir)) print(`[reset] ${line}`)
       const outcome = arePodsGone
         ? 'This host has been reset.'
         : 'The files of this node are deleted, but its pods may still be running. Fix the container runtime, then run "quorate reset" again.'
@@ -167,9 +163,12 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
   },
 ]
 
-/** Returns the local etcd data directory, or undefined if the host has none. */
-function etcdDataDir(files: NodeFiles): string | undefined {
-  return ownMember(files)?.flag('data-dir') ?? (files.exists(etcdDirectory) ? etcdDirectory : undefined)
+function assertNotBlocked({ force }: ResetContext, { blocker }: Departure): void {
+  if (blocker === undefined || force) return
+  throw new QuorateError('MemberNeeded', `cannot reset this host: ${blocker}. Nothing was changed`, {
+    remedy:
+      'Recover the other members first ("quorate doctor" shows how). To set the data aside and reset this host without removing its member from etcd, run "quorate reset --force".',
+  })
 }
 
 export function deleteEtcdData({ files, print }: Pick<ResetContext, 'files' | 'print'>, dataDir: string): void {
@@ -185,7 +184,6 @@ async function removeEtcdService({ files, launcher, clock, print }: ResetContext
   if (member?.runsAs !== 'service') return
   print('[reset] Stopping the etcd service')
   await memberService(member, files, launcher, clock).remove()
-  files.remove(memberServicePath)
 }
 
 /** Returns false if pods may remain. */

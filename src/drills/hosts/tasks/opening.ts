@@ -13,7 +13,8 @@ import { hostTask, joinSymptoms, joinWorker } from './nodes.js'
 const podPrefix = '10.244.'
 const podNetwork = `${podPrefix}0.0/16`
 const wereEmpty = 'wereEmpty'
-const listClusterFiles = 'find /etc/kubernetes /var/lib/etcd -type f 2>/dev/null || true'
+/** The files that a reset has set aside are safe from the next one. */
+const listClusterFiles = 'find /etc/kubernetes /var/lib/etcd -name "before-reset-*" -prune -o -type f -print 2>/dev/null || true'
 
 const hostsOf = ({ cluster }: DrillContext): readonly string[] => [...cluster.workers, ...cluster.controlPlanes]
 

@@ -57,6 +57,6 @@ export async function assertNoRestarts(api: Api, expected = 0): Promise<void> {
 }
 
 export async function reset(...guests: Guest[]): Promise<void> {
-  await Promise.all(guests.map((guest) => guest.shell('quorate reset --force')))
+  await Promise.all(guests.map((guest) => guest.shell('quorate reset --force && rm -rf /etc/kubernetes/before-reset-*')))
   await Promise.all(guests.map(assertNoLeftovers))
 }
