@@ -24,17 +24,29 @@ it(`finds no violation in ${count} histories`, { timeout: 900_000 }, async () =>
     ...commands.flatMap((command) => [`${command} done`, `${command} interrupted`]),
     'restore ClusterAlive',
     'restore ClustersDiffer',
+    'restore NotConfirmed',
     'recover ClusterAlive',
+    'recover NotConfirmed',
+    'reset done',
     'save NodeFenced',
     'unfence ClusterAlive',
   ]
   expect([...outcomes.keys()]).toEqual(expect.arrayContaining(expected))
 })
 
-it('finds the fault of commands that query only their own member', async () => {
-  const tamper = ({ survey: { io }, host }) => {
-    const { member } = io
-    io.member = (url) => member(url === host.url ? url : 'https://nowhere:2379')
-  }
-  await expect(play(500, { tamper })).rejects.toThrow('a healthy cluster was fenced')
+const everyHost = [...'abcde']
+
+it.each([
+  [
+    'takes silence for consent',
+    (shell) => {
+      const { recover } = shell
+      shell.recover = (options) => recover.call(shell, { ...options, lost: everyHost })
+    },
+    'a healthy majority was fenced',
+  ],
+  ['ignores the API servers', ({ survey }) => survey.host && (survey.host.servingApis = async () => []), 'whose API server it could reach'],
+  ['deletes the data in any case', (shell) => (shell.reset = async () => ({ deletes: true })), 'a reset deleted the only copy'],
+])('finds the fault of a command that %s', { timeout: 300_000 }, async (_, tamper, violation) => {
+  await expect(play(2_000, { tamper })).rejects.toThrow(violation)
 })

@@ -41,6 +41,12 @@ export function reinstall(world: World, host: Host): void {
   world.replicate()
 }
 
+/** Leaves a host without a member, as `reset` does. */
+export function uninstall(world: World, host: Host): void {
+  world.stop(host)
+  Object.assign(host, { isSetUp: false, bootstraps: false, disk: undefined, setAside: [], initialCluster: [] })
+}
+
 /** Replaces the member's data as `etcdctl snapshot restore` does, with the member's own name and peer URL. */
 export function restoreWithEtcdctl(world: World, host: Host, file: string): void {
   powerOff(world, host)

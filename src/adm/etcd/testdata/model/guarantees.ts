@@ -88,7 +88,7 @@ export class Guarantees {
   /** Call it when an operator lets a host join a cluster. That confirms a restore with etcd's own tools, and ends the host's own. */
   joined(raft: Raft, host: Host): void {
     for (const { state } of [host.disk ?? [], host.setAside].flat())
-      if (state.members.length === 1 && state.raft !== raft) this.#choices.add(`${state.raft.age} ${raft.id}`)
+      if (namesOf(state).join() === host.name && state.raft !== raft) this.#choices.add(`${state.raft.age} ${raft.id}`)
     if (this.#ofEtcdctl.has(raft)) this.#grown.add(raft)
   }
 
@@ -153,6 +153,14 @@ export class Guarantees {
       const after = stored()
       if ([...before].some((write) => !after.has(write))) throw new Violation('a command destroyed the only copy of a write')
     }
+  }
+
+  /** Call it before a reset deletes a host's data. The data that it had set aside was given up earlier. */
+  assertKeptElsewhere(host: Host): void {
+    if (!host.disk || host.disk.isDamaged) return
+    const copies = this.world.hosts.flatMap((each) => (each !== host && each.disk && !each.disk.isDamaged ? stateOf(each) : []))
+    if (!stateOf(host).writes.every((write) => copies.some(({ writes }) => writes.includes(write))))
+      throw new Violation('a reset deleted the only copy of a write')
   }
 
   /** Returns a check that the clusters which serve a host's side still do. If two serve, a command can bring the evidence that stops one. */

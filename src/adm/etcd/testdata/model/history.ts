@@ -1,11 +1,10 @@
 /** Plays one seeded history of failures, repairs and mistakes, and throws a Violation with its steps if a guarantee does not hold. */
 import { messageOf, QuorateError } from '../../../../base/errors.js'
 import { reinstatementKey, type Replacement } from '../../../../storage/etcd/fence/records.js'
-import { leaveCluster } from '../../../phases/reset/etcd-member.js'
 import { changeMembers } from '../../operations.js'
-import { closeEtcdPorts, damage, partition, powerOff, powerOn, reinstall, restoreWithEtcdctl, returnDisk, wipe } from './events.js'
+import { closeEtcdPorts, damage, partition, powerOff, powerOn, reinstall, restoreWithEtcdctl, returnDisk, uninstall, wipe } from './events.js'
 import { Guarantees, Violation } from './guarantees.js'
-import { type Host, peerUrlOf, production, viewOfMember } from './host.js'
+import { type Host, production, viewOfMember } from './host.js'
 import type { Gate } from './members.js'
 import { Shell } from './shell.js'
 import { World } from './world.js'
@@ -67,6 +66,7 @@ class History {
       [5, () => this.#rejoin(this.#anyHost())],
       [3, () => this.#unfence(this.#chance(0.8) ? this.#fencedHost() : this.#anyHost(), this.#chance(0.4))],
       [2, () => this.#replaceHosts()],
+      [2, () => this.#reset(this.#anyHost())],
       [3, () => this.#testBackup()],
     ].flatMap(([weight, play]) => Array(weight).fill(play))
     for (let step = 0; step < steps; step++) {
@@ -260,10 +260,19 @@ class History {
     this.#settle()
   }
 
+  /** Runs `reset --force`. No later command reads the data that it sets aside. */
+  async #reset(host: Host | undefined): Promise<void> {
+    const { outcome, result } = (await this.#run<{ deletes: boolean }>('reset', host, (shell) => shell.reset())) ?? {}
+    if (outcome !== 'done') return
+    if (result.deletes) this.guarantees.assertKeptElsewhere(host)
+    uninstall(this.world, host)
+    this.#settle()
+  }
+
   /** Resets any host, with or without removing its member, creates a separate cluster there, and restores a backup into it. */
   async #testBackup(): Promise<void> {
     const host = this.#pick(this.world.hosts)
-    if (host.isOn && host.isSetUp && this.#chance(0.7)) await this.#run('reset', host, ({ survey }) => leaveCluster(peerUrlOf(host.name), survey))
+    if (host.isOn && host.isSetUp && this.#chance(0.7)) await this.#reset(host)
     this.#event('reinstall', reinstall, host)
     await this.#restore(host, true)
   }

@@ -3,6 +3,7 @@ import type { Clock } from '../../../../base/clock.js'
 import { membersOf } from '../../../../storage/etcd/fence/cluster-views.js'
 import type { KeyedRecord } from '../../../../storage/etcd/fence/records.js'
 import { restoredRevision } from '../../../../storage/etcd/snapshot/restored-revision.js'
+import { leaveCluster } from '../../../phases/reset/etcd-member.js'
 import type { MemberHost } from '../../member-host.js'
 import { recoverCluster, type RecoverOptions } from '../../recover.js'
 import { rejoinCluster } from '../../rejoin.js'
@@ -74,6 +75,12 @@ export class Shell {
 
   rejoin() {
     return rejoinCluster(this.memberHost, '2m0s')
+  }
+
+  /** Returns whether the command would delete the data, instead of setting it aside. */
+  async reset(): Promise<{ deletes: boolean }> {
+    const { keptBy } = await leaveCluster(peerUrlOf(this.host.name), this.survey)
+    return { deletes: keptBy.length > 0 }
   }
 
   unfence({ force = false } = {}) {
