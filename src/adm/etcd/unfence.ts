@@ -68,7 +68,11 @@ export async function liftFence(survey: SurveyOptions, options: UnfenceOptions):
 }
 
 /** Call it before a host rejoins `cluster`. A recovery that ran only on that host must not fence the cluster if its data ever returns. */
-export async function withdrawRecovery({ recovery, replacement, members }: StoredView, cluster: FoundCluster, survey: SurveyOptions): Promise<void> {
+export async function withdrawRecovery(
+  { recovery, replacement, members }: StoredView,
+  cluster: FoundCluster,
+  survey: SurveyOptions,
+): Promise<void> {
   if (!recovery || recovery.isUnconfirmed || recovery.formerEndpoints.length < 2 || replacement || members.length > 1) return
   const views = viewsOf(cluster.reports)
   const { clusterId } = cluster.latest

@@ -329,7 +329,12 @@ describe('a restored member with a wrong peer URL', () => {
 
 describe('after a restore on cp-3', () => {
   const own = { members: [{ ...memberOf(3), ID: '9' }], status: { header: { cluster_id: '8', member_id: '9' }, leader: '9' } }
-  const recovery = { clusterId: '8', timeMs: Date.UTC(2026, 0, 1), replaced: [], formerEndpoints: [3, 1, 2].map((host) => `https://10.0.0.${host}:2379`) }
+  const recovery = {
+    clusterId: '8',
+    timeMs: Date.UTC(2026, 0, 1),
+    replaced: [],
+    formerEndpoints: [3, 1, 2].map((host) => `https://10.0.0.${host}:2379`),
+  }
   const restored = controlPlane(3, { ...own, ...stored('a', '1', recovery) })
   const old = (number: number, setup: Setup = {}) => controlPlane(number, { members: three, ...stored('a', '1', recovery), ...setup })
   const off = (number: number): Host => ({

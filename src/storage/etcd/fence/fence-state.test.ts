@@ -194,3 +194,10 @@ it('moves to a restored member among its endpoints once its own cluster is down'
   state.choose(checkAt(0))
   expect(state.clusterId).toBe('2')
 })
+
+it('is not fenced with another cluster of the same ID among its endpoints', () => {
+  const namesake = cluster('1', 'c', { lists: 'cde', uid: 'other' })
+  const restored = cluster('2', 'e', { recovered: { at: 9, former: 'cde' } })
+  expect(stateOf('abc', [...old, ...namesake, ...restored]).state.replacement).toBeUndefined()
+  expect(stateOf('c', [...namesake, ...restored]).state.replacement).toMatchObject({ successorId: '2' })
+})

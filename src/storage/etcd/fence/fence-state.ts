@@ -47,6 +47,12 @@ function queriedUrls(view: MemberView): string[] {
   return [...watchedUrls([view]), ...(inheritedMembership([view])?.endpoints ?? [])]
 }
 
+/** A new cluster on the first member's host has the same ID as the old one, which must not share its fence. */
+function withoutNamesakes(views: readonly MemberView[]): MemberView[] {
+  const hasOtherData = (view: MemberView, other: MemberView): boolean => other.kubernetesUid !== view.kubernetesUid
+  return views.filter((view) => !isMajority(clusterIn(views, view.clusterId).filter((other) => hasOtherData(view, other))))
+}
+
 export class FenceState {
   readonly #endpoints: readonly string[]
   readonly #views: KnownViews
@@ -102,7 +108,7 @@ export class FenceState {
     const known = this.#replaced
     const records: PendingRecord[] = []
     this.#replaced = new Map()
-    for (const view of this.#endpointViews()) {
+    for (const view of withoutNamesakes(this.#endpointViews())) {
       const replacement = this.#replacementOf(view, known.get(view.clusterId))
       if (replacement) this.#replaced.set(view.clusterId, replacement)
       const record = this.#missingRecord(view, replacement)
@@ -146,7 +152,7 @@ export class FenceState {
 
   /** A successor counts even if it has stopped responding, but the last views of a cluster do not show that it still has its quorum. */
   #lastReplacementOf({ clusterId }: MemberView): Replacement | undefined {
-    const replacement = replacementOf(clusterId, this.#endpointViews())
+    const replacement = replacementOf(clusterId, withoutNamesakes(this.#endpointViews()))
     return replacement?.hasYielded ? undefined : replacement
   }
 

@@ -283,8 +283,10 @@ class History {
     this.#bootAll()
     const host = this.#fencedHost()
     if (!host || this.world.isExternal) return
-    const rivals = new Set(this.world.hosts.flatMap((each) => (each.hasLeader ? each.disk.state.raft : []))).size - 1
-    for (let count = 0; count < Math.max(1, rivals) && !host.api.member(); count++)
+    const running = this.world.hosts.flatMap((each) => (each.hasLeader ? each.disk.state.raft.id : []))
+    const successors = [host.disk.state.records.replacement, host.api.state.replacement].flatMap((each) => each?.successorId ?? [])
+    const rivals = new Set([...running, ...successors]).size - 1
+    for (let count = 0; count < rivals && !host.api.member(); count++)
       if ((await this.#unfence(host, true)) === 'interrupted') return
     if (!host.api.member()) throw new Violation('a fence could not be lifted')
   }
