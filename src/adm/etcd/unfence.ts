@@ -109,7 +109,9 @@ function assertWritable(cluster: FoundCluster, found: Finding): void {
 /** Returns the clusters that continue the same Kubernetes cluster, or have replaced one that does. */
 function rivalsOf(cluster: FoundCluster, { clusters }: Finding): Rivals {
   const replacements = clusters.flatMap(({ reports, replacement }) => [replacement ?? [], storedReplacement(viewsOf(reports)) ?? []].flat())
-  const isSuccessor = ({ latest }: FoundCluster, { successorId }: Replacement): boolean => latest.clusterId === successorId
+  // A new cluster on the first member's host has the same ID as the old one.
+  const isSuccessor = (other: FoundCluster, { successorId, endpoint }: Replacement): boolean =>
+    other.latest.clusterId === successorId && (kubernetesUidOf(other) === kubernetesUidOf(cluster) || respondsAt(other, [endpoint]))
   const isRival = (other: FoundCluster): boolean =>
     kubernetesUidOf(other) === kubernetesUidOf(cluster) || replacements.some((each) => isSuccessor(other, each))
   const unseen = replacements.filter((each) => !clusters.some((other) => isSuccessor(other, each)))

@@ -49,8 +49,10 @@ function queriedUrls(view: MemberView): string[] {
 
 /** A new cluster on the first member's host has the same ID as the old one, which must not share its fence. */
 function withoutNamesakes(views: readonly MemberView[]): MemberView[] {
-  const hasOtherData = (view: MemberView, other: MemberView): boolean => other.kubernetesUid !== view.kubernetesUid
-  return views.filter((view) => !isMajority(clusterIn(views, view.clusterId).filter((other) => hasOtherData(view, other))))
+  return views.filter((view) => {
+    const sameId = clusterIn(views, view.clusterId)
+    return sameId.filter(({ kubernetesUid }) => kubernetesUid === view.kubernetesUid).length >= sameId.length / 2
+  })
 }
 
 export class FenceState {

@@ -16,6 +16,8 @@ interface Takeover {
   readonly givenUp: readonly string[]
   /** The clusters whose data it continues, and all of whose other hosts the operator named as lost. It must not yield to them. */
   readonly replaces: readonly Raft[]
+  /** The hosts that its data listed. */
+  readonly known: readonly string[]
 }
 
 export interface Command {
@@ -65,7 +67,7 @@ export class Guarantees {
     const replaces = data
       .filter((state) => lists(state, host) && isAllNamed(state))
       .flatMap(({ raft }) => [raft, ...(this.#takeovers.get(raft)?.replaces ?? [])])
-    return (created) => this.#takeovers.set(created, { host, givenUp, replaces })
+    return (created) => this.#takeovers.set(created, { host, givenUp, replaces, known: data.flatMap(namesOf) })
   }
 
   #assertNoApiServes(host: Host, [data]: readonly State[]): void {
@@ -76,7 +78,7 @@ export class Guarantees {
 
   /** Call it after a restore with etcd's own tools, which gives up no other host. */
   restoredWithoutChoice(host: Host): void {
-    this.#takeovers.set(stateOf(host).raft, { host, givenUp: [], replaces: [] })
+    this.#takeovers.set(stateOf(host).raft, { host, givenUp: [], replaces: [], known: [] })
     this.#ofEtcdctl.add(stateOf(host).raft)
   }
 
@@ -117,7 +119,10 @@ export class Guarantees {
     const isOnItsHost = namesOf(this.#states.get(raft)).some((name) => lists(this.#states.get(other), this.world.host(name)))
     const takeover = this.#takeovers.get(raft)
     if (!takeover || this.#choices.has(`${other.age} ${raft.id}`)) return false
-    return (isOnItsHost || this.#ofEtcdctl.has(raft)) && !(takeover.replaces.includes(other) && this.#wasChosenOver(raft, other))
+    const hasNewMembers = namesOf(this.#states.get(other)).some((name) => !takeover.known.includes(name))
+    const isOfItsData = takeover.replaces[0] === other
+    const mustPrevail = takeover.replaces.includes(other) && !(isOfItsData && hasNewMembers) && this.#wasChosenOver(raft, other)
+    return (isOnItsHost || this.#ofEtcdctl.has(raft)) && !mustPrevail
   }
 
   #wasChosenOver(raft: Raft, other: Raft): boolean {
@@ -141,6 +146,10 @@ export class Guarantees {
     const recoveryIn = ({ records, raft }: State) => (records.recovery?.clusterId === raft.id ? records.recovery : undefined)
     const [first, second] = [recoveryIn(stateOf(older)), recoveryIn(stateOf(newer))]
     const knowEachOther = first?.formerEndpoints.includes(newer.url) && second?.formerEndpoints.includes(older.url)
+    // A separate copy is meant to serve. It need not stop for one host, if it has a quorum on others.
+    const voters = namesOf(stateOf(newer))
+    const elsewhere = voters.filter((name) => !lists(stateOf(older), this.world.host(name)))
+    if (second?.formerEndpoints.length === 1 && elsewhere.length > voters.length / 2) return false
     return lists(stateOf(older), newer) || (knowEachOther && !(first.wasWhole && second.wasWhole))
   }
 

@@ -216,10 +216,11 @@ class History {
     const { outcome } = (await this.#run('save', host, (shell) => shell.save(file))) ?? {}
     if (outcome !== 'done') return
     const { raft, kubernetesUid, records } = this.world.snapshots.get(file)
+    const listed = [host, ...(host.disk?.state.members ?? []).flatMap(({ name }) => this.world.host(name) ?? [])]
     // Without a quorum, a cluster cannot store its fence. The command can then know of it only from a successor that responds.
     const isKnown = ({ successorId }: Replacement): boolean =>
       records.replacement?.successorId === successorId ||
-      (!hasErrors && this.world.hosts.some((each) => this.world.reach(host, each.url)?.disk.state.raft.id === successorId))
+      (!hasErrors && listed.some((each) => this.world.reach(host, each.url)?.disk.state.raft.id === successorId))
     const isFenced = this.world.apiServers().some(({ state }) => state.clusterId === raft.id && state.replacement && isKnown(state.replacement))
     const isServed = this.world.serving().some(({ disk }) => disk.state.raft === raft)
     if (isFenced && !isServed && kubernetesUid === production) throw new Violation('a backup saved a fenced cluster')
@@ -228,9 +229,10 @@ class History {
 
   async #rejoin(host: Host | undefined, endpoints = this.#chance(0.6) ? this.#pick(this.world.serving())?.name : undefined): Promise<void> {
     if (!host) return
-    if (endpoints !== undefined) this.guarantees.joined(this.world.host(endpoints).disk.state.raft, host)
+    const target = endpoints && this.world.host(endpoints).disk.state.raft
+    const gate = async (): Promise<void> => target && this.guarantees.joined(target, host)
     const assertServing = endpoints === undefined ? this.guarantees.beforeHarmlessCommand(host) : undefined
-    const { outcome } = await this.#run('rejoin', host, (shell) => shell.rejoin(), { endpoints })
+    const { outcome } = await this.#run('rejoin', host, (shell) => shell.rejoin(), { endpoints, gate })
     this.#settle()
     if (outcome !== 'interrupted') assertServing?.()
   }
