@@ -1,5 +1,6 @@
 /** Silence does not show that hosts are lost. `restore` and `recover` also need a cluster without a working API, and the hosts' names. */
 import { QuorateError } from '../../base/errors.js'
+import { withoutBrackets } from '../../base/host-port.js'
 import { sh } from '../../base/shell-word.js'
 import type { StoredView } from '../../storage/etcd/fence/history.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
@@ -26,7 +27,7 @@ export function silentHosts(urls: readonly string[], { silent }: Finding, lists:
     clientUrls.some((url) => urls.includes(url) && !silent.some((report) => report.url === url))
   const hosts = urls.flatMap((url) => {
     const member = members.find(({ clientUrls }) => clientUrls.includes(url))
-    return member && !responds(member) ? { name: member.name, address: new URL(url).hostname } : []
+    return member && !responds(member) ? { name: member.name, address: withoutBrackets(new URL(url).hostname) } : []
   })
   return hosts.filter((host) => hosts.find(({ name }) => name === host.name) === host)
 }

@@ -82,7 +82,7 @@ async function resume(host: MemberHost, snapshot: Snapshot, options: RestoreOpti
   const history = noted ?? historyOf(snapshot.view)
   // While this member was stopped, the others may have regained quorum.
   if (!(await responds(host.clientUrl, host.survey))) {
-    const { found, servers } = await surveyCluster(host, history.formerEndpoints)
+    const { found, servers } = await surveyCluster(host, history.formerEndpoints, options.file)
     assertReplaceable(host, found, snapshot, options)
     if (!options.force) assertNoneServes(servers, [...dataToReplace(found), snapshot.view], found)
   }
@@ -113,7 +113,7 @@ async function replaceData(host: MemberHost, snapshot: Snapshot, options: Restor
 /** Throws unless this host may replace the cluster. Returns what the restore replaces, and the hosts that are confirmed as lost. */
 async function checkCluster(host: MemberHost, snapshot: Snapshot, options: RestoreOptions, earlier?: History): Promise<Checked> {
   const { view } = snapshot
-  const { found, servers } = await surveyCluster(host, historyOf(view).formerEndpoints)
+  const { found, servers } = await surveyCluster(host, historyOf(view).formerEndpoints, options.file)
   assertReplaceable(host, found, snapshot, options)
   const history = historyToRecord(host, found, view, earlier)
   // --force gives up the cluster of this host. It says nothing about another one that only the snapshot names.

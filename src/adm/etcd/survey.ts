@@ -32,8 +32,11 @@ export interface OwnHost {
   storedView(): StoredView
   /** Returns the client URLs that the member's flags and the Kubernetes API name. It never rejects. */
   otherUrls(): Promise<string[]>
-  /** Returns the API servers that etcd still serves, among those that this host knows or that run beside these members. It never rejects. */
-  servingApis(memberUrls: readonly string[]): Promise<ServingApi[]>
+  /**
+   * Returns the API servers that etcd still serves, among those that this host or the snapshot knows, or that run on the hosts of these
+   * members. It never rejects.
+   */
+  servingApis(memberUrls: readonly string[], snapshotFile?: string): Promise<ServingApi[]>
 }
 
 /** An API server that has completed a request for which etcd needs a quorum. */

@@ -15,8 +15,10 @@ import { isServing, respondsAt, sharesMembers } from './verdict.js'
 export async function surveyCluster(
   { survey }: MemberHost,
   moreUrls: readonly string[] = [],
+  snapshotFile?: string,
 ): Promise<{ found: Finding; servers: ServingApi[] }> {
-  const [found, servers = []] = await Promise.all([findCurrentCluster(survey, moreUrls), survey.host?.servingApis(moreUrls)])
+  // The search for API servers starts first. It reads whole databases, which must not use up the timeouts of the members.
+  const [servers = [], found] = await Promise.all([survey.host?.servingApis(moreUrls, snapshotFile), findCurrentCluster(survey, moreUrls)])
   return { found, servers }
 }
 
