@@ -12,6 +12,8 @@ import { asidePrefix } from './member-machine.js'
 import { memberEndpoints } from './membership.js'
 import { localDiskError } from './own-disk.js'
 import { type OwnMember, ownMember } from './own-member.js'
+import { findServingApis } from './serving-apis.js'
+import { readStoredApis, type StoredApis } from './stored-apis.js'
 import type { OwnHost, SurveyOptions } from './survey.js'
 
 const apiTimeoutMs = 3_000
@@ -21,27 +23,44 @@ export function hostSurvey(flags: EtcdAccessFlags, files: NodeFiles, clock: Cloc
   // Explicit endpoints can belong to another cluster than this host's member.
   const isExplicit = flags.endpoints !== undefined
   const member = isExplicit ? undefined : ownMember(files)
-  const host = member && ownHost(member, files)
+  const host = member && ownHost(member, files, clock)
   const access = etcdAccess({ ...flags, endpoints: flags.endpoints ?? defaultEndpoints }, files)
   return { access, clock, isExplicit, host, localError: () => localDiskError(files) }
 }
 
 /** Returns undefined if the member's flags lack its URL or its data directory. */
-export function ownHost(member: OwnMember, files: NodeFiles): OwnHost | undefined {
+export function ownHost(member: OwnMember, files: NodeFiles, clock: Clock): OwnHost | undefined {
   const clientUrl = member.flag('advertise-client-urls')?.split(',')[0]
   const dataDir = member.flag('data-dir')
   if (clientUrl === undefined || dataDir === undefined) return undefined
+  const storedApis = new Map<string, StoredApis>()
+  // A command probes twice, and a database can have gigabytes.
+  const apisIn = (path: string): StoredApis => {
+    const apis = storedApis.get(path) ?? readStoredApis(path)
+    storedApis.set(path, apis)
+    return apis
+  }
   return {
     clientUrl,
     storedView: () => latestStoredView(files, dataDir),
     otherUrls: async () => [...initialMembers(member, clientUrl), ...(await membersInApi(files).catch(() => []))],
+    servingApis(memberUrls, snapshotFile) {
+      const own = databases(files, dataDir).find((path) => apisIn(path).servers.length > 0)
+      const stored = [own, snapshotFile].flatMap((path) => (path === undefined ? [] : apisIn(path)))
+      return findServingApis({ files, stored, memberUrls: [...memberUrls, ...initialMembers(member, clientUrl)] }, clock)
+    },
   }
 }
 
-function latestStoredView(files: NodeFiles, dataDir: string): StoredView {
+/** Returns the paths of the member's database and of those that were set aside, the latest first. */
+function databases(files: NodeFiles, dataDir: string): string[] {
   const setAside = files.list(dataDir).filter((name) => name.startsWith(asidePrefix))
-  for (const name of ['member', ...setAside.toSorted().toReversed()]) {
-    const view = readStoredView(files.locate(join(dataDir, name, 'snap/db')))
+  return ['member', ...setAside.toSorted().toReversed()].map((name) => files.locate(join(dataDir, name, 'snap/db')))
+}
+
+function latestStoredView(files: NodeFiles, dataDir: string): StoredView {
+  for (const path of databases(files, dataDir)) {
+    const view = readStoredView(path)
     // Restored data lists no client URL until its member has started.
     if (membersOf([view]).length > 0) return view
   }

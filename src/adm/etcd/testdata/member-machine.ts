@@ -28,7 +28,7 @@ export async function memberMachine(cluster: EtcdCluster, index: number, survey:
   return {
     files,
     clock: survey.clock,
-    survey: { ...survey, access: { endpoints: [clientUrl] }, host: ownHost(member, files) },
+    survey: { ...survey, access: { endpoints: [clientUrl] }, host: ownHost(member, files, survey.clock) },
     print: () => undefined,
     member,
     service: service as unknown as MachineService,

@@ -1,0 +1,109 @@
+import { once } from 'node:events'
+import { createServer } from 'node:https'
+import { expect, it, onTestFinished } from 'vitest'
+import { realClock } from '../../base/real-clock.js'
+import { scratchDirectory } from '../../base/testdata/scratch.js'
+import { createCa, createLeaf } from '../../pki/certificates.js'
+import { nodeFiles } from '../machine/node-files.js'
+import { findServingApis } from './serving-apis.js'
+
+const uid = '11111111-2222-3333-4444-555555555555'
+const nowMs = Date.now()
+const [ca, otherCa] = await Promise.all([createCa('kubernetes', { nowMs }), createCa('kubernetes', { nowMs })])
+const serving = await createLeaf(ca, { commonName: 'api', usages: ['server'], ipAddresses: ['127.0.0.1', '127.0.0.2'], nowMs })
+const quorum = [200, '[+]ping ok\n[+]etcd ok\nreadyz check passed\n']
+
+/** Starts an API server on which only "admin" may read namespaces. `readyz` is its status and text, or "hang". */
+async function apiServer({ readyz = quorum, allowsAnonymous = true, host = '127.0.0.1' } = {}) {
+  const users = new Set()
+  const server = createServer({ ...serving, ca: ca.cert, requestCert: true, rejectUnauthorized: false }, ({ socket, url }, response) => {
+    const user = socket.getPeerCertificate().subject?.CN
+    users.add(user)
+    if (readyz === 'hang') return
+    if (user ? !socket.authorized : !allowsAnonymous) return response.writeHead(401).end()
+    if (url === '/readyz?verbose') return response.writeHead(readyz[0]).end(readyz[1])
+    if (user !== 'admin' || url !== '/api/v1/namespaces/kube-system') return response.writeHead(403).end()
+    response.writeHead(readyz === quorum ? 200 : 503).end(JSON.stringify({ metadata: { uid } }))
+  }).listen(0, host)
+  onTestFinished(() => server.close().closeAllConnections())
+  await once(server, 'listening')
+  const { port } = server.address()
+  return { url: `https://${host}:${port}`, port, users }
+}
+
+async function kubeconfig(user, server, { signer = ca, trusts = signer.cert, issuedMs = nowMs } = {}) {
+  const { cert, key } = await createLeaf(signer, { commonName: user, usages: ['client'], nowMs: issuedMs })
+  const trust = trusts ? { 'certificate-authority-data': btoa(trusts) } : { 'insecure-skip-tls-verify': true }
+  const config = {
+    'current-context': 'it',
+    clusters: [{ name: 'it', cluster: { server, ...trust } }],
+    users: [{ name: 'it', user: { 'client-certificate-data': btoa(cert), 'client-key-data': btoa(key) } }],
+    contexts: [{ name: 'it', context: { cluster: 'it', user: 'it' } }],
+  }
+  return { [`etc/kubernetes/${user}.conf`]: JSON.stringify(config) }
+}
+
+const expired = { issuedMs: nowMs - 400 * 86_400_000 }
+const find = (contents, stored = [], memberUrls = []) =>
+  findServingApis({ files: nodeFiles(scratchDirectory(contents)), stored, memberUrls }, realClock())
+
+it("identifies the cluster at the kubeconfig's endpoint", async () => {
+  const { url } = await apiServer()
+  expect(await find(await kubeconfig('admin', url), [{ servers: [url] }])).toEqual([{ url, kubernetesUid: uid }])
+})
+
+it.each([
+  ['fails another check', [500, '[+]etcd ok\n[-]shutdown failed: reason withheld\n'], true],
+  ['has no quorum', [500, '[-]etcd failed: reason withheld\n[+]etcd-readiness ok\n'], false],
+  ['is fenced', [500, '[-]fence failed: this node is fenced\n'], false],
+  ['is not an API server', [200, 'ok'], false],
+  ['hangs', 'hang', false],
+])('decides about a server that %s', { timeout: 60_000 }, async (_, readyz, serves) => {
+  const { url } = await apiServer({ readyz })
+  expect(await find(await kubeconfig('admin', url))).toEqual(serves ? [{ url }] : [])
+})
+
+it("asks anonymously after the administrator's certificate has expired", async () => {
+  const { url } = await apiServer()
+  expect(await find(await kubeconfig('admin', url, expired))).toEqual([{ url }])
+})
+
+it("uses the kubelet's certificate if anonymous requests are off too", async () => {
+  const { url } = await apiServer({ allowsAnonymous: false })
+  const admin = await kubeconfig('admin', url, expired)
+  expect(await find(admin)).toEqual([])
+  expect(await find({ ...admin, ...(await kubeconfig('kubelet', url)) })).toEqual([{ url }])
+})
+
+it.each([
+  ['its endpoint and CA', (url) => ({ servers: [], endpoint: url, caPem: ca.cert }), true],
+  ['a lease and the CA', (url) => ({ servers: [url], caPem: ca.cert }), true],
+  ['only a lease', (url) => ({ servers: [url] }), true],
+  ['an address that another cluster has now', (url) => ({ servers: [url], caPem: otherCa.cert }), false],
+  ['invalid addresses', () => ({ servers: ['https://['], endpoint: 'api' }), false],
+])('uses data that has %s, on a host without a kubeconfig', async (_, stored, serves) => {
+  const { url } = await apiServer()
+  expect(await find({}, [stored(url)])).toEqual(serves ? [{ url }] : [])
+})
+
+it("verifies servers with the host's CA file", async () => {
+  const { url } = await apiServer()
+  expect(await find({ 'etc/kubernetes/pki/ca.crt': otherCa.cert }, [{ servers: [url] }])).toEqual([])
+})
+
+it.each([
+  ['trusts another CA', { signer: otherCa }],
+  ['verifies nothing', { trusts: null }],
+])('sends no credentials from a kubeconfig that %s', async (_, options) => {
+  const { url, users } = await apiServer()
+  expect(await find(await kubeconfig('admin', url, options), [{ servers: [url], caPem: ca.cert }])).toEqual([{ url }])
+  expect([...users]).toEqual([undefined])
+})
+
+it.runIf(process.platform === 'linux')("tries the members' hosts at the port of this host's server", async () => {
+  const { url, port } = await apiServer({ host: '127.0.0.2' })
+  await once(createServer().listen(port, '127.0.0.1').unref(), 'listening')
+  const manifest = `kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint: 127.0.0.1:${port}`
+  const contents = { 'etc/kubernetes/manifests/kube-apiserver.yaml': manifest }
+  expect(await find(contents, [], ['https://127.0.0.2:2379', 'broken'])).toEqual([{ url }])
+})
