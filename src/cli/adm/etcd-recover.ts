@@ -11,9 +11,10 @@ import { announceCluster } from '../local/announce-cluster.js'
 import { localContext } from '../local/context.js'
 import { outputOption } from '../local/output.js'
 import { terminalProgress } from '../local/progress.js'
+import { consentOf, type LostFlags, lostOption } from './etcd-lost-hosts.js'
 import { rejoinAdvice, thisMember, useMemberHost, waitForControlPlane } from './etcd-recovery.js'
 
-interface RecoverFlags {
+interface RecoverFlags extends LostFlags {
   readonly cluster?: string
   readonly dryRun?: true
   readonly output?: 'json'
@@ -30,17 +31,21 @@ export function addRecover(etcd: Command): void {
     .description('Recover from a lost quorum without a backup, from the data of the most recent surviving member')
     .option('-c, --cluster <name>', 'Name of a local cluster created by "quorate up" to recover, instead of this host\'s cluster')
     .option('--dry-run', 'Check that quorum is lost, and choose and try the data of a survivor, without changing anything')
+    .addOption(lostOption())
     .addOption(outputOption())
     .action(runRecover)
   withExamples(recover, [
     ['quorate etcd recover', 'Recover on one surviving etcd host, then run "quorate etcd rejoin" on the others'],
+    ['quorate etcd recover --lost cp-1,cp-2', 'Confirm the lost hosts without a prompt, as a script must'],
     ['quorate etcd recover --dry-run', 'Show the revision that this host would recover'],
     ['quorate etcd recover -c dev', 'Recover the local cluster "dev"'],
   ])
 }
 
-async function runRecover({ cluster, dryRun, output }: RecoverFlags): Promise<void> {
-  const options = { dryRun: dryRun === true }
+async function runRecover(flags: RecoverFlags): Promise<void> {
+  const { cluster, output } = flags
+  const dryRun = flags.dryRun === true
+  const options = { dryRun, ...consentOf(flags) }
   const out = output === 'json' ? process.stderr : process.stdout
   const { recovery, nextSteps } = await (cluster === undefined ? onThisHost(options, out) : onLocalCluster(cluster, options, out))
   out.write(
@@ -48,7 +53,7 @@ async function runRecover({ cluster, dryRun, output }: RecoverFlags): Promise<vo
   )
   out.write('A minority of the members can lack the last writes that etcd acknowledged, so check your most recent changes.\n')
   out.write(`${dryRun ? 'Nothing was changed.' : nextSteps}\n`)
-  if (output === 'json') console.log(JSON.stringify({ ...recovery, ...options }))
+  if (output === 'json') console.log(JSON.stringify({ ...recovery, dryRun }))
 }
 
 async function onThisHost(options: RecoverOptions, out: NodeJS.WriteStream): Promise<Outcome> {

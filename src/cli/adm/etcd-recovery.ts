@@ -23,7 +23,15 @@ import { realClock } from '../../base/real-clock.js'
 import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { restoreDataDirectory, restoreLocalCluster } from './etcd-local-restore.js'
+import { consentOf, type LostFlags, lostOption } from './etcd-lost-hosts.js'
 import { withEndpoints } from './etcd-options.js'
+
+interface RestoreFlags extends LostFlags {
+  readonly force?: true
+  readonly skipHashCheck?: true
+  readonly cluster?: string
+  readonly dataDir?: string
+}
 
 export const stepTimeout = '2m0s'
 const apiTimeout = '4m0s'
@@ -38,6 +46,7 @@ export function addRestore(snapshot: Command): void {
       '--force',
       'Restore even if the cluster is running. This stops its other members, and discards all writes made after the snapshot',
     )
+    .addOption(lostOption().conflicts('dataDir'))
     .option('--skip-hash-check', 'Skip checksum verification. Required for a copy of member/snap/db or data.mdb, which has no checksum')
     .option('-c, --cluster <name>', 'Name of a local cluster created by "quorate up" to stop, restore and restart')
     .addOption(
@@ -46,6 +55,7 @@ export function addRestore(snapshot: Command): void {
     .action(runRestore)
   withExamples(restore, [
     ['quorate etcd snapshot restore /var/backups/etcd.db', 'Restore on one etcd host, then run "quorate etcd rejoin" on the others'],
+    ['quorate etcd snapshot restore /var/backups/etcd.db --lost cp-1,cp-2', 'Confirm the lost hosts without a prompt, as a script must'],
     ['quorate etcd snapshot restore dev.db -c dev --force', 'Restore the running local cluster "dev"'],
   ])
 }
@@ -71,8 +81,8 @@ export function thisMember(flags: EtcdAccessFlags, remedy: string = useMemberHos
   return { member, files, clock, survey, service: memberService(member, files, launcher, clock), print: (line) => console.log(line) }
 }
 
-async function runRestore(file: string, flags: { force?: true; skipHashCheck?: true; cluster?: string; dataDir?: string }): Promise<void> {
-  const options = { file, force: flags.force === true, checkDigest: flags.skipHashCheck !== true }
+async function runRestore(file: string, flags: RestoreFlags): Promise<void> {
+  const options = { file, force: flags.force === true, checkDigest: flags.skipHashCheck !== true, ...consentOf(flags) }
   if (flags.cluster !== undefined) return restoreLocalCluster(flags.cluster, options)
   if (flags.dataDir !== undefined) return restoreDataDirectory(flags.dataDir, options)
   const machine = thisMember({}, `${useMemberHost} To restore a local cluster, pass -c NAME. "quorate list" shows the names.`)

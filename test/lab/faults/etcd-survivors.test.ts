@@ -15,7 +15,7 @@ import { startEtcd } from '../../../src/storage/etcd/testdata/etcd-process.js'
 const soon = { timeout: 60_000, interval: 100 }
 const alive = { code: 'ClusterAlive' }
 const recover = (machine: MemberMachine, { dryRun = false, afterStart } = {}) =>
-  recoverCluster(memberHost(machine, 'recover'), { dryRun }, afterStart)
+  recoverCluster(memberHost(machine, 'recover'), { dryRun, lost: ['m0', 'm1', 'm2'] }, afterStart)
 
 interface Answer {
   readonly header: { readonly cluster_id: string; readonly member_id: string; readonly revision: string }

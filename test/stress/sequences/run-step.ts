@@ -21,7 +21,7 @@ export async function runStep(cluster: Cluster, step: Step, circumstances: Circu
   const { verb, target, clockHours, killAfterSeconds } = step
   const isOnHost = target !== '' && /-on$|^(unfence|test-backup)$/.test(verb)
   if (isOnHost) await copyFiles(cluster, step)
-  const args = isOnHost ? hostArguments(step) : localArguments(cluster, step, circumstances)
+  const args = isOnHost ? hostArguments(cluster, step) : localArguments(cluster, step, circumstances)
   const clock = ['env', `NODE_OPTIONS=--require=${isOnHost ? hostFiles.preload : preload}`, `WRONG_CLOCK_HOURS=${clockHours}`]
   const runWith = (killer: readonly string[]): Promise<Run> => {
     const prefix = [...killer, ...(clockHours === 0 ? [] : clock)]
@@ -48,12 +48,14 @@ async function copyFiles(cluster: Cluster, { verb, target, clockHours }: Step): 
   if (clockHours !== 0) await host.write(hostFiles.preload, readFileSync(preload))
 }
 
-function hostArguments({ verb, isForced }: Step): string[] {
+function hostArguments({ shape }: Cluster, { verb, target, isForced }: Step): string[] {
+  // A mistaken operator confirms the loss too, so only the command's own checks protect a cluster that serves.
+  const lost = `--lost=${shape.members.filter((name) => name !== target).join(',')}`
   const special: Record<string, string[]> = {
     'save-on': ['snapshot', 'save', hostFiles.backup],
     'test-backup': ['snapshot', 'test', hostFiles.snapshot],
-    'restore-on': ['snapshot', 'restore', hostFiles.snapshot, ...(isForced ? ['--force'] : [])],
-    'recover-on': ['recover'],
+    'restore-on': ['snapshot', 'restore', hostFiles.snapshot, lost, ...(isForced ? ['--force'] : [])],
+    'recover-on': ['recover', lost],
   }
   return ['etcd', ...(special[verb] ?? [verb])]
 }

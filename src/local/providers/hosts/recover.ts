@@ -16,6 +16,7 @@ import { allSettled } from './all-settled.js'
 import { type Host, withPower } from './driver.js'
 import { commandTimeoutMs, memberHosts, runEtcd, runningMembers, runStep } from './etcd-commands.js'
 import { inTurn, type Lab } from './lab.js'
+import { lostFlags } from './lost-hosts.js'
 
 /** The hosts that have yet to join the cluster that was recovered on `survivor`. */
 interface PendingRejoins {
@@ -34,21 +35,23 @@ export function hasPendingRejoins(lab: Lab): boolean {
 }
 
 /** Call it with the cluster's lock. */
-export async function recoverLab(lab: Lab, { dryRun }: RecoverOptions, progress: Progress): Promise<Recovery> {
+export async function recoverLab(lab: Lab, { dryRun, lost }: RecoverOptions, progress: Progress): Promise<Recovery> {
   progress.working('Checking that no etcd member has quorum, and reading the data of the survivors')
-  const { host, recovery } = await chooseSurvivor(lab, progress)
+  const checked = await runningMembers(lab)
+  const { host, recovery } = await chooseSurvivor(lab, checked, progress)
   const others = memberHosts(lab)
     .map(({ name }) => name)
     .filter((name) => name !== host.name)
   if (dryRun) return { ...recovery, toRejoin: others }
   writeFileAtomically(pendingFile(lab), JSON.stringify({ survivor: host.name, hosts: others } satisfies PendingRejoins))
   progress.working(`Recovering etcd on ${host.name}`)
-  const recovered = await recoverOn(lab, host, [], progress)
+  const flags = await lostFlags(lab, host, { memberUrls: recovery.toRejoin, checked, named: lost })
+  const recovered = await recoverOn(lab, host, flags, progress)
   return { ...recovered, toRejoin: await rejoinPending(lab, progress) }
 }
 
 /** Isolated hosts are checked too, because they can have a quorum among themselves. */
-async function chooseSurvivor(lab: Lab, progress: Progress): Promise<{ host: Host; recovery: Recovery }> {
+async function chooseSurvivor(lab: Lab, running: readonly Host[], progress: Progress): Promise<{ host: Host; recovery: Recovery }> {
   const candidates: { host: Host; recovery: Recovery }[] = []
   const examine = async (host: Host): Promise<void> => {
     try {
@@ -60,7 +63,7 @@ async function chooseSurvivor(lab: Lab, progress: Progress): Promise<{ host: Hos
       progress.done(`Skipping ${error.message}`)
     }
   }
-  await allSettled((await runningMembers(lab)).map(examine))
+  await allSettled(running.map(examine))
   const [best] = candidates.toSorted(
     (a, b) => Number(b.recovery.resumed) - Number(a.recovery.resumed) || b.recovery.revision - a.recovery.revision,
   )

@@ -9,6 +9,7 @@ import { QuorateError, messageOf } from '../../../base/errors.js'
 import { joinHostPort } from '../../../base/host-port.js'
 import { spawn } from '../../../base/node/child-process.js'
 import { scaled } from '../../../base/timeout-scale.js'
+import { historyOf, readStoredView, withRecordedMembers } from '../../../storage/etcd/fence/history.js'
 import { type SnapshotInfo, assertSnapshotOf, readSnapshot } from '../../../storage/etcd/snapshot/snapshot-file.js'
 import { onlyOnHosts } from '../../capabilities.js'
 import type { LocalStore } from '../../cluster.js'
@@ -20,6 +21,7 @@ import { currentEtcd, currentHost } from './current-etcd.js'
 import { type Host, withPower } from './driver.js'
 import { commandTimeoutMs, memberHosts, runEtcd, runningMembers, runStep } from './etcd-commands.js'
 import { Lab, openLab } from './lab.js'
+import { lostFlags } from './lost-hosts.js'
 import { startNetwork } from './network.js'
 import { untilReady } from './ready.js'
 import { recoverLab } from './recover.js'
@@ -92,7 +94,7 @@ async function restore(lab: Lab, options: RestoreOptions, progress: Progress): P
 }
 
 /** Restores one member and lets the others rejoin it, as an administrator does on real hosts. */
-async function restoreMembers(lab: Lab, { file, checkDigest }: RestoreOptions, progress: Progress): Promise<void> {
+async function restoreMembers(lab: Lab, { file, checkDigest, lost }: RestoreOptions, progress: Progress): Promise<void> {
   const isolated = memberHosts(lab).find((host) => host.partition !== undefined)
   if (isolated)
     throw new QuorateError('EtcdUnreachable', `cannot restore etcd while a partition isolates ${isolated.name}`, {
@@ -103,10 +105,12 @@ async function restoreMembers(lab: Lab, { file, checkDigest }: RestoreOptions, p
   if (!(await lab.driver.hasNetwork())) await startNetwork(lab)
   await bootHosts(lab, await withPower(lab.hosts('control-plane', 'etcd'), 'off', 'paused'))
   const [first, ...others] = await currentFirst(lab)
+  const memberUrls = historyOf(withRecordedMembers(readStoredView(file))).formerEndpoints
   try {
+    const flags = await lostFlags(lab, first, { memberUrls, checked: [first, ...others], named: lost })
     await withTemporaryFile(first, async (path) => {
       await first.must(['dd', `of=${path}`, 'bs=1M'], { stdin: createReadStream(file), timeoutMs: commandTimeoutMs })
-      await runStep(first, progress, 'snapshot', 'restore', path, '--force', ...(checkDigest ? [] : ['--skip-hash-check']))
+      await runStep(first, progress, 'snapshot', 'restore', path, '--force', ...flags, ...(checkDigest ? [] : ['--skip-hash-check']))
     })
     for (const host of others) await runStep(host, progress, 'rejoin', `--endpoints=https://${joinHostPort(lab.addressOf(first), 2379)}`)
   } catch (error) {
