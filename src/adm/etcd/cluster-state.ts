@@ -5,7 +5,7 @@ import type { Contact } from './contacts.js'
 import { clusterToUse, type Finding, findCurrentCluster, type FoundCluster, hostsOf, unreachableError } from './current-cluster.js'
 import { type EtcdAlarm, etcdHealthOf, type EtcdQuorum, type MemberHealth, type SplitSide } from './health/health.js'
 import { hexId } from './health/report.js'
-import { runningMembersText, splitText } from './health/text.js'
+import { runningMembersText, splitText, yieldedAdvice, yieldedText } from './health/text.js'
 import type { SurveyOptions } from './survey.js'
 import { fencedAtEndpoints, isServing } from './verdict.js'
 
@@ -30,6 +30,8 @@ export interface FencedCluster {
   readonly hasQuorum: boolean
   /** The client URL of a member of the cluster that replaced it. */
   readonly replacedBy: string
+  /** Set if it has restored data that no operator chose, and `replacedBy` belongs to the cluster that kept its quorum. */
+  readonly hasYielded?: true
   /** True if it responds on this host, or at one of the command's endpoints. */
   readonly isAtEndpoint: boolean
 }
@@ -126,7 +128,9 @@ function fencedClusterOf(cluster: FoundCluster, isAtEndpoint: boolean): FencedCl
   const { replacement, latest } = cluster
   if (!replacement) return undefined
   const members = hostsOf(cluster)
-  return { clusterId: hexId(latest.clusterId), members, hasQuorum: isServing(cluster), replacedBy: replacement.endpoint, isAtEndpoint }
+  const { endpoint: replacedBy, hasYielded } = replacement
+  const fenced = { clusterId: hexId(latest.clusterId), members, hasQuorum: isServing(cluster), replacedBy, isAtEndpoint }
+  return hasYielded ? { ...fenced, hasYielded } : fenced
 }
 
 function whySilent({ clientUrls }: EtcdMember, { clusters, bystanders, silent }: Finding): string {
@@ -164,7 +168,8 @@ export function quorumText({ clusterId, quorum, members, split, fenced = [] }: E
 }
 
 /** Describes a fence, and both ways to end it. */
-export function fenceText({ members, replacedBy }: FencedCluster): string {
+export function fenceText({ members, replacedBy, hasYielded }: FencedCluster): string {
+  if (hasYielded) return `FENCED ${members.join(', ')}: ${yieldedText(replacedBy)}. ${yieldedAdvice(replacedBy)}`
   return (
     `FENCED ${members.join(', ')}: replaced by the cluster at ${replacedBy}. ` +
     `To join that cluster, run "quorate etcd rejoin --endpoints ${replacedBy}" on each fenced host. ` +

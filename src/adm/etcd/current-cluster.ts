@@ -7,6 +7,7 @@ import { rejoinCommand, type Replacement } from '../../storage/etcd/fence/record
 import { type Contact, confirmLeaders, contactMembers } from './contacts.js'
 import type { EtcdCluster } from './health/clusters.js'
 import { hexId, reportName } from './health/report.js'
+import { yieldedAdvice, yieldedText } from './health/text.js'
 import type { SurveyOptions } from './survey.js'
 import { fencedAtEndpoints, isServing, isUntrusted, runningVoters, type Verdict, verdictOf } from './verdict.js'
 
@@ -94,9 +95,17 @@ export function splitError(found: Finding): QuorateError {
 }
 
 function fencedError(replacement: Replacement, found: Finding): QuorateError {
-  const { endpoint } = replacement
+  const { endpoint, hasYielded } = replacement
+  if (hasYielded) return yieldedError(replacement, seenText(found))
   return new QuorateError('NodeFenced', `this etcd cluster is fenced, because the one at ${endpoint} has replaced it${seenText(found)}`, {
     remedy: `To use the other cluster, make sure that it runs, and pass --endpoints ${endpoint}. To join it, run "${rejoinCommand(replacement)}". To keep the fenced data instead, see "quorate etcd unfence --help".`,
+  })
+}
+
+/** Returns the error for a restored member that gave way to a cluster with a quorum. `seen` is the end of the message. */
+export function yieldedError({ endpoint }: Replacement, seen = ''): QuorateError {
+  return new QuorateError('NodeFenced', `this etcd member is fenced, because ${yieldedText(endpoint)}${seen}`, {
+    remedy: `Nothing was changed. ${yieldedAdvice(endpoint)}`,
   })
 }
 

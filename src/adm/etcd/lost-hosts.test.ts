@@ -1,4 +1,6 @@
 import { expect, it, vi } from 'vitest'
+import { clusterStateOf, fenceText } from './cluster-state.js'
+import { findCurrentCluster } from './current-cluster.js'
 import { closeEtcdPorts, restoreWithEtcdctl } from './testdata/model/events.js'
 import { situation } from './testdata/model/situations.js'
 
@@ -100,6 +102,19 @@ it.each([
   expect(s.serving()).toBe('ab')
   await run(s)
   expect([s.serving(), s.state('c').writes]).toEqual([serving, writes])
+})
+
+it('every command on a member that has yielded says how to rejoin or to take over', async () => {
+  const s = await situation()
+  restoreWithEtcdctl(s.world, s.world.host('c'), 'backup')
+  expect(s.serving()).toBe('ab')
+  const shell = s.on('c')
+  const advice = /"quorate etcd rejoin --endpoints \S+".*"quorate etcd unfence"/
+  const error = { code: 'NodeFenced', message: expect.stringContaining('kept its quorum'), remedy: expect.stringMatching(advice) }
+  await expect(shell.recover()).rejects.toMatchObject(error)
+  await expect(shell.save('now')).rejects.toMatchObject(error)
+  const found = await findCurrentCluster(shell.survey)
+  expect(clusterStateOf(found.cluster, found).fenced.map(fenceText)).toEqual([expect.stringMatching(advice)])
 })
 
 it('a member that etcdctl restored after a true loss serves, and fences the old members when they return', async () => {

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { QuorateError } from '../../base/errors.js'
 import { type History, mergeHistories } from '../../storage/etcd/fence/history.js'
 import { rejoinCommand, type Replacement } from '../../storage/etcd/fence/records.js'
-import { type Finding, type FoundCluster, unclearError } from './current-cluster.js'
+import { type Finding, type FoundCluster, unclearError, yieldedError } from './current-cluster.js'
 import { hasLeader, reportName } from './health/report.js'
 import {
   assertNoneServes,
@@ -123,6 +123,7 @@ function hasQuorumError({ reports }: FoundCluster, remedy: string): QuorateError
 
 /** The successor may only be unreachable from here, and a second recovery would discard its writes. */
 function alreadyRecovered(replacement: Replacement): QuorateError {
+  if (replacement.hasYielded) return yieldedError(replacement)
   return new QuorateError('ClusterAlive', `this etcd cluster has already been recovered at ${replacement.endpoint}`, {
     remedy: `Nothing was changed. To join that cluster, run "${rejoinCommand(replacement)}". If its data is lost, see "Lifting a fence" in docs/hosts/fencing.md.`,
   })

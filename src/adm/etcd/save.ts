@@ -6,6 +6,7 @@ import { describeMemberError } from '../../storage/etcd/member-client.js'
 import type { SnapshotInfo } from '../../storage/etcd/snapshot/snapshot-file.js'
 import { clusterStateOf } from './cluster-state.js'
 import { clusterToUse, type Finding, findCurrentCluster, type FoundCluster, seenText } from './current-cluster.js'
+import { yieldedAdvice, yieldedText } from './health/text.js'
 import type { SurvivorDirectory } from './survivor-directory.js'
 import { saveNewest, type Survivors } from './survivor-snapshot.js'
 import { ioOf, type SurveyOptions, withMember } from './survey.js'
@@ -76,8 +77,10 @@ async function saveMember(file: string, cluster: FoundCluster, found: Finding, s
   }
 }
 
-function fencedError({ endpoint }: Replacement, found: Finding): QuorateError {
-  return new QuorateError('NodeFenced', `cannot save this etcd cluster, because the one at ${endpoint} has replaced it${seenText(found)}`, {
-    remedy: `To save that cluster, pass --endpoints ${endpoint}. To save the fenced data, pass --fenced.`,
+function fencedError({ endpoint, hasYielded }: Replacement, found: Finding): QuorateError {
+  const why = hasYielded ? yieldedText(endpoint) : `the one at ${endpoint} has replaced it`
+  const remedy = `To save that cluster, pass --endpoints ${endpoint}. To save the fenced data, pass --fenced.`
+  return new QuorateError('NodeFenced', `cannot save this etcd cluster, because ${why}${seenText(found)}`, {
+    remedy: hasYielded ? `${remedy} ${yieldedAdvice(endpoint)}` : remedy,
   })
 }
