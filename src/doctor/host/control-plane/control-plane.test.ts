@@ -18,6 +18,7 @@ import { kubeletSettings } from '../worker/kubelet-settings.js'
 import { controlPlaneChecks } from './checks.js'
 import { componentConfiguration } from './configuration.js'
 import { apiEndpoint } from './endpoint.js'
+import { etcdMembers } from './etcd/members.js'
 import { staticPodManifests } from './manifest-files.js'
 import { type ComponentName, componentNames, manifestPathOf } from './manifests.js'
 
@@ -242,10 +243,49 @@ test('a lost quorum is one finding that says why each member is down', async () 
         /^etcd has lost quorum .1 of 3 members running but without a leader.*cp-3 sets --cert-file.*cp-2 is powered off$/,
       ),
       evidence: ['member cp-1 has no leader', 'cp-3: log: open server.pem: no such file', 'cp-2: its process is not running'],
-      advice: expect.stringMatching(/Start the host. Only if too few members can return, run `quorate etcd recover`/),
+      advice: expect.stringMatching(
+        /Start the host. Only if too few members can return, run `quorate etcd recover --lost cp-2,cp-3` on cp-1/,
+      ),
       commands: [expect.stringContaining('server.crt'), 'power-on cp-2'],
     },
   ])
+})
+
+describe('on a host that reaches no other member', () => {
+  const silent = { '10.0.0.1:2379': { code: 28 }, '10.0.0.2:2379': { code: 28 } }
+  const leases = { masterleases: '/registry/masterleases/10.0.0.1:6443\n/registry/masterleases/10.0.0.2\n' }
+  const log = ['10.0.0.2:2380', '127.0.0.1:2379', '10.0.0.1:2380'].map((peer) => `dial tcp ${peer}: i/o timeout`).join('\n')
+  const members = [
+    ['has no leader', { members: three, status: { leader: '0' } }, 'cp-1,cp-2'],
+    ['has restarted', { down: 'etcd', log }, '10.0.0.1,10.0.0.2'],
+  ]
+  const reportOn = async (setup, readiness, more) => {
+    const host = controlPlane(3, { ...setup, programs: { ...silent, ...leases, '10.0.0.2:6443/readyz': readiness } })
+    const running = host.components.map((component) => ({ ...component, isRunning: true }))
+    const { causes } = await diagnoseHosts([etcdMembers], [{ ...host, components: running }], more)
+    return causes.map(({ cause, remedy }) => `${cause}: ${remedy}`).join('\n')
+  }
+
+  test.each(members)('one command recovers a member that %s', async (_, setup, lost) => {
+    const report = await reportOn(setup, '[-]etcd failed: reason withheld\n')
+    expect(report.match(/`quorate etcd recover.*?` on cp-3/g)).toEqual([`\`quorate etcd recover --lost ${lost}\` on cp-3`])
+  })
+
+  test.each(members)('an API server that serves disproves a lost quorum if the member %s', async (_, setup) => {
+    const api = await takeSnapshot({ list: async () => [], text: async () => ({ status: 200, body: '[+]etcd ok\n' }) })
+    for (const report of [await reportOn(setup, '[+]etcd ok\n'), await reportOn(setup, { code: 28 }, { api })]) {
+      expect(report).toContain('firewall')
+      expect(report).not.toMatch(/quorum|recover/)
+    }
+  })
+})
+
+test('a member that etcdctl restored beside a quorum can rejoin or take over', async () => {
+  const own = { members: [{ ...memberOf(3), ID: '9' }], status: { header: { cluster_id: '8', member_id: '9' }, leader: '9' } }
+  const [{ cause, remedy, commands }] = await causesOn(...cluster({ ...own, ...stored('a', '1') }, stored('a', '1')))
+  expect(cause).toContain('the restored data on cp-3 is fenced')
+  expect(remedy).toContain('`quorate etcd unfence` on cp-3')
+  expect(commands.join()).toContain('member add cp-3')
 })
 
 test('one mistake on several nodes is one finding', async () => {
@@ -329,7 +369,12 @@ describe('a restored member with a wrong peer URL', () => {
 
 describe('after a restore on cp-3', () => {
   const own = { members: [{ ...memberOf(3), ID: '9' }], status: { header: { cluster_id: '8', member_id: '9' }, leader: '9' } }
-  const recovery = { clusterId: '8', timeMs: 1, replaced: [], formerEndpoints: [3, 1, 2].map((host) => `https://10.0.0.${host}:2379`) }
+  const recovery = {
+    clusterId: '8',
+    timeMs: 600_000,
+    replaced: [],
+    formerEndpoints: [3, 1, 2].map((host) => `https://10.0.0.${host}:2379`),
+  }
   const restored = controlPlane(3, { ...own, ...stored('a', '1', recovery) })
   const old = (number: number, setup: Setup = {}) => controlPlane(number, { members: three, ...stored('a', '1', recovery), ...setup })
   const off = (number: number): Host => ({

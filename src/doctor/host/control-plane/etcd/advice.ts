@@ -52,10 +52,3 @@ export async function etcdCommands(hosts: Hosts, ...operations: readonly Operati
     return steps.map((step) => ['quorate etcd', step, sh`-c ${hosts.cluster}`].join(' ')).join(' && ')
   })
 }
-
-/** The last step for a lost quorum. It is never among the commands, because only the user knows that a host cannot return. */
-export function recoveryAdvice({ cluster }: Hosts): string {
-  const how =
-    cluster === undefined ? '`quorate etcd recover` on the host of a surviving member' : `\`${sh`quorate etcd recover -c ${cluster}`}\``
-  return `Only if too few members can return, run ${how}, which can lose the latest writes (docs/hosts/etcd.md).`
-}

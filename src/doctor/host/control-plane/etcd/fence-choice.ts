@@ -10,7 +10,7 @@ import { addressOf } from '../urls.js'
 import { type Activity, activityOf, hasLastWriteOf, userWrites } from './activity.js'
 import { type LastWrites, lastWritesOf } from './last-writes.js'
 import { keptRunning, restoreTimeOf } from './restore-time.js'
-import { etcdRoster, namesOf, type Place, type Roster, viewsAt, wasRejected } from './roster.js'
+import { etcdRoster, hasYielded, namesOf, type Place, type Roster, viewsAt, wasRejected } from './roster.js'
 import { latest } from './stored-times.js'
 
 export interface FenceChoice {
@@ -32,7 +32,7 @@ const reasons: Readonly<Record<Exclude<Activity, 'idle'> | 'unknown', string>> =
 
 const writesShown = 5
 
-/** Returns undefined if no cluster is fenced, if the operator has chosen already, or if the fenced cluster was idle. */
+/** Returns undefined if no cluster is fenced, if the operator has chosen already, or if the fenced cluster was idle or has yielded. */
 export const fenceChoice = perRun(async (hosts: Hosts): Promise<FenceChoice | undefined> => {
   // The members of a local cluster of processes are always restored together.
   if (hosts.storeAnswers) return undefined
@@ -44,7 +44,7 @@ export const fenceChoice = perRun(async (hosts: Hosts): Promise<FenceChoice | un
     const last = sides.find((side) => !ids.includes(storedReplacement(viewsAt(side))?.successorId ?? ''))
     return last ? withoutSuccessor(hosts, last) : allFenced(hosts, sides)
   }
-  for (const fenced of sides.filter(([place]) => !wasRejected(roster, place))) {
+  for (const fenced of sides.filter(([place]) => !wasRejected(roster, place) && !hasYielded(roster, place))) {
     const choice = await withSuccessor(hosts, roster, fenced)
     if (choice) return choice
   }
@@ -77,15 +77,16 @@ async function withSuccessor(hosts: Hosts, roster: Roster, fenced: Side): Promis
 }
 
 async function withoutSuccessor(hosts: Hosts, fenced: Side): Promise<FenceChoice> {
-  const endpoint = storedReplacement(viewsAt(fenced))?.endpoint
+  const { endpoint, hasYielded: isRestored } = storedReplacement(viewsAt(fenced)) ?? {}
+  const other = isRestored ? 'the cluster that kept its quorum' : 'the cluster that replaced it'
   const host = endpoint === undefined ? undefined : hosts.hosts.find(({ address }) => address === addressOf(endpoint)?.host)
   const start = host?.isolation?.undoCommand ?? (host?.isOn ? undefined : host?.startCommand)
   return {
-    why: `the cluster that replaced it${endpoint ? `, at ${endpoint},` : ''} does not respond`,
+    why: `${other}${endpoint ? `, at ${endpoint},` : ''} does not respond`,
     evidence: writesText('the fenced cluster', await lastWritesOf(hosts, fenced)),
     remedy: [
       'Choose the cluster to keep.',
-      `To keep the cluster that replaced this one, start its host${start ? ` with \`${start}\`` : ' and its etcd member'}, and run the doctor again.`,
+      `To keep ${isRestored ? other : 'the cluster that replaced this one'}, start its host${start ? ` with \`${start}\`` : ' and its etcd member'}, and run the doctor again.`,
       `If it is lost, or was only a test, run \`quorate etcd unfence --force\` on ${fenced[0].name} while the fenced cluster has a quorum.`,
       'The writes that only the other cluster has are then left behind (docs/hosts/fencing.md).',
     ].join(' '),

@@ -4,7 +4,7 @@ import { sh } from '../../../../base/shell-word.js'
 import { resources } from '../../../../client/resources.js'
 import { type Finding, withReason } from '../../../check.js'
 import { knownRemedy } from '../../../components/statement.js'
-import { isMessage, matchOf } from '../../../components/messages.js'
+import { isMessage } from '../../../components/messages.js'
 import { shownLines, errorLine } from '../../../log-lines.js'
 import { componentSubject, etcdMemberSubject, machineSubject, nodeSubject, oldMemberSubject, processSubject } from '../../../subject.js'
 import type { Hosts } from '../../host.js'
@@ -12,7 +12,8 @@ import { ifReadable } from '../../per-host.js'
 import { unitOn } from '../../systemd.js'
 import { logOf } from '../instances.js'
 import { listIfAllowed } from '../rules/rule.js'
-import { etcdCommands, recoveryAdvice } from './advice.js'
+import { etcdCommands } from './advice.js'
+import { recoveryAdvice, unreachablePeers } from './recovery.js'
 import { rejoinAdvice } from './rejoin.js'
 import type { MemberState } from './roster.js'
 
@@ -24,7 +25,7 @@ export async function memberDown(hosts: Hosts, state: MemberState, states: reado
   const { name, answer, host } = state
   const { evidence = [], ...explanation } =
     (hasQuorum ? ((await leftOver(hosts, state, states)) ?? (await outdatedData(hosts, state))) : undefined) ??
-    (await notServing(hosts, state))
+    (await notServing(hosts, state, states, hasQuorum))
   return {
     about: [etcdMemberSubject(name), ...(states.length === 1 ? [processSubject('store')] : [])],
     because: [componentSubject('etcd', name), machineSubject(name), oldMemberSubject(name), ...(host ? [] : [nodeSubject(name)])],
@@ -88,7 +89,12 @@ async function outdatedData(hosts: Hosts, { name, instance }: MemberState): Prom
   }
 }
 
-async function notServing(hosts: Hosts, { name, answer, instance }: MemberState): Promise<Explanation> {
+async function notServing(
+  hosts: Hosts,
+  { name, answer, instance }: MemberState,
+  states: readonly MemberState[],
+  hasQuorum: boolean,
+): Promise<Explanation> {
   if (answer?.startCommand) return { cause: `etcd member ${name} is stopped`, remedy: 'Start the member.', commands: [answer.startCommand] }
   if (!instance)
     return {
@@ -112,14 +118,20 @@ async function notServing(hosts: Hosts, { name, answer, instance }: MemberState)
       remedy: knownRemedy(log, 'etcd') ?? 'Read its journal, and fix the error.',
     }
   // A member that starts without a quorum serves no clients, so only its log names the other members.
-  const peers = [...new Set(log.flatMap((line) => matchOf('unreachable', line)?.server ?? []))]
-  if (peers.length > 0)
+  const peers = (await unreachablePeers(instance)).join(', ')
+  const cutOff = { ...shared, confidence: 'likely', symptom: 'status' } as const
+  if (peers && hasQuorum)
     return {
-      ...shared,
-      cause: `etcd member ${name} has no quorum, because it cannot reach the members at ${peers.join(', ')}`,
-      remedy: `Start those members. ${recoveryAdvice(hosts)}`,
-      confidence: 'likely',
-      symptom: 'status',
+      ...cutOff,
+      cause: `etcd member ${name} does not serve, because it cannot reach the members at ${peers}`,
+      remedy: 'Check that the network and any firewall allow connections between the peer URLs.',
+    }
+  if (peers)
+    return {
+      ...cutOff,
+      cause: `etcd member ${name} has no quorum, because it cannot reach the members at ${peers}`,
+      // With several known members, the finding about the lost quorum has the last step.
+      remedy: states.length > 1 ? 'Start those members.' : `Start those members. ${await recoveryAdvice(hosts, states)}`,
     }
   const isSlow = log.some((line) => isMessage(line, 'etcdSlow'))
   return {

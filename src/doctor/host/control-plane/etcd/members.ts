@@ -7,11 +7,13 @@ import { componentSubject, etcdMemberSubject, machineSubject, processSubject, ty
 import type { Hosts } from '../../host.js'
 import { unlessPartial } from '../../per-host.js'
 import { failedRead } from '../../view.js'
-import { etcdCommands, recoveryAdvice } from './advice.js'
+import { etcdCommands } from './advice.js'
 import { memberDown } from './member-down.js'
 import { outsiderFindings } from './outsiders.js'
 import { hasWrongPeerUrl, wrongPeerUrl } from './peer-url.js'
+import { recoveryAdvice } from './recovery.js'
 import { etcdRoster, type MemberState, requireAnswer, type Roster } from './roster.js'
+import { hasServingApi } from './serving-api.js'
 import { etcdAnswers } from './survey.js'
 
 export const etcdMembers: Check<Hosts> = {
@@ -29,12 +31,14 @@ export const etcdMembers: Check<Hosts> = {
     // The shared-parts check covers the embedded store.
     if (states.some(({ name }) => name === 'store')) return []
     if (!states.some(isKnownToFail)) requireAnswer(await etcdAnswers(hosts))
-    const voters = states.filter(({ member }) => !member?.isLearner)
+    const voters = votersAmong(states)
     // A leader proves a quorum, even if the doctor cannot reach a majority.
     const hasQuorum =
       roster.leader !== undefined ||
       (hosts.api !== undefined && !voters.some(({ answer }) => answer?.status)) ||
-      voters.some((state) => state.answer?.isUnknown && !isKnownToFail(state))
+      voters.some((state) => state.answer?.isUnknown && !isKnownToFail(state)) ||
+      // After a split, an API server can use the other cluster.
+      (roster.split.length === 0 && (await hasServingApi(hosts)))
     const down = states.filter((state) => !state.answer?.status && (!state.answer?.isUnknown || isKnownToFail(state)))
     // Without a quorum, a member that has restarted does not respond although nothing is wrong with it.
     const stopped = down.filter((state) => !componentOf(state)?.isRunning)
@@ -45,7 +49,7 @@ export const etcdMembers: Check<Hosts> = {
         failed.includes(state) ? memberDown(hosts, state, states, hasQuorum) : memberProblem(hosts, roster, state, hasQuorum),
       ),
     )
-    const lost = hasQuorum || voters.length < 2 ? [] : [quorumLost(hosts, voters, failed, quorum.needed)]
+    const lost = hasQuorum || voters.length < 2 ? [] : [await quorumLost(hosts, states, failed, quorum.needed)]
     const unknown = states.filter((state) => state.answer?.isUnknown && !isKnownToFail(state))
     return unlessPartial(
       [
@@ -59,6 +63,7 @@ export const etcdMembers: Check<Hosts> = {
   },
 }
 
+const votersAmong = (states: readonly MemberState[]): MemberState[] => states.filter(({ member }) => !member?.isLearner)
 const componentOf = ({ host }: MemberState) => host?.components.find(({ name }) => name === 'etcd')
 const isKnownToFail = (state: MemberState): boolean => componentOf(state)?.isServing === false
 
@@ -74,7 +79,8 @@ function slowMember({ name }: MemberState): Finding {
   }
 }
 
-function quorumLost(hosts: Hosts, voters: readonly MemberState[], failed: readonly MemberState[], needed: number): Finding {
+async function quorumLost(hosts: Hosts, states: readonly MemberState[], failed: readonly MemberState[], needed: number): Promise<Finding> {
+  const voters = votersAmong(states)
   const down = voters.filter((state) => failed.includes(state) || state.standing)
   const up = voters.filter((state) => !down.includes(state))
   const shared = {
@@ -93,7 +99,7 @@ function quorumLost(hosts: Hosts, voters: readonly MemberState[], failed: readon
     ...shared,
     cause: `etcd has lost quorum (${runningMembersText(up.length, voters.length, needed)})`,
     because: down.map(({ name }) => etcdMemberSubject(name)),
-    remedy: recoveryAdvice(hosts),
+    remedy: await recoveryAdvice(hosts, states),
     isJoint: true,
   }
 }

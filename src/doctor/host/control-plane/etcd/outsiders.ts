@@ -10,7 +10,7 @@ import { addressOf } from '../urls.js'
 import { fenceChoice } from './fence-choice.js'
 import { blocksJoins } from './peer-url.js'
 import { rejoinAdvice, rejoinScript, rejoinUrl } from './rejoin.js'
-import { type MemberState, mayHaveData, namesOf, type Place, type Roster, wasRejected, workingMembers } from './roster.js'
+import { hasYielded, type MemberState, mayHaveData, namesOf, type Place, type Roster, wasRejected, workingMembers } from './roster.js'
 import { hasKey, kubeadmConfigKey } from './survey.js'
 
 export async function outsiderFindings(hosts: Hosts, roster: Roster): Promise<readonly Finding[]> {
@@ -85,9 +85,8 @@ const repairFirst = 'Repair the current etcd cluster first. Then run the doctor 
 
 async function oldMembers(hosts: Hosts, roster: Roster, old: readonly Place[]): Promise<Finding> {
   const isReplaced = old.some(({ standing }) => standing === 'replaced')
-  const action = old.some((place) => wasRejected(roster, place)) ? 'quorate etcd unfence has rejected' : 'a recovery has replaced'
   const problem = isReplaced
-    ? `${action} the etcd cluster of ${namesOf(old)}`
+    ? whyFenced(roster, old)
     : `etcd no longer lists ${namesOf(old)} as ${old.length === 1 ? 'a member' : 'members'}, as after a restore or a recovery`
   const unfinished = old.flatMap((place) => unfinishedRejoin(roster, place) ?? [])
   const shared = {
@@ -118,6 +117,13 @@ async function oldMembers(hosts: Hosts, roster: Roster, old: readonly Place[]): 
   return { ...shared, because: [processSubject('store')], remedy: repairFirst }
 }
 
+function whyFenced(roster: Roster, old: readonly Place[]): string {
+  if (old.every((place) => hasYielded(roster, place)))
+    return `the restored data on ${namesOf(old)} is fenced in favor of the running cluster`
+  const action = old.some((place) => wasRejected(roster, place)) ? 'quorate etcd unfence has rejected' : 'a recovery has replaced'
+  return `${action} the etcd cluster of ${namesOf(old)}`
+}
+
 /** Returns the member that an interrupted rejoin of this host has added. */
 function unfinishedRejoin({ members }: Roster, { instance, host }: Place): MemberState | undefined {
   const isOwn = (url: string): boolean =>
@@ -131,8 +137,12 @@ async function rejoinSequence(hosts: Hosts, roster: Roster, old: readonly Place[
   const steps = await Promise.all(old.toSorted((a, b) => turnOf(a) - turnOf(b)).map((place) => rejoinSteps(hosts, roster, place)))
   const healing = hosts.hosts.flatMap(({ isolation }) => (isolation?.how === 'partitioned' ? isolation.undoCommand : []))
   const elsewhere = steps.some(({ length }) => length === 0) ? ' For a host that has no command here, see docs/hosts/etcd.md.' : ''
+  const restored = old.find((place) => hasYielded(roster, place))
+  const advice = restored
+    ? `To replace the running cluster with the restored data, which leaves its later writes behind, run \`quorate etcd unfence\` on ${restored.name}. Otherwise, rejoin one host at a time, which sets its data aside.`
+    : 'Rejoin one host at a time, which sets its old data aside. Old members that start together form a second cluster.'
   return {
-    remedy: `Rejoin one host at a time, which sets its old data aside. Old members that start together form a second cluster.${elsewhere}`,
+    remedy: advice + elsewhere,
     commands: [...new Set(healing), ...steps.flat()],
   }
 }

@@ -4,6 +4,7 @@ import { type EtcdHealth, etcdHealthOf } from '../../../../adm/etcd/health/healt
 import { reportName, viewsOf } from '../../../../adm/etcd/health/report.js'
 import { QuorateError } from '../../../../base/errors.js'
 import { type Cluster, reinstatementOf } from '../../../../storage/etcd/fence/cluster-views.js'
+import { replacementOf } from '../../../../storage/etcd/fence/succession.js'
 import type { EtcdMember } from '../../../../storage/etcd/members.js'
 import { perRun } from '../../../reads/per-run.js'
 import type { Host, Hosts } from '../../host.js'
@@ -75,6 +76,12 @@ export const viewsAt = (places: readonly Place[]): Cluster => viewsOf(places.fla
 export function wasRejected({ members }: Roster, { answer }: Place): boolean {
   const rejected = reinstatementOf(viewsAt(members.filter(({ standing }) => !standing)))?.replaced ?? []
   return rejected.some((clusterId) => clusterId === answer?.status?.clusterId)
+}
+
+/** Returns whether the place has restored data that no operator chose, and gives way to the cluster that kept its quorum. */
+export function hasYielded({ members, outsiders }: Roster, { answer }: Place): boolean {
+  const views = viewsAt([...new Set<Place>([...members, ...outsiders])])
+  return answer?.status !== undefined && replacementOf(answer.status.clusterId, views)?.hasYielded === true
 }
 
 function aliasesOf(etcd: Instance | undefined): readonly string[] {

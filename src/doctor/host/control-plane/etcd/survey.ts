@@ -46,13 +46,19 @@ async function survey(hosts: Hosts): Promise<readonly EtcdAnswer[]> {
             node: isLoopback(address.host) ? client.host.node : undefined,
           })),
   )
+  const answers = await withListedMembers(hosts, client, first)
+  const found = await successors(client, answers)
+  return found.length > 0 ? withListedMembers(hosts, client, [...answers, ...found]) : answers
+}
+
+/** Adds the answers of the other members that these answers list. */
+async function withListedMembers(hosts: Hosts, client: Instance, known: readonly EtcdAnswer[]): Promise<readonly EtcdAnswer[]> {
   const isCovered = ({ id, name, clientUrls }: EtcdMember) =>
     hosts.hosts.some(({ node, view }) => node === name && !view) ||
-    first.some(({ url, node, status }) => status?.memberId === id || node === name || clientUrls.includes(url))
-  const others = first.flatMap(({ status }) => status?.members ?? []).filter((member) => !isCovered(member))
+    known.some(({ url, node, status }) => status?.memberId === id || node === name || clientUrls.includes(url))
+  const others = known.flatMap(({ status }) => status?.members ?? []).filter((member) => !isCovered(member))
   const urls = new Set(others.flatMap(({ clientUrls }) => addressesOf(clientUrls).slice(0, 1).map(urlOf)))
-  const answers = [...first, ...(await Promise.all([...urls].map((url) => query(client, url))))]
-  return [...answers, ...(await successors(client, answers))]
+  return [...known, ...(await Promise.all([...urls].map((url) => query(client, url))))]
 }
 
 /** Queries the clusters that fences name, which can run on hosts that no member lists. Returns those that respond. */
