@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { encodeProtobuf } from '../../api/codec/protobuf.js'
-import { builtinResources } from '../../api/registry.js'
+import { kindCodec } from '../../api/scheme.js'
 import { realClock } from '../../base/real-clock.js'
 import { scratchDirectory } from '../../base/testdata/scratch.js'
 import { etcdMissing, startEtcd } from '../../storage/etcd/testdata/etcd-process.js'
@@ -10,7 +10,7 @@ import { leaseUrl, readStoredApis } from './stored-apis.js'
 
 const cluster = { server: 'https://api:443', 'certificate-authority-data': btoa('CA') }
 const clusterInfo = { apiVersion: 'v1', kind: 'ConfigMap', data: { kubeconfig: JSON.stringify({ clusters: [{ name: '', cluster }] }) } }
-const { schema } = builtinResources().find(({ kind }) => kind === 'ConfigMap')
+const { schema } = kindCodec({ group: '', version: 'v1', kind: 'ConfigMap' })
 
 it.each([
   ['10.0.0.1:7443', 'https://10.0.0.1:7443'],
