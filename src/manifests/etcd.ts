@@ -15,6 +15,8 @@ export interface EtcdMemberOptions {
   readonly initialCluster: readonly { readonly name: string; readonly peerUrl: string }[]
   /** `existing` joins a running cluster. If unset, the flag is omitted and etcd starts a new cluster. */
   readonly initialClusterState?: 'new' | 'existing'
+  /** etcd derives the IDs of a new cluster and its members from this and their peer URLs. It has no effect on existing data. */
+  readonly initialClusterToken?: string
   /** The certificate directory, as the member sees it. The same applies to `dataDir`. */
   readonly pki: string
   readonly dataDir: string
@@ -47,6 +49,12 @@ export function etcdVersionOf(output: string, program: string, advice: string): 
   throw new QuorateError('EtcdUnusable', `${program} reports ${found}, but version ${oldestEtcd} or later is required`, { remedy: advice })
 }
 
+/**
+ * The token of clusters on hosts. With etcd's default, `etcdctl snapshot restore` gives the first member the IDs that it had before. No
+ * fence can then tell the restored data from the old cluster, whose leader takes it for its own member.
+ */
+export const hostClusterToken = 'quorate'
+
 export function etcdFlags(options: EtcdMemberOptions): Record<string, string> {
   const { name, clientUrl, peerUrl, localClientUrls = [], initialCluster, pki, dataDir, version, initialClusterState } = options
   return {
@@ -60,6 +68,7 @@ export function etcdFlags(options: EtcdMemberOptions): Record<string, string> {
     'initial-advertise-peer-urls': peerUrl,
     'initial-cluster': initialCluster.map((member) => `${member.name}=${member.peerUrl}`).join(','),
     ...(initialClusterState ? { 'initial-cluster-state': initialClusterState } : {}),
+    ...(options.initialClusterToken ? { 'initial-cluster-token': options.initialClusterToken } : {}),
     'key-file': `${pki}/server.key`,
     'listen-client-urls': [...localClientUrls, clientUrl].join(','),
     'listen-metrics-urls': `http://127.0.0.1:${options.metricsPort}`,

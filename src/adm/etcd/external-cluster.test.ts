@@ -46,6 +46,7 @@ it('a host installs only one member, whose flags list the other members', async 
   expect(installMember('/out/etcd-2', { files, version })).toEqual({ name: 'etcd-2', renewed: false })
   const member = ownMember(files)
   expect(member).toMatchObject({ runsAs: 'service' })
+  expect(member?.flag('initial-cluster-token')).toBe('quorate')
   expect(member?.flag('initial-cluster')).toBe('etcd-1=https://10.0.0.21:2380,etcd-2=https://10.0.0.22:2380,etcd-3=https://10.0.0.23:2380')
   files.write('/var/lib/etcd/member/wal/0.wal', '')
   expect(() => installMember('/out/etcd-3', { files, version })).toThrow(/\/var\/lib\/etcd is not empty/)

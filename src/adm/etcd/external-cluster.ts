@@ -7,7 +7,7 @@ import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../base/errors.js'
 import { joinHostPort } from '../../base/host-port.js'
-import { etcdFlags, type EtcdVersion } from '../../manifests/etcd.js'
+import { etcdFlags, type EtcdVersion, hostClusterToken } from '../../manifests/etcd.js'
 import { CertificateDirectory, specOf } from '../certs/directory.js'
 import { leaves } from '../certs/specs.js'
 import { defaultCluster } from '../config/defaults.js'
@@ -159,6 +159,7 @@ export function installMember(directory: string, { files, version }: { files: No
     peerUrl: peerUrlOf(endpointOf({ name, address })),
     metricsPort,
     initialCluster,
+    initialClusterToken: hostClusterToken,
     localClientUrls: [clientUrl('127.0.0.1')],
     pki: `${pkiDir}/etcd`,
     dataDir,

@@ -12,6 +12,16 @@ it("points the API server of an IPv6 node at an address on which the node's etcd
   expect(urls(memberPod(owner, etcdVersionOf('etcd Version: 3.6.0', 'etcd', '')), 'listen-client-urls')).toContain(server)
 })
 
+it("starts a cluster with another token than etcdctl's restore, so that a restored member gets other IDs", () => {
+  const owner = {
+    cluster: defaultCluster({}),
+    nodeName: 'cp-1',
+    endpoint: { advertiseAddress: '10.0.0.1', bindPort: 6443 },
+    startTimeout: '4m0s',
+  }
+  expect(JSON.stringify(memberPod(owner, etcdVersionOf('etcd Version: 3.6.0', 'etcd', '')))).toContain('"--initial-cluster-token=quorate"')
+})
+
 it.each([
   ['api/all=true', true],
   ['batch/v1=false', false],

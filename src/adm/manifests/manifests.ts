@@ -1,7 +1,7 @@
 /** Generates and writes the static pod manifests for a configuration. */
 import { joinHostPort } from '../../base/host-port.js'
 import { controlPlanePod, type ControlPlaneComponentName } from '../../manifests/control-plane.js'
-import { etcdPod, type EtcdVersion } from '../../manifests/etcd.js'
+import { etcdPod, type EtcdVersion, hostClusterToken } from '../../manifests/etcd.js'
 import { nativeImage } from '../../manifests/images.js'
 import { type ComponentExtras, type HostPath, manifestText, type StaticPod } from '../../manifests/static-pod.js'
 import { parseDurationMs } from '../../base/duration.js'
@@ -94,7 +94,7 @@ export function memberPod(
     startTimeoutMs: parseDurationMs(startTimeout),
     localClientUrls: loopbacks.map((host) => url(host, etcdPorts.client)),
     initialCluster: [...others, { name: nodeName, peerUrl }],
-    ...(others.length > 0 ? { initialClusterState: 'existing' as const } : {}),
+    ...(others.length > 0 ? { initialClusterState: 'existing' as const } : { initialClusterToken: hostClusterToken }),
     pki: `${cluster.certificatesDir}/etcd`,
     dataDir: local?.dataDir ?? '/var/lib/etcd',
     version,
