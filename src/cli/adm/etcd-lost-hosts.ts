@@ -17,7 +17,7 @@ export function lostOption(): Option {
   return new Option(
     '--lost <names>',
     'Comma-separated names or addresses of the etcd hosts that you have confirmed to be down. Can be repeated. Not needed with -c',
-  ).argParser((text: string, earlier: readonly string[] = []) => [...earlier, ...namesIn(text)])
+  ).argParser((text: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), ...namesIn(text)])
 }
 
 /** Asks only on a terminal, so that a script fails instead of waiting. The question goes to standard error, because of `-o json`. */
