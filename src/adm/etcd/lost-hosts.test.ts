@@ -51,9 +51,9 @@ it.each(commands)('%s needs no name of a survivor that responds, unless that fal
   const s = await situation({ members: 'abcde' })
   s.off('abc')
   const gate = async (change) => change === 'stage' && s.partition('d')
-  await expect(run(s.on('e', { gate }), { lost: [...'abc'] })).rejects.toMatchObject({ code: 'NotConfirmed' })
+  await expect(run(s.on('e', { gate }), { lost: ['a', 'b', 'c'] })).rejects.toMatchObject({ code: 'NotConfirmed' })
   s.partition('')
-  await run(s.on('e'), { lost: [...'abc'] })
+  await run(s.on('e'), { lost: ['a', 'b', 'c'] })
   expect(s.serving()).toBe('e')
 })
 

@@ -62,7 +62,7 @@ function isEarlier(cluster: Cluster, other: Cluster): boolean {
 function isGivenUp(old: MemberView, { formerEndpoints, retiredEndpoints = [], replaced }: Recovery, next: Cluster): boolean {
   const isKnown = replaced.includes(old.clusterId)
   if (old.members.length === 0) return isKnown
-  // The cluster that gave up a host can have taken it back since.
+  // The cluster that gave up a host can have added it again since.
   const named = [...formerEndpoints, ...(isKnown ? [] : retiredEndpoints)]
   // A recovery that names only its own host is a separate copy.
   const namesAMember = named.length > 1 && clientUrlsOf([old]).some((url) => named.includes(url))
@@ -74,7 +74,7 @@ function hasQuorumWithout(view: MemberView, urls: readonly string[]): boolean {
   return voters.filter(({ clientUrls }) => !clientUrls.some((url) => urls.includes(url))).length >= quorumOf(voters.length)
 }
 
-/** Returns whether the records of `old` show that it did not go on without a host on which `next` runs. */
+/** Returns whether the records of `old` show that it did not continue without a host on which `next` runs. */
 function stoppedWithHost(old: Cluster, next: Cluster): boolean {
   const wasPresent = (url: string, { clusterId, membership }: MemberView): boolean =>
     membership?.clusterId === clusterId && membership.endpoints.includes(url) && !membership.absent.includes(url)

@@ -177,7 +177,7 @@ it.each([
   expect(delivered).toEqual(isDelivered ? [['c', 'replacement', yielded]] : [])
 })
 
-it('serves again when it learns that its cluster went on without an unconfirmed restore', () => {
+it('serves again when it learns that its cluster continued without an unconfirmed restore', () => {
   const restored = cluster('2', 'c', { recovered: { at: 9, voters: 3, isUnconfirmed: true } })
   const { state, known } = stateOf('a', [...cluster('1', 'a', { lists: 'abc', recorded: {} }), ...restored])
   expect(state.replacement).toEqual(fence)

@@ -170,7 +170,7 @@ export class FenceState {
     const witnesses = fresh.filter((view) => clusterIn(fresh, view.clusterId).some(({ url }) => isWatched(url)))
     const found = replacementOf(clusterId, views, witnesses)
     if (!known || isLifted(known, cluster) || !isWatched(known.endpoint)) return found
-    // A restore that nobody confirmed replaces the cluster only while the records allow it. A member that was cut off has old ones.
+    // A restore that no operator confirmed replaces the cluster only while the records allow it. A member that was cut off has old ones.
     const successor = clusterIn(views, known.successorId)
     if (isUnconfirmed(successor) && !replacementOf(clusterId, views)) return found
     const isLater = found && ![storedReplacement(cluster), known].some((each) => each?.successorId === found.successorId)

@@ -47,7 +47,7 @@ export interface Replacement {
   readonly endpoint: string
   /** The highest round of a reinstatement that was known on either side. Absent if there was none. */
   readonly round?: number
-  /** Set if the cluster is restored data that nobody chose, and the successor is the cluster that kept its quorum. */
+  /** Set if the cluster is restored data that no operator chose, and the successor is the cluster that kept its quorum. */
   readonly hasYielded?: true
 }
 
