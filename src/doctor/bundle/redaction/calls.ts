@@ -74,7 +74,7 @@ function treatOutcome(key: string, { value, error }: Outcome, treatment: Treatme
 const kernelFile = /^\/(?:proc\/(?:meminfo|swaps|sys\/net\/.+|\d+\/(?:comm|cgroup))|sys\/fs\/cgroup\/[\w.]+)$/
 /** These commands print addresses, sockets, sizes, versions and names. */
 const factsCommand =
-  /^(?:(?:stat|ip|date|nproc|uname|getent|ss|crictl images|ctr plugins ls|\w+ --version|grep .* \/proc\/net\/tcp6)(?: |$)|sh -c (?:find \/proc\/|command -v ))/
+  /^(?:(?:stat|ip|date|nproc|uname|getent|ss|crictl images|ctr plugins ls|\w+ --version|grep .* \/proc\/net\/tcp6|grep -aoE \/registry\/masterleases\/\S+)(?: |$)|sh -c (?:find \/proc\/|command -v ))/
 const firewallCommand = /^(?:ip6?tables(?:-legacy)?(?:-save)?|nft)(?: |$)/
 /** Matches the parts of a firewall rule in which an administrator can write anything. */
 const firewallText = /(?<=(?:--comment|--(?:hex-)?string|-prefix|\bcomment|\bprefix) |"(?:comment|prefix)": ?)(?:"(?:[^"\\]|\\.)*"|\S+)/g

@@ -278,6 +278,15 @@ describe('on a host that reaches no other member', () => {
       expect(report).not.toMatch(/quorum|recover/)
     }
   })
+
+  test('a bundle replays the response of that API server', async () => {
+    const programs = { ...silent, ...leases, '10.0.0.2:6443/readyz': '[+]etcd ok\n' }
+    const hosts = [controlPlane(3, { members: three, status: { leader: '0' }, programs })]
+    const { bundle } = await collectBundle('dev', { machines: { hosts, shared: [] } }, { nowMs: 0 })
+    const causes = JSON.stringify((await diagnoseBundle(bundle, 'file')).causes)
+    expect(causes).toContain('cp-3 is running but has no leader')
+    expect(causes).not.toContain('lost quorum')
+  })
 })
 
 test('a member that etcdctl restored beside a quorum can rejoin or take over', async () => {
