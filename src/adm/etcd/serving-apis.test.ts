@@ -1,10 +1,13 @@
 import { once } from 'node:events'
 import { createServer } from 'node:https'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { realClock } from '../../base/real-clock.js'
 import { scratchDirectory } from '../../base/testdata/scratch.js'
 import { createCa, createLeaf } from '../../pki/certificates.js'
+import { etcdMissing, startEtcd } from '../../storage/etcd/testdata/etcd-process.js'
 import { nodeFiles } from '../machine/node-files.js'
+import { ownHost } from './host-survey.js'
+import { saveSnapshot } from './save.js'
 import { findServingApis } from './serving-apis.js'
 
 const uid = '11111111-2222-3333-4444-555555555555'
@@ -102,8 +105,30 @@ it.each([
 
 it.runIf(process.platform === 'linux')("tries the members' hosts at the port of this host's server", async () => {
   const { url, port } = await apiServer({ host: '127.0.0.2' })
-  await once(createServer().listen(port, '127.0.0.1').unref(), 'listening')
+  const own = createServer().listen(port, '127.0.0.1')
+  onTestFinished(() => own.close())
+  await once(own, 'listening')
   const manifest = `kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint: 127.0.0.1:${port}`
   const contents = { 'etc/kubernetes/manifests/kube-apiserver.yaml': manifest }
   expect(await find(contents, [], ['https://127.0.0.2:2379', 'broken'])).toEqual([{ url }])
 })
+
+it.skipIf(etcdMissing !== undefined)(
+  `takes the servers from a member's data or from a snapshot (skipped: ${etcdMissing ?? 'no'})`,
+  { timeout: 60_000 },
+  async () => {
+    const { url, port } = await apiServer()
+    const etcd = await startEtcd(1)
+    onTestFinished(() => etcd.end())
+    const put = { method: 'POST', body: JSON.stringify({ key: btoa(`/registry/masterleases/127.0.0.1:${port}`) }) }
+    await vi.waitFor(async () => expect((await fetch(`${etcd.endpoints[0]}/v3/kv/put`, put)).status).toBe(200), 20_000)
+    const files = nodeFiles(scratchDirectory({ 'data/member/snap/db': 'damaged', 'data/member-until-1/snap/db': '' }))
+    const file = files.locate('/data/member-until-1/snap/db')
+    await saveSnapshot(file, { access: { endpoints: etcd.endpoints }, clock: realClock() })
+    const hostWith = (dataDir) =>
+      ownHost({ flag: (name) => ({ 'advertise-client-urls': etcd.endpoints[0], 'data-dir': dataDir })[name] }, files, realClock())
+    expect(await hostWith('/data').servingApis([])).toEqual([{ url }])
+    expect(await hostWith('/empty').servingApis([], file)).toEqual([{ url }])
+    expect(await hostWith('/empty').servingApis([])).toEqual([])
+  },
+)
