@@ -73,7 +73,7 @@ describe('rotation', () => {
       ...api.transport,
       request(asked) {
         if (asked.method !== 'GET' || lost === 3) return api.transport.request(asked)
-        lost++
+        if (++lost === 2) return Promise.resolve({ status: 503, headers: {}, body: new Uint8Array() })
         return Promise.reject(new ConnectionError('the connection was lost'))
       },
     })

@@ -1,4 +1,5 @@
 /** Submits a CertificateSigningRequest and waits for the certificate. */
+import { StatusError } from '../../api/status.js'
 import type { CertificateSigningRequest, CertificateSigningRequestSpec } from '../../api/types/certificates-v1.js'
 import { nodeUserPrefix } from '../../api/well-known.js'
 import type { Clock } from '../../base/clock.js'
@@ -41,8 +42,8 @@ export async function requestCertificate(
   const deadline = clock.monotonic() + grantTimeoutMs
   for (let pauseMs = pauseMsMin; ; pauseMs = Math.min(pauseMs * 1.5, pauseMsMax)) {
     const { status } = await requests.get('', metadata.name ?? '', { signal }).catch((error: unknown) => {
-      // Keep polling after a connection error, because a new CSR would need a new approval.
-      if (error instanceof ConnectionError) return { status: undefined }
+      // Keep polling after a connection or server error, because a new CSR would need a new approval.
+      if (error instanceof ConnectionError || (error instanceof StatusError && error.code >= 500)) return { status: undefined }
       throw error
     })
     if (status?.certificate) return { cert: Buffer.from(status.certificate, 'base64').toString(), key }
