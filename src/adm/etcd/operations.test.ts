@@ -132,3 +132,10 @@ it.each([
   const remedy = expect.stringContaining('cp-1 (ab), unstarted (2), 2 (3)')
   expect(() => findMember(list, target)).toThrow(expect.objectContaining({ code, remedy }))
 })
+
+it('changes the members although one response was lost', async () => {
+  const s = await situation({ members: 'a' })
+  let calls = 0
+  const shell = s.patch(s.on('a'), 'a', ({ status }) => ({ status: () => (calls++ === 0 ? Promise.reject(new Error('reset')) : status()) }))
+  expect(await changeMembers(shell.survey, async (_, known) => known.length)).toBe(1)
+})

@@ -1,5 +1,6 @@
 /** The maintenance operations on the current etcd cluster: defragmentation, leadership transfer, alarms and membership changes. */
 import { QuorateError } from '../../base/errors.js'
+import { poll } from '../../base/poll.js'
 import { type MemberAlarm, describeMemberError } from '../../storage/etcd/member-client.js'
 import type { EtcdMember, EtcdMembers } from '../../storage/etcd/members.js'
 import { clusterStateOf, currentState, type ListedMember } from './cluster-state.js'
@@ -123,7 +124,13 @@ export async function changeMembers<T>(
   options: SurveyOptions,
   change: (members: EtcdMembers, known: readonly EtcdMember[]) => Promise<T>,
 ): Promise<T> {
-  const found = await findAfterElection(options)
+  // One lost response must not pass for a lost quorum.
+  const polling = { clock: options.clock, timeoutMs: 1_000, intervalMs: 200 }
+  const found = await poll(
+    polling,
+    () => findAfterElection(options),
+    ({ kind }) => kind !== 'no-quorum',
+  )
   const { members, quorum } = clusterStateOf(clusterToUse(found, options), found)
   if (quorum.margin < 0) throw noLeader(quorum.margin)
   return withMembers(workingUrls(members), options, (client) => change(client, listOf(members)))
