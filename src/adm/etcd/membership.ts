@@ -11,6 +11,8 @@ import type { EtcdMember, EtcdMembers } from '../../storage/etcd/members.js'
 
 const clientUrlsAnnotation = 'kubeadm.kubernetes.io/etcd.advertise-client-urls'
 const retryMs = 200
+/** Longer than an election, and than etcd takes to consider a new member healthy. */
+const changeTimeoutMs = 8_000
 
 interface EndpointOptions extends Pick<ListOptions, 'resourceVersion' | 'signal'> {
   /** Omits the member on this node. */
@@ -54,11 +56,7 @@ export async function addMember(
 
 /** Promotes a learner once it has caught up. Throws QuorateError MemberNotPromoted after the timeout, such as "2m0s". */
 export async function promoteMember(members: EtcdMembers, id: string, timeout: string, clock: Clock): Promise<void> {
-  const promote = async (): Promise<void> => {
-    const member = (await members.list()).find((each) => each.id === id)
-    if (!member || member.isLearner) await members.promote(id)
-  }
-  await retryUntilTimeout(promote, clock, parseDurationMs(timeout) ?? 0).catch((error: unknown) => {
+  await promoteLearner(members, id, clock, parseDurationMs(timeout) ?? 0).catch((error: unknown) => {
     throw new QuorateError(
       'MemberNotPromoted',
       `the etcd member on this host did not catch up with the leader within ${scaledDuration(timeout)}: ${messageOf(error)}`,
@@ -70,15 +68,27 @@ export async function promoteMember(members: EtcdMembers, id: string, timeout: s
   })
 }
 
+/** Makes a member a voter, unless an earlier attempt has. Throws etcd's last error. */
+export async function promoteLearner(members: EtcdMembers, id: string, clock: Clock, timeoutMs = changeTimeoutMs): Promise<void> {
+  const promote = async (): Promise<void> => {
+    const member = (await members.list()).find((each) => each.id === id)
+    if (!member || member.isLearner) await members.promote(id)
+  }
+  await retryUntilTimeout(promote, clock, timeoutMs)
+}
+
 /** Removes a member. It may be the one that handles the request, so a lost response is no failure. */
-export async function removeMember(members: EtcdMembers, id: string, clock: Clock, timeoutMs: number): Promise<void> {
+export async function removeMember(members: EtcdMembers, id: string, clock: Clock, timeoutMs = changeTimeoutMs): Promise<void> {
   const remove = async (): Promise<void> => {
     if ((await members.list()).some((each) => each.id === id)) await members.remove(id)
   }
   await retryUntilTimeout(remove, clock, timeoutMs)
 }
 
-/** Retries until success or the timeout, because etcd rejects a membership change for a few seconds after the previous one. */
+/**
+ * Retries until success or the timeout, because etcd rejects a membership change for a few seconds after the previous one.
+ * An attempt that has timed out may have been applied, so another one always follows to find out.
+ */
 function retryUntilTimeout<T>(act: () => Promise<T>, clock: Clock, timeoutMs: number): Promise<T> {
-  return retry({ clock, timeoutMs, intervalMs: retryMs }, act)
+  return retry({ clock, timeoutMs, intervalMs: retryMs, callsMin: 2 }, act)
 }

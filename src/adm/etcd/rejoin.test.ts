@@ -17,6 +17,30 @@ it.each([
   expect(s.serving()).toContain('a')
 })
 
+it.each([
+  ['before', false],
+  ['after', true],
+])('survives an error %s each membership change is applied', async (_, isApplied) => {
+  const s = await situation()
+  const shell = s.on('a')
+  const { members } = shell.survey.io
+  const failOnce = (change) => {
+    let hasFailed = false
+    return async (...args) => {
+      if (hasFailed) return change(...args)
+      hasFailed = true
+      if (isApplied) await change(...args)
+      throw new Error('etcdserver: leader changed')
+    }
+  }
+  shell.survey.io.members = (urls) => {
+    const client = members(urls)
+    return { ...client, remove: failOnce(client.remove), addLearner: failOnce(client.addLearner), promote: failOnce(client.promote) }
+  }
+  await shell.rejoin()
+  expect([shell.changes, s.serving()]).toEqual([['remove a', 'stop', 'set aside', 'add', peers('bca'), 'promote'], 'abc'])
+})
+
 it('needs only the other member in a cluster of two', async () => {
   const s = await situation({ members: 'ab' })
   await s.on('b').rejoin()

@@ -9,7 +9,7 @@ import type { EtcdMember } from '../../storage/etcd/members.js'
 import { clusterStateOf, type ListedMember } from './cluster-state.js'
 import { type Finding, findAfterElection, type FoundCluster, seenText } from './current-cluster.js'
 import type { MemberHost } from './member-host.js'
-import { addMember, promoteMember } from './membership.js'
+import { addMember, promoteMember, removeMember } from './membership.js'
 import { withMembers, workingUrls } from './operations.js'
 import { fencedAtEndpoints, respondsAt } from './verdict.js'
 
@@ -25,7 +25,7 @@ export async function rejoinCluster(host: MemberHost, timeout: string): Promise<
   assertQuorumAmong(others, found)
   await withMembers(workingUrls(others), survey, async (client) => {
     // The old member is removed while it still votes. In a cluster of two, the other member has no quorum alone.
-    for (const { member } of members) if (isOwn(member, peerUrl)) await client.remove(member.id)
+    for (const { member } of members) if (isOwn(member, peerUrl)) await removeMember(client, member.id, clock)
     await host.discardData()
     const { own, others: rest } = await addMember(client, peerUrl, { timeout, clock })
     print('Starting etcd as a learner and waiting for its promotion to a voting member')

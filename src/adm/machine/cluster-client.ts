@@ -1,26 +1,21 @@
 /** Creates an API client from a kubeconfig on this host. */
-import type { Clock } from '../../base/clock.js'
-import { parseDurationMs } from '../../base/duration.js'
 import { silentLogger } from '../../base/logger.js'
 import { realClock } from '../../base/real-clock.js'
 import { realRandom } from '../../base/random.js'
 import { QuorateError } from '../../base/errors.js'
-import { scaled } from '../../base/timeout-scale.js'
-import { type Client, ConnectionError, NotSent, type Transport } from '../../client/client.js'
-import { connectAccess } from '../../client/kubeconfig/connect.js'
+import { warningLine } from '../../base/warning.js'
+import type { Client, Transport } from '../../client/client.js'
+import { accessTransport, userAgentOf } from '../../client/kubeconfig/connect.js'
 import { type ClusterAccess, readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
+import { restClient } from '../../client/rest-client.js'
 import type { NodeFiles } from './node-files.js'
-
-const triesMax = 5
-const pauseMs = 200
+import { transportWithRetries } from './retries.js'
 
 export interface ClusterClientOptions {
   /** Overrides the server in the kubeconfig. */
   readonly server?: string
-  /**
-   * How long to retry while the server is unreachable, such as "1m0s" (timeouts.kubernetesAPICall). Defaults to a few immediate retries.
-   */
-  readonly retryFor?: string
+  /** How long to retry each request, such as "1m0s" (timeouts.kubernetesAPICall). */
+  readonly timeout?: string | undefined
   /** Wraps the transport. --dry-run uses it. */
   around?(transport: Transport): Transport
 }
@@ -37,38 +32,13 @@ export function clusterClient(files: NodeFiles, paths: readonly string[], option
 }
 
 /** Like `clusterClient`, for a kubeconfig that has been read. */
-export function accessClient(access: ClusterAccess, { server, retryFor, around }: ClusterClientOptions = {}): Client {
+export function accessClient(access: ClusterAccess, { server = access.server, timeout, around }: ClusterClientOptions = {}): Client {
   const clock = realClock()
   const deps = { clock, random: realRandom(), logger: silentLogger, resolvePath: (file: string) => file }
-  return connectAccess(access, deps, {
-    userAgent: 'quorate',
-    observe(wire) {
-      const retrying = transportWithRetries(wire, clock, retryFor)
-      return around ? around(retrying) : retrying
-    },
-    ...(server ? { server } : {}),
+  const transport = transportWithRetries(accessTransport({ ...access, server }, deps), {
+    clock,
+    timeout,
+    warn: (message) => console.error(warningLine(message)),
   })
-}
-
-/**
- * Retries reads and unsent requests at the same endpoint, because a stopping API server drops its connections and a busy one is slow to
- * accept new ones. It retries a few times, and for at least the duration `retryFor`, such as "1m0s".
- */
-export function transportWithRetries(transport: Transport, clock: Clock, retryFor = '0s'): Transport {
-  return {
-    async request(asked) {
-      const deadline = clock.monotonic() + scaled(parseDurationMs(retryFor) ?? 0)
-      for (let tries = 1; ; tries++)
-        try {
-          return await transport.request(asked)
-        } catch (error) {
-          const isHarmless = error instanceof NotSent || (error instanceof ConnectionError && asked.method === 'GET')
-          const isPatient = clock.monotonic() < deadline
-          if (!isHarmless || (tries > triesMax && !isPatient)) throw error
-          if (isPatient) await clock.sleep(pauseMs, asked.signal)
-        }
-    },
-    stream: (asked) => transport.stream(asked),
-    close: () => transport.close(),
-  }
+  return restClient(around ? around(transport) : transport, { userAgent: userAgentOf('quorate') })
 }

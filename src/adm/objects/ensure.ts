@@ -1,7 +1,7 @@
 /** Creates or updates objects, so that phases can be run more than once. */
 import type { GroupVersionResource, KubeObject } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
-import { type Client, ConnectionError } from '../../client/client.js'
+import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 
 const plurals: Readonly<Record<string, GroupVersionResource>> = {
@@ -19,28 +19,16 @@ const plurals: Readonly<Record<string, GroupVersionResource>> = {
 
 /** The pods of these kinds depend on the ServiceAccounts, roles and ConfigMaps among the other objects. */
 const workloads: readonly (string | undefined)[] = ['Deployment', 'DaemonSet']
-const triesMax = 5
+const conflictsMax = 5
 
 /** Creates or updates the objects concurrently, and the workloads after all others. */
 export async function ensureObjects(client: Client, objects: readonly KubeObject[]): Promise<void> {
-  const ensureAll = (some: readonly KubeObject[]) => Promise.all(some.map((object) => retryWrite(() => ensureObject(client, object))))
+  const ensureAll = (some: readonly KubeObject[]) => Promise.all(some.map((object) => ensureObject(client, object)))
   await ensureAll(objects.filter(({ kind }) => !workloads.includes(kind)))
   await ensureAll(objects.filter(({ kind }) => workloads.includes(kind)))
 }
 
-/** Retries an idempotent write after a lost connection or a conflict. */
-export async function retryWrite(ensure: () => Promise<unknown>): Promise<void> {
-  for (let triesLeft = triesMax; ; triesLeft--)
-    try {
-      await ensure()
-      return
-    } catch (error) {
-      const isTransient = error instanceof ConnectionError || hasReason(error, 'Conflict')
-      if (!isTransient || triesLeft === 0) throw error
-    }
-}
-
-async function ensureObject(client: Client, object: KubeObject): Promise<void> {
+async function ensureObject(client: Client, object: KubeObject, conflicts = 0): Promise<void> {
   const { namespace = '', name = '' } = object.metadata
   const access = client.resource(plurals[object.kind ?? ''] as GroupVersionResource)
   try {
@@ -52,6 +40,10 @@ async function ensureObject(client: Client, object: KubeObject): Promise<void> {
       throw hasReason(reason, 'NotFound') ? error : reason
     })
     const { resourceVersion = '' } = metadata
-    await access.update({ ...object, metadata: { ...metadata, ...object.metadata, resourceVersion } })
+    await access.update({ ...object, metadata: { ...metadata, ...object.metadata, resourceVersion } }).catch((reason: unknown) => {
+      // A controller has changed the object since it was read.
+      if (hasReason(reason, 'Conflict') && conflicts < conflictsMax) return ensureObject(client, object, conflicts + 1)
+      throw reason
+    })
   }
 }

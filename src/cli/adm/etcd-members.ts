@@ -2,16 +2,17 @@
 import type { Command } from 'commander'
 import { currentState } from '../../adm/etcd/cluster-state.js'
 import { hexId } from '../../adm/etcd/health/report.js'
+import { promoteLearner, removeMember } from '../../adm/etcd/membership.js'
 import { changeMembers, findMember } from '../../adm/etcd/operations.js'
 import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
 import type { NodeFiles } from '../../adm/machine/node-files.js'
-import { retryWrite } from '../../adm/objects/ensure.js'
 import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Node } from '../../api/types/core-v1.js'
 import { controlPlaneLabel } from '../../api/well-known.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { table } from '../../base/table.js'
+import { realClock } from '../../base/real-clock.js'
 import { resources } from '../../client/resources.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { outputOption } from '../local/output.js'
@@ -54,7 +55,7 @@ function addMemberChanges(member: Command): void {
     .action((target: string, flags: AccessFlags) =>
       changeMembers(surveyOf(flags), async (members, known) => {
         const found = findMember(known, target)
-        await withEtcdError(members.promote(found.id), `cannot promote member ${found.name || target}`)
+        await withEtcdError(promoteLearner(members, found.id, realClock()), `cannot promote member ${found.name || target}`)
         console.log(`member ${found.name} (${hexId(found.id)}) promoted`)
       }),
     )
@@ -65,7 +66,7 @@ async function runRemove(target: string, { deleteNode, ...access }: AccessFlags 
   let unknown: unknown
   const name = await changeMembers(surveyOf(access), async (members, known) => {
     const found = findMember(known, target)
-    await withEtcdError(members.remove(found.id), `cannot remove member ${found.name || target}`)
+    await withEtcdError(removeMember(members, found.id, realClock()), `cannot remove member ${found.name || target}`)
     console.log(`member ${found.name || 'unstarted'} (${hexId(found.id)}) removed`)
     return found.name
   }).catch((error: unknown) => {
@@ -84,7 +85,7 @@ async function deleteControlPlane(name: string, files: NodeFiles): Promise<boole
     const nodes = client.resource<Node>(resources.nodes)
     const { metadata } = await nodes.get('', name)
     if (metadata.labels?.[controlPlaneLabel] === undefined) return false
-    await retryWrite(() => ignoreNotFound(nodes.delete('', name)))
+    await ignoreNotFound(nodes.delete('', name, { preconditions: { uid: metadata.uid ?? '' } }))
     console.log(`node "${name}" deleted`)
     return true
   } catch (error) {

@@ -202,7 +202,7 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
         ? restClient(dryTransport(undefined, print))
         : clusterClient(files, [kubeconfigPath('super-admin'), kubeconfigPath('admin')], {
             server: localUrl((findsServer ? installedEndpoint(files) : undefined) ?? init.localAPIEndpoint),
-            retryFor: init.timeouts.kubernetesAPICall,
+            timeout: init.timeouts.kubernetesAPICall,
           })),
   }
   const skipPhases = context.skippedPhases ?? []

@@ -14,7 +14,8 @@ import type { EndpointConfiguration } from '../../adm/endpoint/configuration.js'
 import { readEndpointConfiguration } from '../../adm/endpoint/objects.js'
 import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { bootstrapForKubelet } from '../../adm/kubelet/bootstrap.js'
-import { transportWithRetries, clusterClient } from '../../adm/machine/cluster-client.js'
+import { clusterClient } from '../../adm/machine/cluster-client.js'
+import { transportWithRetries } from '../../adm/machine/retries.js'
 import { machineEtcd, machineFacts } from '../../adm/machine/facts.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { readClusterConfiguration } from '../../adm/objects/kubeadm-config.js'
@@ -28,7 +29,6 @@ import { QuorateError } from '../../base/errors.js'
 import { realClock } from '../../base/real-clock.js'
 import type { Client } from '../../client/client.js'
 import { httpsTransport } from '../../client/https/transport.js'
-import { retryingTransport } from '../../client/retrying-transport.js'
 import { restClient } from '../../client/rest-client.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import type { KeyPool } from '../../pki/key-pool.js'
@@ -165,7 +165,8 @@ async function run(path: string | undefined, address: string | undefined, flags:
   const cluster = () =>
     (found ??= discover(join.discovery, join.timeouts.discovery, {
       clock,
-      connect: wire,
+      // Discovery starts over after a longer failure, until its own timeout.
+      connect: (server, caPem) => transportWithRetries(wire(server, caPem), { clock, timeout: '1s' }),
       read: async (file) => readFileSync(file),
     }))
   const context: JoinContext = {
@@ -186,11 +187,11 @@ async function run(path: string | undefined, address: string | undefined, flags:
           remedy: 'Pass --token or --tls-bootstrap-token.',
         })
       const { server, caPem } = await cluster()
-      const transport = transportWithRetries(
-        retryingTransport(wire(server, caPem, token), { clock }),
+      const transport = transportWithRetries(wire(server, caPem, token), {
         clock,
-        join.timeouts.kubernetesAPICall,
-      )
+        timeout: join.timeouts.kubernetesAPICall,
+        warn: printWarning,
+      })
       return (client ??= restClient(dryRun ? dryTransport(transport, print) : transport))
     },
     keys: () => (keys ??= context.configuration().then((given) => keysFor('join', given))),
@@ -198,9 +199,7 @@ async function run(path: string | undefined, address: string | undefined, flags:
     endpoint: () => (endpoint ??= context.client().then(readEndpointConfiguration)),
     // A dry run does not write the admin kubeconfig.
     admin: async () =>
-      dryRun
-        ? context.client()
-        : (admin ??= clusterClient(files, [kubeconfigPath('admin')], { retryFor: join.timeouts.kubernetesAPICall })),
+      dryRun ? context.client() : (admin ??= clusterClient(files, [kubeconfigPath('admin')], { timeout: join.timeouts.kubernetesAPICall })),
     etcdVersion: machineEtcd,
     async requestCertificate(server) {
       if (dryRun) return print("[dryrun] Would request the kubelet's client certificate")

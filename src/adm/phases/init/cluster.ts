@@ -6,7 +6,7 @@ import { resources } from '../../../client/resources.js'
 import { bootstrapTokenObjects, adminBinding } from '../../../manifests/bootstrap-objects.js'
 import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { tokenSecret } from '../../objects/bootstrap-token.js'
-import { ensureObjects, retryWrite } from '../../objects/ensure.js'
+import { ensureObjects } from '../../objects/ensure.js'
 import { generateToken } from '../../tokens/token.js'
 import type { Phase } from '../phase.js'
 import { certificatesOf, type InitContext } from './context.js'
@@ -46,7 +46,7 @@ async function mark(nodes: ResourceClient<Node>, { metadata, spec }: Node, taint
   const wanted = new Set(taints.map(({ key, effect }) => `${key}:${effect}`))
   const kept = (spec?.taints ?? []).filter(({ key, effect }) => !wanted.has(`${key}:${effect}`))
   const body = { metadata: { labels: controlPlaneLabels }, spec: { taints: [...kept, ...taints] } }
-  await retryWrite(() => nodes.patch('', metadata.name ?? '', { type: 'merge', body }))
+  await nodes.patch('', metadata.name ?? '', { type: 'merge', body })
 }
 
 export const bootstrapTokenPhase: Phase<InitContext> = {

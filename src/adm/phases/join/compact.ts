@@ -27,7 +27,7 @@ export const compactAddonsPhase: Phase<JoinContext> = {
   async run({ files, clock, join, print, configuration }) {
     const { proxy } = await configuration()
     const timeout = join.timeouts.kubernetesAPICall
-    const client = clusterClient(files, [kubeletKubeconfigPath], { retryFor: timeout })
+    const client = clusterClient(files, [kubeletKubeconfigPath], { timeout })
     try {
       for (const name of hostedAddons)
         try {

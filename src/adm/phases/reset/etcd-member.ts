@@ -7,9 +7,6 @@ import { removeMember } from '../../etcd/membership.js'
 import { withMembers, workingUrls } from '../../etcd/operations.js'
 import type { SurveyOptions } from '../../etcd/survey.js'
 
-/** Slightly longer than etcd takes to consider a new member healthy. */
-const removalTimeoutMs = 8_000
-
 export interface Departure {
   /** The other members that keep this member's data once it has left. If there are none, the data must not be deleted. */
   readonly keptBy: readonly string[]
@@ -45,7 +42,7 @@ export async function leaveCluster(peerUrl: string, survey: SurveyOptions): Prom
   const { removal, ...departure } = await planDeparture(peerUrl, survey)
   if (!removal) return departure
   try {
-    await withMembers(removal.urls, survey, (members) => removeMember(members, removal.id, survey.clock, removalTimeoutMs))
+    await withMembers(removal.urls, survey, (members) => removeMember(members, removal.id, survey.clock))
     return departure
   } catch (error) {
     return blocked(error)
