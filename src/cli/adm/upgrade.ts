@@ -165,7 +165,9 @@ async function withContext(flags: UpgradeFlags, work: (context: UpgradeContext) 
       remedy: 'Create the cluster again with the new release. To practice upgrades, create a lab without --control-plane compact.',
     })
   const isControlPlane = endpoint !== undefined
-  const client: Client = clusterClient(files, [flags.kubeconfig ?? kubeconfigPath(isControlPlane ? 'admin' : 'kubelet')])
+  const client: Client = clusterClient(files, [flags.kubeconfig ?? kubeconfigPath(isControlPlane ? 'admin' : 'kubelet')], {
+    timeout: flags.timeouts?.kubernetesAPICall,
+  })
   const launcher = { node: process.execPath, entry: resolve(process.argv[1] as string) }
   const node: UpgradedNode = {
     files,
