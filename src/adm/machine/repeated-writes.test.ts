@@ -123,3 +123,10 @@ it('reports a stale resourceVersion in the preconditions of a deletion', async (
     .delete(namespace, 'settings', { preconditions: { resourceVersion: '1' } })
   await expect(deletion).rejects.toMatchObject({ reason: 'Conflict' })
 })
+
+it('ensures an object that a controller changes between two attempts', async () => {
+  await stored().create(settings({ a: '1' }))
+  const meanwhile = () => stored().patch(namespace, 'settings', { type: 'merge', body: { data: { signature: 'of a' } } })
+  await ensureObjects(failingClient('PUT', { meanwhile }), [settings({ a: '2' })])
+  expect(await stored().get(namespace, 'settings')).toMatchObject({ data: { a: '2' } })
+})

@@ -19,7 +19,6 @@ const plurals: Readonly<Record<string, GroupVersionResource>> = {
 
 /** The pods of these kinds depend on the ServiceAccounts, roles and ConfigMaps among the other objects. */
 const workloads: readonly (string | undefined)[] = ['Deployment', 'DaemonSet']
-const conflictsMax = 5
 
 /** Creates or updates the objects concurrently, and the workloads after all others. */
 export async function ensureObjects(client: Client, objects: readonly KubeObject[]): Promise<void> {
@@ -28,7 +27,7 @@ export async function ensureObjects(client: Client, objects: readonly KubeObject
   await ensureAll(objects.filter(({ kind }) => workloads.includes(kind)))
 }
 
-async function ensureObject(client: Client, object: KubeObject, conflicts = 0): Promise<void> {
+async function ensureObject(client: Client, object: KubeObject): Promise<void> {
   const { namespace = '', name = '' } = object.metadata
   const access = client.resource(plurals[object.kind ?? ''] as GroupVersionResource)
   try {
@@ -39,11 +38,8 @@ async function ensureObject(client: Client, object: KubeObject, conflicts = 0): 
     const { metadata } = await access.get(namespace, name).catch((reason: unknown) => {
       throw hasReason(reason, 'NotFound') ? error : reason
     })
-    const { resourceVersion = '' } = metadata
-    await access.update({ ...object, metadata: { ...metadata, ...object.metadata, resourceVersion } }).catch((reason: unknown) => {
-      // A controller has changed the object since it was read.
-      if (hasReason(reason, 'Conflict') && conflicts < conflictsMax) return ensureObject(client, object, conflicts + 1)
-      throw reason
-    })
+    // As in kubeadm, the update is unconditional. A controller that reacts to one attempt would make the next one conflict.
+    const { resourceVersion: _, ...unconditional } = { ...metadata, ...object.metadata }
+    await access.update({ ...object, metadata: unconditional })
   }
 }
