@@ -23,6 +23,7 @@ it.each([
   ['one of several nodes with external etcd', externalNode, [], ['10.0.0.2'], { keys: ['10.0.0.2'] }],
   ['the last node with external etcd', externalNode, [], [], { keys: [] }],
   ["a node with the key of an external etcd's CA", { ...externalNode, ...etcdCaKey }, [], ['10.0.0.2'], { keys: [] }],
+  ['only an encryption key', { '/etc/kubernetes/manifests/kube-apiserver.yaml': '--encryption-provider-config=/a' }, [], [], { keys: [] }],
   ['an etcd host', etcdHost, ['b'], [], { data: ['b'], keys: ['b'] }],
   ["an etcd host with the CA's key", { ...etcdHost, ...etcdCaKey }, ['b'], [], { data: ['b'], keys: [] }],
 ])('finds the other copies for %s', async (_name, contents, keptBy, apiServers, fate) => {

@@ -5,9 +5,11 @@ import { scaled } from '../../../base/timeout-scale.js'
 import type { ResetConfiguration } from '../../config/types.js'
 import { clusterDataIn } from '../../etcd/data-directory.js'
 import { hostSurvey, ownHost } from '../../etcd/host-survey.js'
-import { ownMember } from '../../etcd/own-member.js'
+import { flagIn, ownMember } from '../../etcd/own-member.js'
 import type { SurveyOptions } from '../../etcd/survey.js'
 import type { NodeFiles } from '../../machine/node-files.js'
+import { manifestDirectory } from '../../manifests/manifests.js'
+import { componentUnitPath } from '../../service/component-units.js'
 import { blocked, type Departure } from './etcd-member.js'
 import { otherApiServers } from './other-api-servers.js'
 
@@ -34,6 +36,12 @@ export function isLastCopy(holders: readonly string[] | undefined): boolean {
 /** Returns the local etcd data directory, or undefined if the host has none. */
 export function etcdDataDir(files: NodeFiles): string | undefined {
   return ownMember(files)?.flag('data-dir') ?? (files.exists(etcdDirectory) ? etcdDirectory : undefined)
+}
+
+/** Returns the path of the API server's encryption configuration, if it has one. */
+export function encryptionFileOf(files: NodeFiles): string | undefined {
+  const flags = files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? files.read(componentUnitPath('kube-apiserver'))
+  return flagIn(flags ?? '', 'encryption-provider-config')
 }
 
 /** Calls `planDeparture` or `leaveCluster` for this host's member. */
@@ -63,7 +71,8 @@ export async function fateOf(
   const hasData = dataDir !== undefined && clusterDataIn(files, dataDir).some((path) => posix.basename(path) !== 'lost+found')
   const data = hasData ? keptBy : undefined
   const inPki = (name: string): string => posix.join(reset.certificatesDir, name)
-  if (![...files.list(inPki('.')), ...files.list(inPki('etcd'))].some((name) => name.endsWith('.key'))) return { data }
+  const hasKeys = [...files.list(inPki('.')), ...files.list(inPki('etcd'))].some((name) => name.endsWith('.key'))
+  if (!hasKeys && encryptionFileOf(files) === undefined) return { data }
   // Only control plane nodes with stacked etcd share the key of etcd's CA.
   const isStacked = files.exists(inPki('etcd/peer.crt')) && ownMember(files)?.runsAs !== 'service'
   if (!isStacked && files.exists(inPki('etcd/ca.key'))) return { data, keys: [] }

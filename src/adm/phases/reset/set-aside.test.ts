@@ -1,9 +1,9 @@
 import { statSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { clusterDataIn } from '../../etcd/data-directory.js'
-import type { Fate, ResetHost } from './fate.js'
+import { encryptionFileOf, type Fate, type ResetHost } from './fate.js'
 import { deleteEtcdData } from './reset.js'
-import { encryptionFileOf, setAside, setAsideAdvice } from './set-aside.js'
+import { setAside, setAsideAdvice } from './set-aside.js'
 import { hostWith, stackedNode } from './testdata/host.js'
 
 const keys = '/etc/kubernetes/before-reset-1970-01-01T00-00-00-000Z'

@@ -5,10 +5,7 @@ import { renameSync } from '../../../base/node/busy-files.js'
 import { makeDirectory, syncDirectory, writeFileAtomically } from '../../../base/node/files.js'
 import { sh } from '../../../base/shell-word.js'
 import { clusterDataIn, resetPrefix } from '../../etcd/data-directory.js'
-import { flagIn } from '../../etcd/own-member.js'
 import type { NodeFiles } from '../../machine/node-files.js'
-import { manifestDirectory } from '../../manifests/manifests.js'
-import { componentUnitPath } from '../../service/component-units.js'
 import { type Fate, isLastCopy, type ResetHost } from './fate.js'
 
 /** The keys stay out of the data directory, which the next etcd container mounts, and whose disk may be full. */
@@ -22,12 +19,6 @@ export function setAside(host: ResetHost, fate: Fate, dataDir: string | undefine
   host.files.remove(partialKeys)
   if (isLastCopy(fate.keys) || isLastCopy(fate.data)) copyKeys(host, encryptionFile, posix.join(keysParent, name))
   if (isLastCopy(fate.data) && dataDir !== undefined) moveData(host.files, dataDir, posix.join(dataDir, name))
-}
-
-/** Returns the path of the API server's encryption configuration, if it has one. */
-export function encryptionFileOf(files: NodeFiles): string | undefined {
-  const flags = files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? files.read(componentUnitPath('kube-apiserver'))
-  return flagIn(flags ?? '', 'encryption-provider-config')
 }
 
 /** The target appears only once it is complete. */
@@ -71,7 +62,7 @@ export function setAsideAdvice({ files, reset }: ResetHost, dataDir: string | un
   // The keys must be the ones that were set aside with that data.
   const ownKeys = database ? keys.find((path) => database.includes(`/${posix.basename(path)}/`)) : keys.at(-1)
   const steps = [
-    ownKeys && sh`Copy the PKI back: cp -aT ${`${ownKeys}/pki`} ${reset.certificatesDir}`,
+    ownKeys && files.exists(`${ownKeys}/pki`) && sh`Copy the PKI back: cp -aT ${`${ownKeys}/pki`} ${reset.certificatesDir}`,
     ownKeys && files.exists(`${ownKeys}/${encryptionName}`) && `Copy ${ownKeys}/${encryptionName} back, if its original is missing`,
     'Run "quorate init" with the original flags, or "quorate etcd install" on a dedicated etcd host',
     database && sh`Restore the data: quorate etcd snapshot restore ${database} --skip-hash-check --force`,
