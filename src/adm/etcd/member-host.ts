@@ -44,7 +44,7 @@ export function memberHost(untagged: MemberMachine, tag: string): MemberHost {
     async readSnapshot(file, options) {
       return { info: readSnapshot(file, options), digest: await fileDigest(file, 'sha256'), view: readStoredView(file) }
     },
-    storedView: () => ownHost(member, files)?.storedView() ?? { members: [] },
+    storedView: () => ownHost(member, files, machine.clock)?.storedView() ?? { members: [] },
     unfinishedNote: () => unfinishedNote(machine),
     withStaging: (use) => withStaging(machine, use),
     stage: (snapshot, lastRevision, prepare) => stageData(machine, snapshot, lastRevision, prepare),

@@ -58,7 +58,7 @@ export async function departureOf(
     return departure.removal && !removesMember ? { keptBy: [] } : departure
   } catch (error) {
     // The certificates are missing, so only the stored data shows whether there are other members.
-    return (ownHost(member, files)?.storedView().members.length ?? 0) > 1 ? blocked(error) : { keptBy: [] }
+    return (ownHost(member, files, clock)?.storedView().members.length ?? 0) > 1 ? blocked(error) : { keptBy: [] }
   }
 }
 
