@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest'
 import { clusterStateOf, fenceText } from './cluster-state.js'
 import { findCurrentCluster } from './current-cluster.js'
+import { assertNoneServes, confirmLost, dataToReplace, silentHosts } from './lost-hosts.js'
 import { closeEtcdPorts, restoreWithEtcdctl, returnDisk } from './testdata/model/events.js'
 import { situation } from './testdata/model/situations.js'
 
@@ -145,4 +146,25 @@ it('a recovery yields if its data returns after its host has rejoined the old cl
   expect(s.serving()).toBe('abc')
   returnDisk(s.world, s.world.host('c'))
   expect(s.serving()).toBe('ab')
+})
+
+const nothingFound = { clusters: [], bystanders: [], silent: [], scope: {} }
+
+it('names a member with several URLs once, and only if none responds', () => {
+  const urls = ['https://[fd00::1]:2379', 'https://10.0.0.1:2379']
+  const lists = [{ members: [{ name: 'cp-1', clientUrls: urls }] }]
+  expect(silentHosts(urls, nothingFound, lists)).toEqual([{ name: 'cp-1', address: 'fd00::1' }])
+  expect(silentHosts(urls, { ...nothingFound, bystanders: [{ url: urls[1] }] }, lists)).toEqual([])
+})
+
+it.each(['cp-1', '10.0.0.1'])('accepts %s for a lost host', async (name) => {
+  await expect(confirmLost([{ name: 'cp-1', address: '10.0.0.1' }], { lost: [name] })).resolves.toEqual([name])
+})
+
+it("stops for another cluster's API server only if the data does not show its own cluster", () => {
+  const check = (stored) => () =>
+    assertNoneServes([{ url: 'https://a', kubernetesUid: 'other' }], dataToReplace({ scope: { stored } }), nothingFound)
+  expect(check({ kubernetesUid: 'ours' })).not.toThrow()
+  expect(check({})).toThrow('still serves')
+  expect(check(undefined)).toThrow('still serves')
 })

@@ -21,10 +21,14 @@ export interface SilentHost {
 }
 
 /** Returns the hosts among `urls` that these lists have as members, and whose member does not respond. */
-export function silentHosts(urls: readonly string[], { silent }: Finding, lists: readonly Pick<StoredView, 'members'>[]): SilentHost[] {
+export function silentHosts(
+  urls: readonly string[],
+  { clusters, bystanders }: Finding,
+  lists: readonly Pick<StoredView, 'members'>[],
+): SilentHost[] {
   const members = lists.flatMap(({ members }) => members)
-  const responds = ({ clientUrls }: EtcdMember): boolean =>
-    clientUrls.some((url) => urls.includes(url) && !silent.some((report) => report.url === url))
+  const responding = [...clusters.flatMap(({ reports }) => reports), ...bystanders].map(({ url }) => url)
+  const responds = ({ clientUrls }: EtcdMember): boolean => clientUrls.some((url) => responding.includes(url))
   const hosts = urls.flatMap((url) => {
     const member = members.find(({ clientUrls }) => clientUrls.includes(url))
     return member && !responds(member) ? { name: member.name, address: withoutBrackets(new URL(url).hostname) } : []

@@ -128,6 +128,7 @@ const membership = (hosts, absent = '') => [['a', 'membership', { clusterId: '1'
 it.each([
   ['all members respond', cluster('1', 'cba'), '', membership('abc')],
   ['a member is silent', old, '', membership('abc', 'c')],
+  ['the cluster has two members', cluster('1', 'ab'), '', membership('ab')],
   ['a member responded only before the check', cluster('1', 'abc', { recorded: {} }), 'c', membership('abc', 'c')],
   ['a member is back', cluster('1', 'abc', { recorded: { absent: 'c' } }), '', membership('abc')],
   ['the cluster has shrunk to one', cluster('1', 'a', { recorded: { hosts: 'ab' } }), '', membership('a')],
