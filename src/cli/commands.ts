@@ -61,6 +61,7 @@ const onHosts: readonly Commands[] = [
   { names: ['config'], load: async () => (await import('./adm/config.js')).addConfig },
   { names: ['crictl'], load: async () => (await import('../crictl/crictl.js')).addCrictl },
   { names: ['provider'], load: async () => (await import('./adm/provider.js')).addProvider },
+  { names: ['run-task'], load: async () => (await import('./adm/run-task.js')).addRunTask },
   { names: ['supervise'], load: async () => (await import('./supervise-command.js')).addSupervise },
 ]
 

@@ -13,6 +13,14 @@ export function hasCompactNodes({ featureGates }: ClusterConfiguration): boolean
   return featureGates?.[compactNodesGate] === true
 }
 
+/** Quorate's own gate, which is on by default. Clusters that replace kind turn it off, because they are disposable. */
+export const timersGate = 'ControlPlaneTimers'
+
+/** Returns whether the control plane nodes back up the cluster and renew their certificates on a schedule. */
+export function hasTimers(cluster: ClusterConfiguration): boolean {
+  return !hasCompactNodes(cluster) && cluster.featureGates?.[timersGate] !== false
+}
+
 const possible: Readonly<Record<string, readonly boolean[]>> = {
   ControlPlaneKubeletLocalMode: [true],
   NodeLocalCRISocket: [true],
@@ -21,6 +29,7 @@ const possible: Readonly<Record<string, readonly boolean[]>> = {
   RootlessControlPlane: [false],
   WaitForAllControlPlaneComponents: [true],
   [compactNodesGate]: [true, false],
+  [timersGate]: [true, false],
 }
 
 export function validateFeatureGate(gates: Readonly<Record<string, boolean>> = {}): FieldError[] {

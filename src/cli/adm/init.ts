@@ -188,6 +188,7 @@ async function run(path: string | undefined, flags: InitFlags, words: readonly s
     ...(kubelet ? { kubelet } : {}),
     ...(kubeProxy ? { kubeProxy } : {}),
     service,
+    launcher,
     dryRun,
     print,
     ...(patches ? { patches: readPatches(nodeFiles(), resolve(patches)) } : {}),

@@ -176,6 +176,7 @@ async function run(path: string | undefined, address: string | undefined, flags:
     cluster,
     ignoredErrors: flags.ignorePreflightErrors ?? [],
     service,
+    launcher,
     dryRun,
     print,
     ...(patches ? { patches: readPatches(nodeFiles(), resolve(patches)) } : {}),

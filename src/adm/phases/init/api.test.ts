@@ -71,6 +71,7 @@ async function context(): Promise<InitContext> {
   roots.push(root)
   const { init, cluster } = loadInit({ text, name: 'config.yaml' }, { hostname: 'cp-1', address: '192.168.50.11' })
   const made: InitContext = {
+    launcher: { node: 'node', entry: 'quorate.js' },
     init,
     cluster,
     files: nodeFiles(root),

@@ -12,6 +12,7 @@ import type { KubeconfigOwner } from '../../kubeconfigs/kubeconfigs.js'
 import type { Clock } from '../../../base/clock.js'
 import type { KeyPool, Keys } from '../../../pki/key-pool.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
+import type { Launcher } from '../../service/machine-service.js'
 import type { Client } from '../../../client/client.js'
 import type { EtcdVersion } from '../../../manifests/etcd.js'
 
@@ -31,6 +32,7 @@ export interface InitContext extends PhaseContext {
   /** The name of the host, which can differ from the node name. */
   readonly hostname: string
   readonly service: KubeletService
+  readonly launcher: Launcher
   /** Returns the version of the installed etcd. Throws QuorateError if there is none. */
   etcdVersion(): EtcdVersion
   /** Returns a client with administrator credentials. */

@@ -3,6 +3,7 @@
  * certificates, kubeconfigs and static Pod manifests. The kubelet then starts the control plane, and the remaining phases configure the
  * cluster through its API.
  */
+import { timersPhase } from '../../timers/phase.js'
 import type { Phase } from '../phase.js'
 import { addonPhase, showJoinCommandPhase } from './addon.js'
 import { certsPhase } from './certs.js'
@@ -16,7 +17,7 @@ import { kubeletFinalizePhase } from './kubelet-finalize.js'
 import { preflightPhase } from './preflight.js'
 import { uploadCertsPhase, uploadConfigPhase } from './upload.js'
 
-/** The phases of `init`, in kubeadm's order. Quorate adds `endpoint`, which sets up the virtual IP and the node-local load balancer. */
+/** The phases of `init`, in kubeadm's order. Quorate adds `timers`, and `endpoint` for the virtual IP and the node-local load balancer. */
 export const initPhases: readonly Phase<InitContext>[] = [
   preflightPhase,
   certsPhase,
@@ -32,5 +33,6 @@ export const initPhases: readonly Phase<InitContext>[] = [
   bootstrapTokenPhase,
   kubeletFinalizePhase,
   addonPhase,
+  timersPhase(({ cluster }) => cluster),
   showJoinCommandPhase,
 ]

@@ -9,6 +9,7 @@ import type { NodeFiles } from '../../machine/node-files.js'
 import type { PatchSet } from '../../patches/patches.js'
 import type { KeyPool } from '../../../pki/key-pool.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
+import type { Launcher } from '../../service/machine-service.js'
 import type { PhaseContext } from '../phase.js'
 
 export interface JoinContext extends PhaseContext {
@@ -17,6 +18,7 @@ export interface JoinContext extends PhaseContext {
   readonly clock: Clock
   readonly hostname: string
   readonly service: KubeletService
+  readonly launcher: Launcher
   readonly ignoredErrors: readonly string[]
   /** Discovers the cluster. The result is cached. */
   cluster(): Promise<FoundCluster>

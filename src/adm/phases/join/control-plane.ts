@@ -180,6 +180,7 @@ export async function asInit(context: JoinContext): Promise<InitContext> {
     nowMs: clock.now(),
     hostname,
     service,
+    launcher: context.launcher,
     ignoredErrors,
     print,
     etcdVersion: () => context.etcdVersion(),

@@ -1,4 +1,5 @@
 /** The phases of `join`, in kubeadm's order. They add a worker, or a control plane node if `controlPlane` is set. */
+import { timersPhase } from '../../timers/phase.js'
 import type { Phase } from '../phase.js'
 import type { JoinContext } from './context.js'
 import { controlPlaneJoinPhase, etcdJoinPhase, joinWaitControlPlanePhase, prepareControlPlanePhase } from './control-plane.js'
@@ -16,4 +17,5 @@ export const joinPhases: readonly Phase<JoinContext>[] = [
   controlPlaneJoinPhase,
   joinWaitControlPlanePhase,
   spreadDnsPhase,
+  { ...timersPhase<JoinContext>((context) => context.configuration()), when: ({ join }) => join.controlPlane !== undefined },
 ]

@@ -24,6 +24,8 @@ import { removeComponentUnits } from '../../service/component-units.js'
 import { stopComponents } from '../../service/components.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
 import type { Launcher } from '../../service/machine-service.js'
+import { tasks } from '../../timers/tasks.js'
+import { removeTimers } from '../../timers/units.js'
 import { leaveCluster } from './etcd-member.js'
 import { hasPodProcesses, removeIfEmpty, removePodCgroups } from './leftovers.js'
 import { mountsUnder } from './mounts.js'
@@ -119,7 +121,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
     description: 'Stop the kubelet and delete the pods, network configuration and files of this node',
     would: ({ files, reset }) =>
       [
-        'remove the kubelet service, all pods, and the nftables rules, routes, network interfaces and mounts of this node',
+        'remove the kubelet service, the timers, all pods, and the nftables rules, routes, network interfaces and mounts of this node',
         `[dryrun] Would empty ${[manifestDirectory, reset.certificatesDir, ...stateDirectories, etcdDataDir(files) ?? []].flat().join(', ')}`,
         ...(etcdDataDir(files) !== packagedDataPath && files.exists(packagedDataPath) ? [`[dryrun] Would keep ${packagedDataPath}`] : []),
         `[dryrun] Would remove ${kubeconfigs.map((name) => `/etc/kubernetes/${name}.conf`).join(', ')} and ${stateDirectory}`,
@@ -129,6 +131,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       const dataDir = etcdDataDir(files)
       // These go first, so that no command resumes on a host that is partly reset.
       for (const path of [unfinishedSetupPath, unfinishedUpgradePath]) files.remove(path)
+      await removeTimers(tasks, files)
       print('[reset] Stopping the kubelet service')
       await service.remove()
       await removeComponentUnits(files)

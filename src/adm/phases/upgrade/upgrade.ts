@@ -8,6 +8,7 @@ import { parseKubeletConfigMap } from '../../config/stored.js'
 import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import { checkLine, ignoredByUser, isIgnored } from '../../preflight/check.js'
+import { timersPhase } from '../../timers/phase.js'
 import { certificatesOf } from '../init/context.js'
 import { uploadConfigPhase } from '../init/upload.js'
 import type { Phase } from '../phase.js'
@@ -71,6 +72,11 @@ const bootstrapTokenPhase: Phase<UpgradeContext> = {
   },
 }
 
+const upgradeTimersPhase: Phase<UpgradeContext> = {
+  ...timersPhase<UpgradeContext>(({ cluster }) => cluster),
+  when: ({ isControlPlane }) => isControlPlane,
+}
+
 const postUpgradePhase: Phase<UpgradeContext> = {
   name: 'post-upgrade',
   description: 'Report the result and list the nodes that still need an upgrade',
@@ -91,6 +97,7 @@ export const upgradeApplyPhases: readonly Phase<UpgradeContext>[] = [
   upgradeKubeletConfigPhase,
   bootstrapTokenPhase,
   upgradeAddonPhase,
+  upgradeTimersPhase,
   postUpgradePhase,
 ]
 
@@ -99,5 +106,6 @@ export const upgradeNodePhases: readonly Phase<UpgradeContext>[] = [
   upgradeControlPlanePhase,
   upgradeKubeletConfigPhase,
   upgradeAddonPhase,
+  upgradeTimersPhase,
   postUpgradePhase,
 ]

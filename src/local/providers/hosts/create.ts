@@ -59,6 +59,7 @@ export async function createLab(context: LocalContext, options: ProviderOptions)
     portBlock: claim.block,
     offline,
     init,
+    ...(options.hasKindFile || options.kindNames ? { replacesKind: true } : {}),
     ...(root ? { root } : {}),
     hosts,
     mergedInto: [],

@@ -24,6 +24,8 @@ export interface LabState extends CommonState {
   readonly offline: boolean
   /** Whether Quorate runs `init` and `join`. With `--no-init`, the user does. */
   readonly init: boolean
+  /** Set if the lab comes from kind's command or configuration file. Its nodes get no timers. */
+  readonly replacesKind?: true
   /** The root of every host, if it is not just this machine's. */
   readonly root?: { readonly stock: string } | { readonly layer: string }
   /** Set if the hosts are containers. */

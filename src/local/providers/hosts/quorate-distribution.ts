@@ -1,5 +1,5 @@
 /** The distribution of Quorate's own components. Every host already has them, and `quorate init` sets up the virtual IP and most add-ons. */
-import { compactNodesGate } from '../../../adm/config/feature-gates.js'
+import { compactNodesGate, timersGate } from '../../../adm/config/feature-gates.js'
 import { settingsCheck } from '../../../adm/config/review/findings.js'
 import { kubeletSpec } from '../../../adm/service/kubelet-service.js'
 import { unitText } from '../../../adm/service/systemd.js'
@@ -11,6 +11,7 @@ import { type ImageFile, tar } from '../../images/tar.js'
 import { addOnFiles, commonAddOns } from './add-on-files.js'
 import { virtualIpOf } from './addresses.js'
 import type { Distribution, DistributionLab } from './distribution.js'
+import type { LabState } from './lab-state.js'
 import { quorateCommands } from './software/commands.js'
 import { unpackFiles } from './software/files.js'
 import type { HostSoftware } from './software/prepare.js'
@@ -30,6 +31,11 @@ function packagedKubeletUnit(): ImageFile {
   return { path: 'usr/lib/systemd/system/kubelet.service', content }
 }
 
+function clusterFields({ settings, replacesKind }: LabState): object {
+  if (settings?.compact) return { featureGates: { [compactNodesGate]: true } }
+  return replacesKind ? { featureGates: { [timersGate]: false } } : {}
+}
+
 export function quorateDistribution(lab: DistributionLab): Distribution {
   return {
     installer: 'quorate',
@@ -44,7 +50,7 @@ export function quorateDistribution(lab: DistributionLab): Distribution {
     bootMessage: 'Starting the hosts',
     kubeadmSettings: () => ({
       componentArgs: addOnArgs(loadBalancerCidr('hosts', lab.state.portBlock)),
-      clusterFields: lab.state.settings?.compact ? { featureGates: { [compactNodesGate]: true } } : {},
+      clusterFields: clusterFields(lab.state),
       ...(lab.state.containers ? { kubeProxy: nodePortsOnAllAddresses } : {}),
       documents: lab.state.settings?.noPodNetwork ? [disabledNetwork] : [],
     }),
