@@ -11,7 +11,7 @@ import type { NodeFiles } from './node-files.js'
 
 export interface LockedHost {
   readonly files: NodeFiles
-  readonly clock: Clock
+  readonly clock: Pick<Clock, 'monotonic' | 'sleep'>
   /** A dry run changes nothing, so it takes no lock. */
   readonly dryRun?: boolean | undefined
   print(line: string): void

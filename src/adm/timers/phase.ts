@@ -4,7 +4,7 @@ import type { ClusterConfiguration } from '../config/types.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import type { Phase, PhaseContext } from '../phases/phase.js'
 import { hasSystemd } from '../service/choose.js'
-import type { Launcher } from '../service/machine-service.js'
+import { type Launcher, servicePath } from '../service/machine-service.js'
 import { type Task, unitName } from './task.js'
 import { tasks } from './tasks.js'
 import { installTimers } from './units.js'
@@ -25,8 +25,9 @@ export function timersPhase<C extends TimersContext>(
       const { files, launcher, dryRun, print } = context
       if (!hasTimers(await clusterOf(context))) return
       if (!hasSystemd(files)) {
-        print('[timers] This host has no systemd, so it gets no timers. Run these commands as root every 15 minutes, such as with cron:')
-        for (const { name, description } of scheduled) print(`\t${launcher.node} ${launcher.entry} run-task ${name}  # ${description}`)
+        print('[timers] This host has no systemd, so it gets no timers. To schedule their tasks, add these lines to the crontab of root:')
+        for (const { name, description, cron = '*/15 * * * *' } of scheduled)
+          print(`\t${cron} PATH=${servicePath} ${launcher.node} ${launcher.entry} run-task ${name}  # ${description}`)
         return
       }
       const timers = scheduled.map(({ name }) => `${unitName(name)}.timer`).join(', ')

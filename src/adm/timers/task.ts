@@ -19,9 +19,11 @@ export interface Task {
   readonly description: string
   /** The lines of the timer's [Timer] section. */
   readonly timer: readonly string[]
+  /** The schedule to suggest on a host without systemd. Defaults to every 15 minutes. */
+  readonly cron?: string
   /** Additional lines of the service's [Service] section. */
   readonly service: readonly string[]
-  /** Does the work if it is due, and takes the lock of the host where it needs it. It is safe to run every 15 minutes. */
+  /** Does the work, and takes the host's lock where it needs it. An error fails the service. */
   run(context: TaskContext): Promise<void>
 }
 

@@ -41,6 +41,19 @@ export function findMemberPrograms(files: Pick<NodeFiles, 'read'>): EtcdPrograms
   return { etcd: isSameVersion ? found.path : undefined, restoreTool: chooseTool(minor, found?.path) }
 }
 
+/** Returns whether this host has an etcd of the same minor version as one of these members, and a tool that restores for it. */
+export function canTryEtcd(memberVersions: readonly string[]): boolean {
+  const found = findEtcd(etcdProgram())
+  if (!found || !memberVersions.some((version) => minorIn(version, /^3\.(\d+)/) === found.minor)) return false
+  try {
+    chooseTool(found.minor, found.path)
+    return true
+  } catch (error) {
+    if (error instanceof QuorateError) return false
+    throw error
+  }
+}
+
 /** Returns the path of an etcd, with the default of `findEtcdPrograms`. Throws QuorateError EtcdMissing if there is none. */
 export function requireEtcd(etcd: string = etcdProgram()): string {
   const path = findProgram(etcd)

@@ -8,8 +8,12 @@ import { remove } from '../../../base/node/files.js'
 const remedy = 'Set TMPDIR (TEMP on Windows) to a writable directory with enough free space.'
 
 /** Calls `use` with a directory that only this user can read, and removes it afterward, even if the process exits first. */
-export async function withScratchDirectory<T>(neededBytes: number, use: (dir: string) => Promise<T>): Promise<T> {
-  const dir = createDirectory(scratchParent(), neededBytes)
+export async function withScratchDirectory<T>(
+  neededBytes: number,
+  use: (dir: string) => Promise<T>,
+  parent: string = scratchParent(),
+): Promise<T> {
+  const dir = createDirectory(parent, neededBytes)
   const cleanUp = (): void => remove(dir)
   process.on('exit', cleanUp)
   try {

@@ -28,6 +28,8 @@ export interface TrialOptions {
   readonly store?: SnapshotInfo['store'] | undefined
   /** The etcd to use, with the default of `findEtcdPrograms`. */
   readonly etcd?: string | undefined
+  /** The directory for etcd's temporary data, with the default of `withScratchDirectory`. */
+  readonly scratchParent?: string
   readonly clock: Clock
   readonly signal: AbortSignal
 }
@@ -40,6 +42,11 @@ export interface TriedSnapshot extends Pick<SnapshotInfo, 'store' | 'revision' |
 
 /** etcd allocates two log files of 64 MB. The rest is left for the host's other programs. */
 const etcdLogBytes = 192 * 2 ** 20
+
+/** Returns the temporary space that the test of an etcd snapshot needs. */
+export function trialBytes(snapshotBytes: number): number {
+  return 2 * snapshotBytes + etcdLogBytes
+}
 
 /** Throws QuorateError SnapshotUnusable or RestoreFailed if the backup would not bring a cluster back. */
 export async function trySnapshot(options: TrialOptions): Promise<TriedSnapshot> {
@@ -58,11 +65,12 @@ export async function trySnapshot(options: TrialOptions): Promise<TriedSnapshot>
   })
 }
 
-async function tryEtcd({ file, etcd, clock, signal }: TrialOptions, info: SnapshotInfo): Promise<StoreContents & { etcdVersion: string }> {
+async function tryEtcd(options: TrialOptions, info: SnapshotInfo): Promise<StoreContents & { etcdVersion: string }> {
+  const { file, etcd, scratchParent, clock, signal } = options
   assertComplete(file)
   const program = requireEtcd(etcd)
   const programs = findEtcdPrograms(program)
-  return withScratchDirectory(2 * info.sizeBytes + etcdLogBytes, async (workDir) => {
+  const tryIn = async (workDir: string): Promise<StoreContents & { etcdVersion: string }> => {
     // The only member never connects to its own peer URL.
     const members = [{ name: 'test', peerUrl: 'https://127.0.0.1:1', dataDir: join(workDir, 'data') }]
     await buildData({ programs, snapshot: file, revision: restoredRevision(info.revision, clock.now()), members, workDir, signal })
@@ -73,7 +81,8 @@ async function tryEtcd({ file, etcd, clock, signal }: TrialOptions, info: Snapsh
     }).catch((error: unknown) => {
       throw cannotStart(programs, error)
     })
-  })
+  }
+  return withScratchDirectory(trialBytes(info.sizeBytes), tryIn, scratchParent)
 }
 
 /** Without a checksum, a restore accepts a file that has lost only free pages. A backup that was cut short still fails its test. */

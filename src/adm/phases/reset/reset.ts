@@ -7,6 +7,7 @@ import { runProgram } from '../../../base/node/run-program.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import { removeIptablesChains } from '../../../kubelet/host/iptables-chains.js'
+import { keptBackupsNote } from '../../backups/directory.js'
 import type { ResetConfiguration } from '../../config/types.js'
 import { stateDirectory } from '../../endpoint/manifests.js'
 import { manifestDirectory } from '../../manifests/manifests.js'
@@ -162,6 +163,8 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
         '/etc/kubernetes',
       ])
       if (reset.cleanupTmpDir) files.remove('/etc/kubernetes/tmp')
+      const backupsNote = keptBackupsNote(files)
+      if (backupsNote) print(`[reset] ${backupsNote}`)
       const outcome = arePodsGone
         ? 'This host has been reset.'
         : 'The files of this node are deleted, but its pods may still be running. Fix the container runtime, then run "quorate reset" again.'

@@ -1,5 +1,6 @@
 import type { Check } from '../../check.js'
 import type { Hosts } from '../host.js'
+import { backups } from './backups.js'
 import { componentConfiguration } from './configuration.js'
 import { apiEndpoint } from './endpoint.js'
 import { storeAlarms } from './etcd/alarms.js'
@@ -11,7 +12,7 @@ import { webhookUrls } from './webhook-urls.js'
 
 const merging = (check: Check<Hosts>): Check<Hosts> => ({ ...check, run: async (hosts) => mergeAcrossNodes(await check.run(hosts)) })
 
-/** The checks of the control plane's manifests, its endpoint and etcd. */
+/** The checks of the control plane's manifests, its endpoint, etcd and its backups. */
 export const controlPlaneChecks: readonly Check<Hosts>[] = [
   merging(staticPodManifests),
   merging(componentServices),
@@ -20,4 +21,5 @@ export const controlPlaneChecks: readonly Check<Hosts>[] = [
   etcdMembers,
   storeAlarms,
   webhookUrls,
+  backups,
 ]
