@@ -96,6 +96,7 @@ export const guards = {
   'src/availability/': onlyCi,
   'src/copy/': [rehearsals],
   'src/adm/': [recovery('init')],
+  'src/adm/backups/': [faults('backups')],
   'src/adm/compact/': [docker('compact')],
   'src/adm/etcd/': [
     recovery('etcd-recovery'),
@@ -108,6 +109,7 @@ export const guards = {
   'src/adm/phases/': [recovery('init'), interrupted('hosts')],
   'src/adm/phases/reset/': [recovery('lifecycle'), interrupted('hosts')],
   'src/adm/phases/upgrade/': [lab('upgrade'), interrupted('hosts')],
+  'src/adm/timers/': [faults('backups')],
   'src/adm/upgrade/': [lab('upgrade')],
   'src/adm/preflight/': [recovery('preflight'), { suite: 'stock', options: { DEBIAN: '13' }, minutes: 10 }],
   'src/adm/provider/': [recovery('endpoint'), whole('vagrant')],
