@@ -95,8 +95,7 @@ async function assemble(context: TaskContext, io: BackupIo, staging: string): Pr
   const { files, clock, signal, print } = context
   const survey = io.survey()
   const etcd = await servingEtcd(survey)
-  const client = io.client()
-  const stored = await readStoredSettings(client).finally(() => client.close())
+  const stored = await storedSettings(io)
   const setup = await whenHostIsFree(context, () => readSetup(files, io, stored))
   makeRoom(context, io.disk(files.locate(staging)), etcd)
   const takenAt = timestamp(clock.now())
@@ -116,6 +115,15 @@ async function assemble(context: TaskContext, io: BackupIo, staging: string): Pr
   )
   const facts = { takenAt, node: setup.node, quorateVersion: gitVersion, members: members.map(({ name }) => name), revision, testedWith }
   return whenHostIsFree(context, () => addBackup(files, staging, { ...facts, cluster: `${etcd.clusterId}/${stored.uid}` }))
+}
+
+async function storedSettings(io: BackupIo): Promise<StoredSettings> {
+  const client = io.client()
+  try {
+    return await readStoredSettings(client)
+  } finally {
+    await client.close()
+  }
 }
 
 function readSetup(files: NodeFiles, io: BackupIo, stored: StoredSettings): NodeSetup {

@@ -33,6 +33,7 @@ export async function removeTimers(tasks: readonly Task[], files: NodeFiles, run
   // systemd keeps listing a failed unit, even without its file. The command fails for a unit that is not loaded.
   if (isRunning) await systemctl('reset-failed', ...units).catch(() => undefined)
   for (const unit of units) files.remove(`${wantsDirectory}/${unit}`)
+  if (files.list(wantsDirectory).length === 0) files.remove(wantsDirectory)
   for (const path of paths) files.remove(path)
   if (isRunning) await systemctl('daemon-reload')
 }
