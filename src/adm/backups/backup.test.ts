@@ -116,6 +116,18 @@ describe.skipIf(process.platform !== 'linux')('a backup', () => {
     expect(status()).toEqual({ succeededAt: expect.any(String), lacksTest: true })
   })
 
+  it("gives the kubelet's own flags only to the node that init sets up", async () => {
+    const { files, run } = await node()
+    files.write('/etc/default/kubelet', 'KUBELET_EXTRA_ARGS="--node-ip 192.168.50.11 --fail-swap-on --v=2"')
+    await run()
+
+    const [{ path }] = listBackups(files)
+    const { init } = loadInit({ text: files.read(`${path}/kubeadm.yaml`), name: '' }, { hostname: 'a', address: '10.0.0.1' })
+    const flags = init.nodeRegistration.kubeletExtraArgs.map(({ name, value }) => `${name}=${value}`)
+    expect(flags).toEqual(expect.arrayContaining(['node-ip=192.168.50.11', 'fail-swap-on=true', 'v=2']))
+    expect(execFileSync('tar', ['-tzf', files.locate(`${path}/files.tgz`)], { encoding: 'utf8' })).not.toContain('default/kubelet')
+  })
+
   it("keeps a name that only the API server's certificate has", async () => {
     const { files, run } = await node()
     for (const name of ['crt', 'key']) files.remove(`/etc/kubernetes/pki/apiserver.${name}`)

@@ -19,7 +19,7 @@ import { readClusterConfiguration } from '../objects/kubeadm-config.js'
 import { installedBackend } from '../objects/network-backend.js'
 import { yamlDocuments } from '../output/yaml.js'
 import { componentUnitPath } from '../service/component-units.js'
-import { kubeletConfigPath, kubeletFlagsPath, kubeletSpec } from '../service/kubelet-service.js'
+import { kubeletConfigPath, kubeletSpec } from '../service/kubelet-service.js'
 import { serviceFlags } from '../service/machine-service.js'
 import { patchesDirectory } from './patches.js'
 
@@ -88,9 +88,13 @@ export function initConfigurationText(files: NodeFiles, owner: CertificateOwner,
   return yamlDocuments([init, withNames, ownKubeletConfiguration(files), ...documents])
 }
 
+/** Includes the flags in /etc/default/kubelet. That file is not unpacked, because it can have this node's address. */
 function kubeletArgs(files: NodeFiles): Arg[] {
-  return serviceFlags(kubeletSpec, files.read(kubeletFlagsPath)).flatMap((flag) => {
-    const [, name, value = 'true'] = /^--([^=]+)(?:=(.*))?$/.exec(flag) ?? []
+  const sources = [kubeletSpec.flags, kubeletSpec.extraFlags ?? []].flat()
+  const words = sources.flatMap((flags) => serviceFlags({ ...kubeletSpec, flags }, files.read(flags.path)))
+  return words.flatMap((word, index) => {
+    const next = words[index + 1] ?? '-'
+    const [, name, value = next.startsWith('-') ? 'true' : next] = /^--([^=]+)(?:=(.*))?$/.exec(word) ?? []
     return name === undefined || name === 'hostname-override' ? [] : { name, value }
   })
 }

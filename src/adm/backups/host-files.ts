@@ -129,7 +129,7 @@ function pathsOfServices(files: NodeFiles): string[] {
   const { tlsCertFile, tlsPrivateKeyFile, authentication } = ownKubeletConfiguration(files)
   const clientCa = isRecord(authentication) && isRecord(authentication.x509) ? authentication.x509.clientCAFile : undefined
   const configured = [tlsCertFile, tlsPrivateKeyFile, clientCa].filter((path) => typeof path === 'string')
-  return [extraFlags, configured, pathsIn(words).flatMap(({ path, isWritten }) => (isWritten ? [] : path))].flat()
+  return [configured, pathsIn(words).flatMap(({ path, isWritten }) => (isWritten ? [] : path))].flat()
 }
 
 /** `init` can issue a certificate or a kubeconfig only if it has the key of the CA. */

@@ -49,7 +49,7 @@ it.skipIf(noLab !== undefined)(`rebuilds a cluster from one copied backup (skipp
 
   expect(await run('cp-1', 'systemctl is-active quorate-auto-backup.timer')).toBe('active\n')
   expect(await run('worker-1', 'ls /etc/systemd/system')).not.toContain('quorate-auto')
-  expect(await lab.tryQuorate('doctor', 'backups')).toMatchObject({ stdout: expect.not.stringMatching(/no backup|latest backup/) })
+  expect(await lab.tryQuorate('doctor', '-c', 'backups')).toMatchObject({ stdout: expect.not.stringMatching(/no backup|latest backup/) })
 
   await Promise.all(controlPlanes.map((host) => run(host, encryptScript)))
   for (const host of controlPlanes)
@@ -58,7 +58,7 @@ it.skipIf(noLab !== undefined)(`rebuilds a cluster from one copied backup (skipp
 
   await run('cp-2', setUpCopying.replace('scp,', '"false",'))
   await expect(run('cp-2', takeBackup)).rejects.toThrow('quorate-auto-backup.service')
-  expect((await lab.tryQuorate('doctor', 'backups')).stdout).toContain('latest backup on cp-2 failed')
+  expect((await lab.tryQuorate('doctor', '-c', 'backups')).stdout).toContain('latest backup on cp-2 failed')
 
   await run('cp-2', setUpCopying.replace('vault.example.com', 'worker-1'))
   expect(await run('cp-2', takeBackup)).toMatch(/passed its test.*Saved.*Copied/s)
