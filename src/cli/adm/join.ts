@@ -177,6 +177,7 @@ async function run(path: string | undefined, address: string | undefined, flags:
     cluster,
     ignoredErrors: flags.ignorePreflightErrors ?? [],
     service,
+    launcher,
     dryRun,
     print,
     ...(patches ? { patches: readPatches(nodeFiles(), resolve(patches)) } : {}),

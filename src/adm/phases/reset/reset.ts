@@ -6,6 +6,7 @@ import { readIfPresent } from '../../../base/node/files.js'
 import { runProgram } from '../../../base/node/run-program.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { removeIptablesChains } from '../../../kubelet/host/iptables-chains.js'
+import { keptBackupsNote } from '../../backups/directory.js'
 import type { ResetConfiguration } from '../../config/types.js'
 import { stateDirectory } from '../../endpoint/manifests.js'
 import { manifestDirectory } from '../../manifests/manifests.js'
@@ -24,6 +25,8 @@ import type { KubeletService } from '../../service/kubelet-service.js'
 import type { Launcher } from '../../service/machine-service.js'
 import { type Departure, leaveCluster, planDeparture } from './etcd-member.js'
 import { departureOf, encryptionFileOf, etcdDataDir, etcdDirectory, type Fate, fateLines, fateOf, saferOf } from './fate.js'
+import { tasks } from '../../timers/tasks.js'
+import { removeTimers } from '../../timers/units.js'
 import { hasPodProcesses, removeIfEmpty, removePodCgroups } from './leftovers.js'
 import { mountsUnder } from './mounts.js'
 import { removeSandboxes } from './sandboxes.js'
@@ -109,7 +112,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
     description: 'Stop the kubelet and delete the pods, network configuration and files of this node',
     would: ({ files, reset }) =>
       [
-        'remove the kubelet service, all pods, and the nftables rules, routes, network interfaces and mounts of this node',
+        'remove the kubelet service, the timers, all pods, and the nftables rules, routes, network interfaces and mounts of this node',
         `[dryrun] Would empty ${[manifestDirectory, reset.certificatesDir, ...stateDirectories, etcdDataDir(files) ?? []].flat().join(', ')}`,
         ...(etcdDataDir(files) !== packagedDataPath && files.exists(packagedDataPath) ? [`[dryrun] Would keep ${packagedDataPath}`] : []),
         `[dryrun] Would remove ${kubeconfigs.map((name) => `/etc/kubernetes/${name}.conf`).join(', ')} and ${stateDirectory}`,
@@ -121,6 +124,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       const fate = context.fate ?? (await fateOf(context, await departureOf(context, planDeparture)))
       // These go first, so that no command resumes on a host that is partly reset.
       for (const path of [unfinishedSetupPath, unfinishedUpgradePath]) files.remove(path)
+      await removeTimers(tasks, files)
       print('[reset] Stopping the kubelet service')
       await service.remove()
       await removeComponentUnits(files)
@@ -155,6 +159,8 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       ])
       if (reset.cleanupTmpDir) files.remove('/etc/kubernetes/tmp')
       for (const line of setAsideAdvice(context, dataDir)) print(`[reset] ${line}`)
+      const backupsNote = keptBackupsNote(files)
+      if (backupsNote) print(`[reset] ${backupsNote}`)
       const outcome = arePodsGone
         ? 'This host has been reset.'
         : 'The files of this node are deleted, but its pods may still be running. Fix the container runtime, then run "quorate reset" again.'
