@@ -32,7 +32,7 @@ import { collectHostFiles, type HostFile } from './host-files.js'
 import { manifestPatches } from './patches.js'
 import { backupsToFree, surplusBackups } from './retention.js'
 import { saveServing, servingEtcd, testSnapshot } from './snapshot.js'
-import { backupStatusPath, backupStatusText, parseBackupStatus } from './status.js'
+import { type BackupStatus, backupStatusPath, backupStatusText, parseBackupStatus } from './status.js'
 
 /** The parts of the host that are not files. */
 export interface BackupIo {
@@ -56,12 +56,16 @@ export async function runBackup(context: TaskContext, io: BackupIo = hostIo(cont
     await backUpNode(context, io, settings)
     // Only the hosts of etcd's members need its programs.
     const lacksTest = listBackups(files).at(-1)?.testedWith === undefined && ownMember(files) !== undefined
-    files.write(backupStatusPath, backupStatusText({ succeededAt: timestamp(clock.now()), lacksTest }))
+    updateStatus(files, { succeededAt: timestamp(clock.now()), lacksTest, error: undefined })
   } catch (error) {
     if (signal.aborted) return print('The backup was stopped')
-    files.write(backupStatusPath, backupStatusText({ ...parseBackupStatus(files.read(backupStatusPath)), error: messageOf(error) }))
+    updateStatus(files, { error: messageOf(error) })
     throw error
   }
+}
+
+function updateStatus(files: NodeFiles, change: BackupStatus): void {
+  files.write(backupStatusPath, backupStatusText({ ...parseBackupStatus(files.read(backupStatusPath)), ...change }))
 }
 
 function hostIo({ files, clock }: TaskContext): BackupIo {
@@ -79,6 +83,7 @@ async function backUpNode(context: TaskContext, io: BackupIo, { copyCommand }: B
   const staging = await whenHostIsFree(context, () => createStaging(files))
   const { capacityBytes } = io.disk(files.locate(staging))
   const path = await assemble(context, io, staging).finally(() => files.remove(staging))
+  updateStatus(files, { history: listBackups(files).at(-1)?.history })
   print(`Saved ${path}`)
   try {
     if (copyCommand) await copyBackup(copyCommand, files.locate(path), signal)

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { scratchDirectory } from '../../base/testdata/scratch.js'
 import { type NodeFiles, nodeFiles } from '../machine/node-files.js'
-import { addBackup, backupsDirectory, createStaging, deleteBackup, keptBackupsNote, listBackups } from './directory.js'
+import { addBackup, backupsDirectory, createStaging, deleteBackup, listBackups } from './directory.js'
 
 const fixture = readFileSync(join(import.meta.dirname, 'testdata/backup-v1.json'), 'utf8')
 
@@ -61,11 +61,4 @@ it('removes the staging directory of a killed process, but not of a running one'
 
   expect(files.list(backupsDirectory)).toHaveLength(1)
   expect(files.list(own)).toEqual(['etcd.db'])
-})
-
-it('has a note for reset only if backups exist', () => {
-  const files = nodeFiles(scratchDirectory())
-  expect(keptBackupsNote(files)).toBeUndefined()
-  add(files)
-  expect(keptBackupsNote(files)).toContain("contain the cluster's keys")
 })

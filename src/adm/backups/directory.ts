@@ -53,13 +53,17 @@ export function listBackups(files: NodeFiles): Backup[] {
 
 /** Creates the private directory in which this process assembles a backup, and removes those of killed processes. */
 export function createStaging(files: NodeFiles): string {
+  removeAbandonedStaging(files)
+  const path = `${backupsDirectory}/.new-${process.pid}-${processStart(process.pid)}`
+  makeDirectory(files.locate(path))
+  return path
+}
+
+export function removeAbandonedStaging(files: NodeFiles): void {
   for (const name of files.list(backupsDirectory)) {
     const [, pid, start] = stagingName.exec(name) ?? []
     if (pid !== undefined && processStart(Number(pid)) !== start) files.remove(`${backupsDirectory}/${name}`)
   }
-  const path = `${backupsDirectory}/.new-${process.pid}-${processStart(process.pid)}`
-  makeDirectory(files.locate(path))
-  return path
 }
 
 /** Turns the staging directory into the newest backup, which is unfinished, and returns its path. */
@@ -85,12 +89,6 @@ export function deleteBackup(files: NodeFiles, path: string): void {
   for (const part of Object.values(backupParts)) files.remove(`${path}/${part}`)
   files.remove(unfinishedMark(path))
   if (readdirSync(files.locate(path)).length === 0) rmdirSync(files.locate(path))
-}
-
-/** Returns the line with which `reset` points out the backups that it keeps, if there are any. */
-export function keptBackupsNote(files: NodeFiles): string | undefined {
-  if (files.list(backupsDirectory).length === 0) return undefined
-  return `Keeping the backups in ${backupsDirectory}. They contain the cluster's keys and Secrets, so delete them before you give this host away`
 }
 
 function numberedNames(files: NodeFiles): string[] {

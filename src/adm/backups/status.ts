@@ -11,6 +11,8 @@ export interface BackupStatus {
   readonly succeededAt?: string | undefined
   /** True if that backup was not tested, although a restore on this node would need the same programs. */
   readonly lacksTest?: boolean
+  /** The history of the latest backup. Other histories can be those of an earlier cluster on this host. */
+  readonly history?: number | undefined
   /** The reason why the latest attempt failed. */
   readonly error?: string | undefined
 }
@@ -20,7 +22,8 @@ export function parseBackupStatus(text: string | undefined): BackupStatus {
   try {
     const status: unknown = JSON.parse(text ?? '{}')
     if (!isRecord(status)) return {}
-    return { succeededAt: stringOf(status.succeededAt), lacksTest: status.lacksTest === true, error: stringOf(status.error) }
+    const history = typeof status.history === 'number' ? status.history : undefined
+    return { succeededAt: stringOf(status.succeededAt), lacksTest: status.lacksTest === true, history, error: stringOf(status.error) }
   } catch {
     return {}
   }

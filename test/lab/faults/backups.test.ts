@@ -64,8 +64,7 @@ it.skipIf(noLab !== undefined)(`rebuilds a cluster from one copied backup (skipp
   expect(await run('cp-2', takeBackup)).toMatch(/passed its test.*Saved.*Copied/s)
   expect(await inBackup('worker-1', 'stat -c %a . *')).toBe('700\n600\n600\n600\n600\n')
 
-  const resets = await Promise.all(controlPlanes.map((host) => run(host, wipeScript)))
-  expect(resets[1]).toContain('Keeping the backups in /var/backups/quorate-auto')
+  await Promise.all(controlPlanes.map((host) => run(host, wipeScript)))
   expect(await run('cp-2', 'systemctl list-units --all "quorate-auto*"; ls /etc/systemd/system')).not.toContain('quorate-auto')
   for (const host of controlPlanes) await run(host, `scp -rp 'worker-1:0*-cp-2' /root`)
 

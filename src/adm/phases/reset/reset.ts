@@ -6,7 +6,6 @@ import { readIfPresent } from '../../../base/node/files.js'
 import { runProgram } from '../../../base/node/run-program.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import { removeIptablesChains } from '../../../kubelet/host/iptables-chains.js'
-import { keptBackupsNote } from '../../backups/directory.js'
 import type { ResetConfiguration } from '../../config/types.js'
 import { stateDirectory } from '../../endpoint/manifests.js'
 import { manifestDirectory } from '../../manifests/manifests.js'
@@ -23,10 +22,11 @@ import { removeComponentUnits } from '../../service/component-units.js'
 import { stopComponents } from '../../service/components.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
 import type { Launcher } from '../../service/machine-service.js'
-import { type Departure, leaveCluster, planDeparture } from './etcd-member.js'
-import { departureOf, encryptionFileOf, etcdDataDir, etcdDirectory, type Fate, fateLines, fateOf, saferOf } from './fate.js'
 import { tasks } from '../../timers/tasks.js'
 import { removeTimers } from '../../timers/units.js'
+import { backupLines, deleteBackups, keptBackupLines } from './backups.js'
+import { type Departure, leaveCluster, planDeparture } from './etcd-member.js'
+import { departureOf, encryptionFileOf, etcdDataDir, etcdDirectory, type Fate, fateLines, fateOf, saferOf } from './fate.js'
 import { hasPodProcesses, removeIfEmpty, removePodCgroups } from './leftovers.js'
 import { mountsUnder } from './mounts.js'
 import { removeSandboxes } from './sandboxes.js'
@@ -81,7 +81,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       const departure = await departureOf(context, planDeparture)
       if (context.removesMember) assertNotBlocked(context, departure)
       context.fate = await fateOf(context, departure)
-      for (const line of fateLines(context.fate)) print(`[reset] ${line}`)
+      for (const line of [...fateLines(context.fate), ...backupLines(files, context.fate)]) print(`[reset] ${line}`)
       if (dryRun) return
       print(resetWarning('Changes made to this host by "init" or "join" will be reverted.'))
       if (await confirmed()) return
@@ -140,6 +140,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
       for (const path of mounts) await runProgram('umount', [...context.umountOptions, path])
       // The manifests outlast this step, so that the next run finds the same data after an interruption.
       setAside(context, fate, dataDir, encryptionFile)
+      deleteBackups(files, fate)
       if (dataDir !== undefined) deleteEtcdData(context, dataDir)
       if (ownMember(files)?.runsAs === 'service') files.remove(memberServicePath)
       print(`[reset] Deleting contents of directories: [${[manifestDirectory, '/var/lib/kubelet', reset.certificatesDir].join(' ')}]`)
@@ -158,9 +159,7 @@ export const resetPhases: readonly Phase<ResetContext>[] = [
         '/etc/kubernetes',
       ])
       if (reset.cleanupTmpDir) files.remove('/etc/kubernetes/tmp')
-      for (const line of setAsideAdvice(context, dataDir)) print(`[reset] ${line}`)
-      const backupsNote = keptBackupsNote(files)
-      if (backupsNote) print(`[reset] ${backupsNote}`)
+      for (const line of [...setAsideAdvice(context, dataDir), ...keptBackupLines(files)]) print(`[reset] ${line}`)
       const outcome = arePodsGone
         ? 'This host has been reset.'
         : 'The files of this node are deleted, but its pods may still be running. Fix the container runtime, then run "quorate reset" again.'
