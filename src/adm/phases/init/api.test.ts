@@ -7,7 +7,11 @@ import { parse } from 'yaml'
 import type { ConfigMap, Node, Secret, Service } from '../../../api/types/core-v1.js'
 import type { DaemonSet } from '../../../api/types/apps-v1.js'
 import type { Role } from '../../../api/types/rbac-v1.js'
+import type { TransportRequest } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
+import { restClient } from '../../../client/rest-client.js'
+import { answer } from '../../../client/testdata/faulty-transport.js'
+import { transportWithRetries } from '../../machine/retries.js'
 import { testApiServer, type TestApiServer } from '../../../client/testdata/api-server.js'
 import { VirtualClock } from '../../../base/virtual-clock.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
@@ -315,4 +319,25 @@ describe('a cluster of compact nodes', () => {
     expect((await api.client.resource(resources.daemonSets).list({})).items).toEqual([])
     expect(await api.client.resource(resources.deployments).get('kube-system', 'coredns')).toMatchObject({ spec: { replicas: 1 } })
   })
+})
+
+it.each(['before', 'after'])('finishes the phases of init and upgrade with a 503 %s each request is applied', async (when) => {
+  const failed = new Set<TransportRequest>()
+  const request = async (sent: TransportRequest) => {
+    if (failed.has(sent)) return api.transport.request(sent)
+    failed.add(sent)
+    if (when === 'after') await api.transport.request(sent)
+    return answer(503, {})
+  }
+  const client = restClient(transportWithRetries({ request }, { clock: { monotonic: () => 0, sleep: async () => undefined } }))
+  const made = { ...withPodSubnet(await context()), client: async () => client }
+  await api.client.resource(resources.nodes).create({ metadata: { name: 'cp-1' } })
+
+  await runPhases([uploadConfigPhase, uploadCertsPhase, markControlPlanePhase, bootstrapTokenPhase, addonPhase], made)
+  await runPhases([uploadConfigPhase, bootstrapTokenPhase, upgradeAddonPhase], { ...made, isControlPlane: true } as UpgradeContext)
+
+  expect(new Set([...failed].map(({ method }) => method))).toEqual(new Set(['GET', 'POST', 'PUT', 'PATCH']))
+  // The bootstrap token, the uploaded certificates, and the token that owns them.
+  expect((await api.client.resource(resources.secrets).list({ namespace: 'kube-system' })).items).toHaveLength(3)
+  expect((await get<Node>(resources.nodes, '', 'cp-1')).spec?.taints?.filter(({ key }) => key.includes('control-plane'))).toHaveLength(1)
 })
