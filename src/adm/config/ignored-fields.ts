@@ -52,7 +52,7 @@ const rules: Partial<Record<DocumentKind, Rules>> = {
     ...upgradePullRules('node'),
     ...timeouts,
     diff: {
-      reason: '"quorate upgrade diff" reads no configuration file',
+      reason: '"quorate upgrade diff" uses the section apply',
       impact: { changesNoResult: 'the section is for another command' },
     },
   },

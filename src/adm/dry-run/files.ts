@@ -1,6 +1,7 @@
 /** The host's files during a dry run. Writes and removals stay in memory, and are reported at the end. */
 import { dirname } from 'node:path'
 import type { NodeFiles } from '../machine/node-files.js'
+import { appliedDirectory } from '../manifests/applied.js'
 
 export interface DryFiles extends NodeFiles {
   /** Describes the changes, including the contents of the files that hold no secrets. */
@@ -52,6 +53,6 @@ export function dryFiles(real: NodeFiles): DryFiles {
 
 function shown(path: string, { text, mode }: Written): string[] {
   const head = `Would write ${path} (${mode.toString(8).padStart(4, '0')}, ${Buffer.byteLength(text)} bytes)`
-  if (secretPattern.test(text) || text.startsWith('-----BEGIN')) return [head]
+  if (secretPattern.test(text) || text.startsWith('-----BEGIN') || dirname(path) === appliedDirectory) return [head]
   return [`${head}:\n${text.trimEnd().replace(/^/gm, '\t')}`]
 }

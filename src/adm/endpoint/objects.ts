@@ -27,17 +27,19 @@ export function endpointObjects(configuration: EndpointConfiguration): UnknownOb
       resources: ['endpointslices'],
       verbs: ['list', 'watch'],
     }),
-    ...(configuration.virtualIP
-      ? [
-          ...granted('quorate:virtual-ip', virtualIpLease.namespace, controllerManager, {
-            apiGroups: ['coordination.k8s.io'],
-            resources: ['leases'],
-            verbs: ['get', 'update'],
-            resourceNames: [virtualIpLease.name],
-          }),
-        ]
-      : []),
+    ...virtualIpObjects(configuration),
   ]
+}
+
+/** Returns the RBAC objects that let a node hold the virtual IP, if the cluster has one. */
+export function virtualIpObjects({ virtualIP }: EndpointConfiguration): UnknownObject[] {
+  if (!virtualIP) return []
+  return granted('quorate:virtual-ip', virtualIpLease.namespace, controllerManager, {
+    apiGroups: ['coordination.k8s.io'],
+    resources: ['leases'],
+    verbs: ['get', 'update'],
+    resourceNames: [virtualIpLease.name],
+  })
 }
 
 /** Returns a Role with one rule, and its RoleBinding. */
@@ -56,7 +58,9 @@ export function granted(name: string, namespace: string, subject: Subject, rule:
 export async function readEndpointConfiguration(client: Client): Promise<EndpointConfiguration> {
   try {
     const { data } = await client.resource<ConfigMap>(resources.configMaps).get('kube-system', configName)
-    return parseStoredConfig(data?.[endpointKind] ?? '{}', `ConfigMap kube-system/${configName}`, endpointKind) as EndpointConfiguration
+    const document = parseStoredConfig(data?.[endpointKind] ?? '{}', `ConfigMap kube-system/${configName}`, endpointKind)
+    const { apiVersion: _apiVersion, kind: _kind, ...configuration } = document
+    return configuration
   } catch (error) {
     if (hasReason(error, 'NotFound') || hasReason(error, 'Forbidden')) return {}
     throw error

@@ -18,7 +18,7 @@ const readFiles = /(file|config|certificate|key)$/
  */
 export function containerPod(pod: StaticPod): StaticPod {
   const spec = pod.spec as PodSpec
-  const [container] = spec.containers as [Container]
+  const [container, ...sidecars] = spec.containers as [Container, ...Container[]]
   if (componentOf(container.image ?? '') === undefined) return pod
   const mounts: VolumeMount[] = [...(container.volumeMounts ?? [])]
   const volumes: Volume[] = [...(spec.volumes ?? [])]
@@ -33,7 +33,7 @@ export function containerPod(pod: StaticPod): StaticPod {
   return {
     ...pod,
     metadata: { annotations: { ...(annotations as object | undefined), [runAsAnnotation]: 'container' }, ...metadata },
-    spec: { ...spec, containers: [{ ...container, volumeMounts: mounts }], volumes },
+    spec: { ...spec, containers: [{ ...container, volumeMounts: mounts }, ...sidecars], volumes },
   }
 }
 

@@ -10,6 +10,7 @@ import { needsPermissiveConfig } from '../../component-base/ignored/permissive-c
 import type { ApiEndpoint, ClusterConfiguration, ControlPlaneComponent } from '../config/types.js'
 import { clusterDefaults } from '../config/defaults.js'
 import type { NodeFiles } from '../machine/node-files.js'
+import { recordPod } from './applied.js'
 import { containerPod } from './container-pod.js'
 import { ipFamilyOf } from '../../api/ip-families.js'
 import { hostedIfCompact } from '../compact/node.js'
@@ -112,8 +113,10 @@ function url(host: string, port: number): string {
   return `https://${joinHostPort(host, port)}`
 }
 
-export function writePod(files: NodeFiles, pod: StaticPod): void {
-  files.write(`${manifestDirectory}/${pod.metadata.name}.yaml`, manifestText(pod))
+/** Writes a manifest and its record. `patched` is the generated pod after --patches. */
+export function writePod(files: NodeFiles, generated: StaticPod, patched: StaticPod = generated): void {
+  files.write(`${manifestDirectory}/${generated.metadata.name}.yaml`, manifestText(patched))
+  recordPod(files, { generated, ...(patched === generated ? {} : { patched }) })
 }
 
 function etcdAccess({ etcd, certificatesDir: pki }: ClusterConfiguration) {

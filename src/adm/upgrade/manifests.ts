@@ -1,38 +1,131 @@
-/** Pairs the static pod manifests of the installed Quorate with the current ones, which a rollback restores. */
-import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff'
-import { type ControlPlaneComponentName, controlPlaneComponents } from '../../manifests/control-plane.js'
-import { manifestText, type StaticPod } from '../../manifests/static-pod.js'
-import { flagIn, memberManifestPath } from '../etcd/own-member.js'
-import { componentPod, type EtcdMember, manifestDirectory, type ManifestOwner, memberPod } from '../manifests/manifests.js'
-import type { NodeFiles } from '../machine/node-files.js'
+/** Computes the static pod manifests that an upgrade writes: the generated pods, with the node's hand edits and earlier patches. */
+import type { PodSpec } from '../../api/types/core-v1.js'
+import { currentFlagsAnnotation, runAsAnnotation } from '../../api/well-known.js'
+import { QuorateError } from '../../base/errors.js'
+import { joinHostPort } from '../../base/host-port.js'
+import { controlPlaneComponents } from '../../manifests/control-plane.js'
 import type { EtcdVersion } from '../../manifests/etcd.js'
+import { manifestText, type StaticPod } from '../../manifests/static-pod.js'
+import type { ClusterConfiguration } from '../config/types.js'
+import type { EndpointConfiguration } from '../endpoint/configuration.js'
+import { loadBalancerPod, virtualIpPod } from '../endpoint/manifests.js'
+import { flagIn, memberManifestPath } from '../etcd/own-member.js'
+import type { NodeFiles } from '../machine/node-files.js'
+import { type AppliedPod, recordedPod, recordPod } from '../manifests/applied.js'
+import { containerPod } from '../manifests/container-pod.js'
+import { componentPod, type EtcdMember, type ManifestOwner, memberPod } from '../manifests/manifests.js'
+import type { PatchSet, PatchTarget } from '../patches/patches.js'
+import { manifestDiff } from './diff.js'
+import { etcdVersionIn, isEarlierValue, startTimeoutIn, withoutChoices } from './earlier-pods.js'
+import { type MergedPod, mergePod } from './merge.js'
+import { containerOf, flagOf, manifestPath, readPod } from './pod-file.js'
+import { digestOf } from './progress.js'
 
-export interface ManifestChange {
+export interface ManifestChange extends MergedPod {
   readonly path: string
-  readonly pod: StaticPod
-  readonly before: string
-  readonly after: string
+  /** The pod on the node, if there is one. */
+  readonly current: StaticPod | undefined
+  /** The pod that the configuration and --patches ask for. */
+  readonly wanted: StaticPod
+  /** The record for the next upgrade. */
+  readonly applied: AppliedPod
 }
 
 export interface WantedManifests {
   readonly owner: ManifestOwner
   readonly files: NodeFiles
+  /** The configuration that the node last received, as far as it is known. */
+  readonly previous: ClusterConfiguration
+  readonly endpoint?: EndpointConfiguration | undefined
   /** If unset, the etcd member is not upgraded. */
   readonly etcdVersion?: EtcdVersion
-  /** Applies --patches to a pod. */
-  patch(target: ControlPlaneComponentName | 'etcd', pod: StaticPod): StaticPod
+  readonly patches?: PatchSet | undefined
 }
 
-/** Returns every desired static pod of the control plane, whether or not it changes. */
-export function wantedManifests({ owner, files, etcdVersion, patch }: WantedManifests): ManifestChange[] {
-  const pods = controlPlaneComponents.map((name) => patch(name, componentPod(name, owner, files)))
+/** `etcd rejoin` and `restore` change the flags, and the upgrade derives them from the manifest. */
+const ownSettings = new Set(['--initial-cluster', '--initial-cluster-state', `metadata.annotations.${currentFlagsAnnotation}`])
+
+/** Returns every static pod of a control plane node, whether or not it changes. */
+export function wantedManifests({ owner, files, previous, endpoint = {}, etcdVersion, patches }: WantedManifests): ManifestChange[] {
+  const { cluster, nodeName } = owner
+  const startTimeout = startTimeoutIn(files) ?? owner.startTimeout
+  // An unchanged ConfigMap is no evidence of the earlier pods, because the administrator may have edited it.
+  const earlierOwners = [withoutChoices(cluster), ...(digestOf(previous) === digestOf(cluster) ? [] : [previous])].map((each) => ({
+    ...owner,
+    cluster: each,
+    startTimeout,
+  }))
+  const change = (target: PatchTarget, generated: StaticPod, earlierPod: (earlier: ManifestOwner) => StaticPod): ManifestChange =>
+    manifestChange(
+      files,
+      generated,
+      earlierOwners.map(earlierPod),
+      patches?.targets.has(target) ? patches.apply(target, generated) : undefined,
+    )
+
+  const changes = controlPlaneComponents.map((name) =>
+    change(name, componentPod(name, owner, files), (earlier) => componentPod(name, earlier, files)),
+  )
   const member = files.read(memberManifestPath)
-  if (owner.cluster.etcd.local && member !== undefined && etcdVersion)
-    pods.unshift(patch('etcd', memberPod(owner, etcdVersion, othersIn(member, owner.nodeName))))
-  return pods.map((pod) => {
-    const path = `${manifestDirectory}/${pod.metadata.name}.yaml`
-    return { path, pod, before: files.read(path) ?? '', after: manifestText(pod) }
+  if (cluster.etcd.local && member !== undefined && etcdVersion) {
+    const earlierVersion = etcdVersionIn(readPod(files, 'etcd')) ?? etcdVersion
+    changes.unshift(
+      change('etcd', memberPod(owner, etcdVersion, othersIn(member, nodeName)), (earlier) => memberPod(earlier, earlierVersion)),
+    )
+  }
+  const caFile = `${cluster.certificatesDir}/ca.crt`
+  const firstServer = joinHostPort(owner.endpoint.advertiseAddress, owner.endpoint.bindPort)
+  if (endpoint.nodeLoadBalancer) changes.push(...loadBalancerChanges(files, { caFile, firstServer }))
+  if (endpoint.virtualIP) changes.push(manifestChange(files, virtualIpPod({ address: endpoint.virtualIP, caFile, nodeName })))
+  return changes
+}
+
+/** Returns the change of the node's load balancer. Without `wanted`, as on a worker, it keeps the settings that `join` chose. */
+export function loadBalancerChanges(files: NodeFiles, wanted?: { caFile: string; firstServer: string }): ManifestChange[] {
+  const current = readPod(files, 'quorate-lb')
+  const caFile = flagOf(current, 'ca-file')
+  const [, firstServer] = /^endpoint=([^,]+)$/.exec(flagOf(current, 'backends') ?? '') ?? []
+  const joined = caFile && firstServer ? [loadBalancerPod({ caFile, firstServer })] : []
+  const pod = wanted ? loadBalancerPod(wanted) : joined[0]
+  return pod ? [manifestChange(files, pod, [pod, ...joined])] : []
+}
+
+/** `earlier` replaces the record on a node that has none. */
+function manifestChange(
+  files: NodeFiles,
+  generated: StaticPod,
+  earlier: readonly StaticPod[] = [generated],
+  patched?: StaticPod,
+): ManifestChange {
+  const { name } = generated.metadata
+  const record = recordedPod(files, name)
+  const current = readPod(files, name)
+  const wanted = patched ?? generated
+  const change = { path: manifestPath(name), current, wanted, applied: { generated, patched: patched ?? record?.patched } }
+  if (!current) return { ...change, pod: wanted, kept: [], conflicts: [] }
+  const isEarlier = record ? () => false : isEarlierValue(files, name)
+  const { pod, kept, conflicts } = mergePod({
+    current,
+    wanted,
+    generated: record ? [record.generated] : earlier,
+    patched: patched && record?.patched,
+    isOwn: (setting, value) =>
+      ownSettings.has(setting) || (setting === 'image' && String(value).startsWith('quorate/')) || isEarlier(setting, value),
   })
+  return { ...change, pod: kept.length > 0 ? withMounts(pod) : pod, kept, conflicts: [...conflicts, ...missingVolumes(pod)] }
+}
+
+/** A kept flag may name a file whose mount the configuration no longer causes, or that needed none outside a container. */
+function withMounts(pod: StaticPod): StaticPod {
+  const annotations = pod.metadata.annotations as Readonly<Record<string, string>> | undefined
+  return annotations?.[runAsAnnotation] === 'container' ? containerPod(pod) : pod
+}
+
+/** Returns the volumes that the configuration has removed while a kept mount still uses them. */
+function missingVolumes(pod: StaticPod): string[] {
+  const { volumes = [] } = pod.spec as PodSpec
+  const mounts = containerOf(pod)?.volumeMounts ?? []
+  return mounts.filter((mount) => !volumes.some(({ name }) => name === mount.name)).map(({ name }) => `volumes[${name}]`)
 }
 
 /** Returns the other members in --initial-cluster, so that the new manifest lists them again. */
@@ -43,8 +136,20 @@ function othersIn(manifest: string, own: string): EtcdMember[] {
     .filter(({ name }) => name !== '' && name !== own)
 }
 
-/** Returns a unified diff, or an empty string if the manifest does not change. */
-export function manifestDiff({ path, before, after }: Omit<ManifestChange, 'pod'>): string {
-  if (before === after) return ''
-  return createTwoFilesPatch(path, 'new manifest', before, after, undefined, undefined, { context: 3, headerOptions: FILE_HEADERS_ONLY })
+/** Throws QuorateError ManifestConflict with the differences if the upgrade would overwrite a hand edit. */
+export function assertNoConflicts(changes: readonly ManifestChange[]): void {
+  const details = changes
+    .filter(({ conflicts }) => conflicts.length > 0)
+    .map((change) => `${change.path} and the configuration disagree about ${change.conflicts.join(', ')}:\n${manifestDiff(change)}`)
+  if (details.length === 0) return
+  throw new QuorateError('ManifestConflict', `the upgrade would overwrite edits, so nothing was changed\n${details.join('').trimEnd()}`, {
+    remedy:
+      'Give each of these settings the same value in both places, then run the command again. Edit the manifest, or the configuration: your --config file, your --patches, or "kubectl edit -n kube-system configmap/kubeadm-config".',
+  })
+}
+
+export function writeManifest(files: NodeFiles, { path, pod, applied }: ManifestChange): void {
+  // In this order, an interruption leaves settings that equal the wanted ones, which are never taken for edits.
+  files.write(path, manifestText(pod))
+  recordPod(files, applied)
 }

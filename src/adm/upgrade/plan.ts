@@ -22,8 +22,10 @@ export interface PlannedNode {
   readonly role: 'control-plane' | 'worker'
   readonly ready: boolean
   readonly version: Version
-  /** Whether the node runs an older version than the target, or another build of the same version. */
+  /** Whether the node runs an older version than the target, another build of the same version, or an earlier configuration. */
   readonly needsUpgrade: boolean
+  readonly needsConfiguration?: boolean
+  readonly annotations?: Readonly<Record<string, string>>
 }
 
 /** `targetText` is the gitVersion of the installed Quorate. The client must be able to list Nodes. Throws QuorateError NoControlPlane. */
@@ -77,6 +79,7 @@ function plannedNode(node: Node, target: Version): PlannedNode[] {
       role,
       ready,
       version,
+      annotations: metadata.annotations ?? {},
       needsUpgrade: compareVersions(version, target) < 0 || isOrderUnknown(version, target),
     },
   ]

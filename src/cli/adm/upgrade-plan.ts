@@ -1,11 +1,15 @@
 /** `quorate upgrade plan` shows which nodes need an upgrade, in which order, and whether anything blocks it. */
 import type { Command } from 'commander'
+import { isCompactNode } from '../../adm/compact/node.js'
 import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
-import { nodeFiles } from '../../adm/machine/node-files.js'
-import { clusterConfigurationText, readClusterConfiguration } from '../../adm/objects/kubeadm-config.js'
+import { installedEndpoint } from '../../adm/machine/installed.js'
+import { type NodeFiles, nodeFiles } from '../../adm/machine/node-files.js'
+import { clusterConfigurationText } from '../../adm/objects/kubeadm-config.js'
 import { upgradePlanOutput } from '../../adm/output/objects.js'
 import { ignoredByUser, isIgnored } from '../../adm/preflight/check.js'
+import { componentUnits } from '../../adm/service/component-units.js'
+import { type NodeChange, readChange } from '../../adm/upgrade/change.js'
 import { readUpgradeSettings, type UpgradeSettings } from '../../adm/upgrade/configuration.js'
 import { buildWarnings, planUpgrade, type UpgradePlan } from '../../adm/upgrade/plan.js'
 import { gitVersion, kubernetesVersion, releaseVersion } from '../../api/version.js'
@@ -23,8 +27,12 @@ interface PlanFlags extends UpgradeSettings {
   readonly output: OutputFormat
 }
 
+type ShowPlan = (change: Pick<NodeChange, 'plan' | 'cluster'>, lines: readonly string[]) => void
+/** Checks the upgrade of this control plane node, and shows the plan with the lines that describe the node's changes. */
+type NodePreview = (flags: UpgradeSettings & { readonly kubeconfig?: string }, show: ShowPlan) => Promise<void>
+
 /** `command` must already have --kubeconfig and --print-config. */
-export function addUpgradePlan(command: Command): void {
+export function addUpgradePlan(command: Command, onNode: NodePreview): void {
   // This flag has no effect, because the plan does not cover etcd.
   addIgnoredOptions(command, '--etcd-upgrade <bool>')
     .argument(
@@ -34,31 +42,42 @@ export function addUpgradePlan(command: Command): void {
     .addOption(configOption())
     .addOption(ignoredErrorsOption())
     .addOption(formatOption())
-    .action(showPlan)
+    .action((version: string | undefined, flags: PlanFlags) => showPlan(version, flags, onNode))
   withExamples(command, [
     ['quorate upgrade plan', 'Plan the upgrade on a control plane node after you install the new version of Quorate on it'],
   ])
 }
 
-async function showPlan(version: string | undefined, { config, kubeconfig, output, ...flags }: PlanFlags): Promise<void> {
+async function showPlan(version: string | undefined, { config, output, ...flags }: PlanFlags, onNode: NodePreview): Promise<void> {
   const settings = config === undefined ? {} : readUpgradeSettings(readText(config), config, 'plan', printWarning)
   assertOwnVersion(version ?? settings.kubernetesVersion)
-  const { printConfig, ignorePreflightErrors = [] } = { ...settings, ...flags }
-  const client = clusterClient(nodeFiles(), [kubeconfig ?? kubeconfigPath('admin')])
-  try {
-    const plan = await planUpgrade(client, gitVersion)
+  const merged = { ...settings, ...flags }
+  const { printConfig, ignorePreflightErrors = [], kubeconfig, configuration } = merged
+  const show: ShowPlan = ({ plan, cluster }, lines) => {
     buildWarnings(plan).forEach(printWarning)
-    if (printConfig) console.error(clusterConfigurationText(await readClusterConfiguration(client)))
-    if (output === 'text') console.log(planText(plan))
+    if (printConfig) console.error(clusterConfigurationText(cluster))
+    if (output === 'text') console.log([...lines, planText(plan)].join('\n'))
     else process.stdout.write(objectsText([upgradePlanOutput(plan)], output))
     if (plan.errors.length > 0 && !isIgnored('VersionSkew', ignorePreflightErrors))
       throw new QuorateError('PreflightFailed', `cannot upgrade to ${gitVersion}:\n  ${plan.errors.join('\n  ')}`, {
         remedy: 'Fix the cause, or pass --ignore-preflight-errors=VersionSkew.',
       })
     for (const problem of plan.errors) printWarning(warning(problem, ignoredByUser))
+  }
+  const files = nodeFiles()
+  if (hasUpgradableControlPlane(files)) return onNode(merged, show)
+  const client = clusterClient(files, [kubeconfig ?? kubeconfigPath('admin')])
+  try {
+    const plan = await planUpgrade(client, gitVersion)
+    show(await readChange({ client, files, plan, local: undefined, given: configuration, changesCluster: true }), [])
   } finally {
     await client.close()
   }
+}
+
+/** Only root can read the manifests. */
+function hasUpgradableControlPlane(files: NodeFiles): boolean {
+  return process.getuid?.() === 0 && installedEndpoint(files) !== undefined && !isCompactNode(files) && componentUnits(files).length === 0
 }
 
 export function planText({ target, cluster, nodes }: UpgradePlan): string {
@@ -66,6 +85,7 @@ export function planText({ target, cluster, nodes }: UpgradePlan): string {
   const first = pending.find(({ role }) => role === 'control-plane')
   const command = (name: string) => (name === first?.name ? `quorate upgrade apply ${kubernetesVersion}` : 'quorate upgrade node')
   const ordered = pending.toSorted((a, b) => Number(a.role === 'worker') - Number(b.role === 'worker'))
+  const unconfigured = ordered.filter(({ needsConfiguration }) => needsConfiguration).map(({ name }) => name)
   return [
     `[upgrade/versions] Cluster version: ${escapeLine(cluster.text)}`,
     `[upgrade/versions] Installed Quorate version: ${target.text}`,
@@ -78,6 +98,7 @@ export function planText({ target, cluster, nodes }: UpgradePlan): string {
             ...ordered.map(({ name, role, version }) => [name, role, version.text, target.text, command(name)]),
           ]),
           '',
+          ...(unconfigured.length > 0 ? [`These nodes still need the changed configuration: ${unconfigured.join(', ')}`] : []),
           'Upgrade one node at a time, in this order. On each node, install this version of Quorate and then run the command shown.',
         ]),
   ].join('\n')

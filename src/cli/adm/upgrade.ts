@@ -4,30 +4,30 @@ import { resolve } from 'node:path'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { defaultInit } from '../../adm/config/defaults.js'
 import { reviewUpgrade } from '../../adm/config/review/stored.js'
-import { readEndpointConfiguration } from '../../adm/endpoint/objects.js'
 import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
 import { machineEtcd, machineFacts } from '../../adm/machine/facts.js'
 import { withHostLock } from '../../adm/machine/host-lock.js'
 import { installedNode } from '../../adm/machine/installed.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
-import { clusterConfigurationText, readClusterConfiguration } from '../../adm/objects/kubeadm-config.js'
+import { recordedConfiguration } from '../../adm/manifests/applied.js'
+import { clusterConfigurationText } from '../../adm/objects/kubeadm-config.js'
 import { readPatches } from '../../adm/patches/patches.js'
 import { findPhase, type Phase, runPhases } from '../../adm/phases/phase.js'
 import type { UpgradeContext } from '../../adm/phases/upgrade/context.js'
-import { manifestChanges } from '../../adm/phases/upgrade/control-plane.js'
+import { changeLines, differences, nodeChanges } from '../../adm/phases/upgrade/node-changes.js'
 import { recoverNode, type UpgradedNode } from '../../adm/phases/upgrade/recovery.js'
 import { checkUpgrade, upgradeApplyPhases, upgradeNodePhases } from '../../adm/phases/upgrade/upgrade.js'
 import { kubeletService } from '../../adm/service/choose.js'
 import { componentUnits } from '../../adm/service/component-units.js'
+import { readChange } from '../../adm/upgrade/change.js'
 import { type UpgradeSettings, readUpgradeSettings } from '../../adm/upgrade/configuration.js'
-import { manifestDiff } from '../../adm/upgrade/manifests.js'
 import { buildWarnings, planUpgrade, planWorkerUpgrade } from '../../adm/upgrade/plan.js'
+import { digestOf } from '../../adm/upgrade/progress.js'
 import { gitVersion, kubernetesVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 import { parseBool } from '../../base/parse-bool.js'
 import { realClock } from '../../base/real-clock.js'
-import { escapeText } from '../../base/terminal-text.js'
 import type { Client } from '../../client/client.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { askConfirmation } from './confirm.js'
@@ -41,18 +41,28 @@ interface UpgradeFlags extends UpgradeSettings {
   readonly config?: string
   readonly kubeconfig?: string
   readonly yes?: true
+  /** Set for `upgrade node`. */
+  readonly isNodeOnly?: true
 }
 
 export function addUpgrade(program: Command): void {
-  const upgrade = program.command('upgrade').description('Upgrade a cluster to the installed version of Quorate')
-  addUpgradePlan(withVersionFlags(upgrade.command('plan').description('Show which nodes need an upgrade and whether anything blocks it')))
-  const diff = onCluster(
-    upgrade.command('diff').description('Show how an upgrade would change the static Pod manifests on this node'),
-  ).action((flags: UpgradeFlags) =>
-    withContext({ ...flags, dryRun: true }, async (context) => {
-      for (const change of manifestChanges(context)) process.stdout.write(escapeText(manifestDiff(change)))
-    }),
+  const upgrade = program
+    .command('upgrade')
+    .description('Upgrade a cluster to the installed version of Quorate, or apply a changed configuration')
+  addUpgradePlan(
+    withVersionFlags(upgrade.command('plan').description('Show which nodes need an upgrade and whether anything blocks it')),
+    (flags, show) => withContext({ ...flags, dryRun: true }, async (context) => show(context, changeLines(nodeChanges(context)))),
   )
+  const diff = onCluster(upgrade.command('diff').description('Show how an upgrade would change the static Pod manifests on this node'))
+    .addOption(configOption())
+    .addOption(patchesOption())
+    .action((flags: UpgradeFlags) =>
+      withContext({ ...withConfiguration(flags, 'apply'), dryRun: true }, async (context) => {
+        const changes = nodeChanges(context)
+        for (const line of changeLines(changes)) console.error(line)
+        process.stdout.write(differences(changes))
+      }),
+    )
   withExamples(diff, [['quorate upgrade diff', 'Preview the changes on a control plane node']])
   const apply = withAllPhaseFlags(
     withVersionFlags(
@@ -73,6 +83,7 @@ export function addUpgrade(program: Command): void {
       `quorate upgrade apply ${kubernetesVersion}`,
       'Upgrade the first control plane node after you install the new version of Quorate on it',
     ],
+    ['quorate upgrade apply --config cluster.yaml', 'Apply a changed ClusterConfiguration, such as new certSANs or flags'],
     ['quorate upgrade apply --dry-run', 'Show what the upgrade would change'],
   ])
   const node = withAllPhaseFlags(
@@ -131,20 +142,25 @@ function boolean(text: string): boolean {
 
 /** Merges the configuration file into the flags. Flags take precedence. */
 function withConfiguration(flags: UpgradeFlags, verb: 'apply' | 'node'): UpgradeFlags {
-  return flags.config === undefined ? flags : { ...readUpgradeSettings(readText(flags.config), flags.config, verb, printWarning), ...flags }
+  const settings = flags.config === undefined ? {} : readUpgradeSettings(readText(flags.config), flags.config, verb, printWarning)
+  return { ...settings, ...flags, ...(verb === 'node' ? { isNodeOnly: true } : {}) }
 }
 
 async function run(phases: readonly Phase<UpgradeContext>[], flags: UpgradeFlags): Promise<void> {
   assertOwnVersion(flags.kubernetesVersion)
   const work = async (context: UpgradeContext): Promise<void> => {
-    const accepted = (await reviewUpgrade(context)).acceptStored(context.force ? ['all'] : context.ignoredErrors)
+    const changes = nodeChanges(context)
+    const editedPods = changes.manifests.filter(({ kept }) => kept.length > 0).map(({ pod }) => pod)
+    const accepted = (await reviewUpgrade({ ...context, editedPods })).acceptStored(context.force ? ['all'] : context.ignoredErrors)
     for (const warning of [...buildWarnings(context.plan), ...accepted]) printWarning(warning)
     if (flags.printConfig) console.log(clusterConfigurationText(context.cluster))
+    for (const line of changeLines(changes)) console.log(line)
+    const recorded = recordedConfiguration(context.files)
+    if (flags.dryRun || !recorded || digestOf(recorded) !== digestOf(context.cluster)) process.stdout.write(differences(changes))
     if (!flags.dryRun) return runPhases(phases, context, flags.skipPhases)
     const skipped = new Set(flags.skipPhases)
-    if (!skipped.has('preflight') && phases.some(({ name }) => name === 'preflight')) checkUpgrade(context)
+    if (!skipped.has('preflight') && phases.some(({ name }) => name === 'preflight')) await checkUpgrade(context)
     console.log(planText(context.plan))
-    if (context.isControlPlane) for (const change of manifestChanges(context)) process.stdout.write(escapeText(manifestDiff(change)))
     for (const { name, description, when } of phases)
       if (!skipped.has(name) && when?.(context) !== false) console.log(`[dryrun] Would run phase ${name}: ${description}`)
   }
@@ -178,20 +194,14 @@ async function withContext(flags: UpgradeFlags, work: (context: UpgradeContext) 
   }
   try {
     if (!flags.dryRun) await recoverNode(node)
-    const [configuration, ownEndpoint, plan] = await Promise.all([
-      readClusterConfiguration(client),
-      isControlPlane ? readEndpointConfiguration(client) : {},
-      isControlPlane ? planUpgrade(client, gitVersion) : planWorkerUpgrade(client, { targetText: gitVersion, name }),
-    ])
+    const plan = await (isControlPlane ? planUpgrade(client, gitVersion) : planWorkerUpgrade(client, { targetText: gitVersion, name }))
     await work({
       ...node,
-      plan,
+      ...(await readChange({ client, files, plan, local: endpoint, given: flags.configuration, changesCluster: isControlPlane && !flags.isNodeOnly })),
       isControlPlane,
       nowMs: clock.now(),
       hostname: hostname(),
       etcdVersion: machineEtcd,
-      cluster: { ...configuration, kubernetesVersion },
-      endpoint: ownEndpoint,
       ...(flags.patches ? { patches: readPatches(files, resolve(flags.patches)) } : {}),
       ignoredErrors: flags.ignorePreflightErrors ?? [],
       uploadCerts: false,

@@ -12,7 +12,7 @@ import type { Flags } from '../../../component-base/flags/flags.js'
 import { privilegedAddOns } from '../../../component-base/ignored/ignored-flags.js'
 import type { NodeFiles } from '../../machine/node-files.js'
 import { pathsIn } from '../../manifests/container-pod.js'
-import { componentPod } from '../../manifests/manifests.js'
+import { componentPod, manifestDirectory } from '../../manifests/manifests.js'
 import type { PatchSet } from '../../patches/patches.js'
 import type { ClusterConfiguration, InitConfiguration } from '../types.js'
 import type { Findings } from './findings.js'
@@ -23,6 +23,8 @@ export interface ControlPlaneSettings {
   readonly cluster: ClusterConfiguration
   readonly files: NodeFiles
   readonly patches?: PatchSet | undefined
+  /** The pods in which an upgrade keeps hand edits. They include the patches. */
+  readonly editedPods?: readonly StaticPod[]
 }
 
 const sections = { 'kube-apiserver': 'apiServer', 'kube-controller-manager': 'controllerManager', 'kube-scheduler': 'scheduler' } as const
@@ -35,14 +37,16 @@ export async function reviewControlPlane(
 ): Promise<void> {
   const { cluster, files, patches } = settings
   const section = sections[component]
+  const edited = settings.editedPods?.find(({ metadata }) => metadata.name === component)
   const places = [
+    ...(edited ? [`the edits of ${manifestDirectory}/${component}.yaml`] : []),
     ...(cluster[section].extraArgs?.length ? [`ClusterConfiguration: ${section}.extraArgs`] : []),
     ...(patches?.targets.has(component) ? [`the patches of ${component}`] : []),
   ]
   if (places.length === 0) return
   const where = places.join(' and ')
   const pod = podOf(component, settings)
-  const spec = (patches?.apply(component, pod) ?? pod).spec as Partial<PodSpec> | undefined
+  const spec = (edited ?? patches?.apply(component, pod) ?? pod).spec as Partial<PodSpec> | undefined
   const container = spec?.containers?.find(({ name }) => name === component)
   const [command = '', ...words] = commandOf(container)
   if (!container || componentOf(container.image ?? '') !== component || posix.basename(command) !== component) {

@@ -1,4 +1,5 @@
-import type { KubeObject, UnknownObject } from '../../../api/object.js'
+import type { JsonValue, KubeObject, UnknownObject } from '../../../api/object.js'
+import { mergePatch } from '../../../api/patch/merge-patch.js'
 import { dnsManifests } from '../../../dns/manifests.js'
 import { kubeProxyManifests } from '../../../proxy/manifests.js'
 import { networkManifests, networkName } from '../../../network/manifests.js'
@@ -56,7 +57,10 @@ export const addonPhase: Phase<InitContext> = {
 
 /** Creates or updates the objects of the built-in pod network. */
 export async function installNetwork(context: InitContext, backend: Backend): Promise<void> {
-  const objects = networkManifests({ image: nativeImage('network'), server: serverOfNodes(context), backend, hostPid: true })
+  const server = serverOfNodes(context)
+  const objects = networkManifests({ image: nativeImage('network'), server, backend, hostPid: true }).map((object) =>
+    withServer(object, server),
+  )
   await installNodeAddon(context, networkName, hasCompactNodes(context.cluster) ? withStoredBackend(objects, backend) : objects)
   context.print('[addons] Applied addon: pod network')
   context.print(`[addons] The pod network uses the ${backend} backend`)
@@ -75,13 +79,23 @@ async function installNodeAddon(context: InitContext, name: HostedAddon, objects
 
 /** Returns the objects of kube-proxy, with the administrator's patches. */
 export function kubeProxyObjects(context: InitContext): readonly KubeObject[] {
+  const server = serverOfNodes(context)
   const objects = kubeProxyManifests({
     image: nativeImage('kube-proxy'),
-    server: serverOfNodes(context),
+    server,
     clusterCidr: context.cluster.networking.podSubnet ?? '',
     config: context.kubeProxy ?? {},
   })
-  return objects.map((object) => (object.kind === 'DaemonSet' ? patched(context, 'kubeproxydaemonset', object) : object))
+  return objects.map((object) =>
+    object.kind === 'DaemonSet' ? patched(context, 'kubeproxydaemonset', withServer(object, server)) : object,
+  )
+}
+
+/** The pods of a DaemonSet read their kubeconfig only at their start. With the server in their template, a new server replaces them. */
+function withServer(object: KubeObject, server: string): KubeObject {
+  if (object.kind !== 'DaemonSet') return object
+  const template = { metadata: { annotations: { 'quorate.dev/api-server': server } } }
+  return mergePatch(object as unknown as JsonValue, { spec: { template } }) as unknown as KubeObject
 }
 
 /** Returns the objects of cluster DNS, with the administrator's patches. `replicas` overrides the default of dnsManifests. */

@@ -1,5 +1,5 @@
-import { type ControlPlaneComponentName, controlPlaneComponents } from '../../../manifests/control-plane.js'
-import type { StaticPod } from '../../../manifests/static-pod.js'
+import { controlPlaneComponents } from '../../../manifests/control-plane.js'
+import { recordConfiguration } from '../../manifests/applied.js'
 import { componentPod, manifestDirectory, memberPod, writePod } from '../../manifests/manifests.js'
 import type { Phase } from '../phase.js'
 import { type InitContext, ownerOf, patched } from './context.js'
@@ -14,7 +14,8 @@ export const etcdPhase: Phase<InitContext> = {
       description: 'Generate the static Pod manifest file for a local, single-member etcd cluster',
       run(context) {
         context.print(`[etcd] Creating static Pod manifest for local etcd in "${manifestDirectory}"`)
-        writePod(context.files, patched(context, 'etcd', memberPod(ownerOf(context), context.etcdVersion())))
+        const pod = memberPod(ownerOf(context), context.etcdVersion())
+        writePod(context.files, pod, patched(context, 'etcd', pod))
       },
     },
   ],
@@ -29,11 +30,9 @@ export const controlPlanePhase: Phase<InitContext> = {
     description: `Generate the ${component} static Pod manifest`,
     run(context) {
       context.print(`[control-plane] Creating static Pod manifest for "${component}"`)
-      writePod(context.files, patchedPod(context, component))
+      const pod = componentPod(component, ownerOf(context), context.files)
+      writePod(context.files, pod, patched(context, component, pod))
+      if (component === 'kube-apiserver') recordConfiguration(context.files, context.cluster)
     },
   })),
-}
-
-function patchedPod(context: InitContext, component: ControlPlaneComponentName): StaticPod {
-  return patched(context, component, componentPod(component, ownerOf(context), context.files))
 }

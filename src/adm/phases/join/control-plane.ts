@@ -52,7 +52,7 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
         "unable to add a new control plane instance to a cluster that doesn't have a stable controlPlaneEndpoint address",
         {
           remedy:
-            'Create the cluster with --control-plane-endpoint or --virtual-ip, so that its address does not depend on one control plane node.',
+            'Give the cluster an endpoint with "quorate upgrade apply" on its control plane node, then join again. See "Growing to three control plane nodes" in docs/hosts/single-control-plane.md.',
         },
       )
   },
@@ -112,7 +112,8 @@ export const etcdJoinPhase: Phase<JoinContext> = {
       const { own, others } = await addMember(members, peerUrl, { timeout: join.timeouts.etcdAPICall, clock })
       print(`[etcd] Announced new etcd member joining to the existing etcd cluster: ${peerUrl}`)
       const known = others.filter(({ name }) => name !== '').map(({ name, peerUrls }) => ({ name, peerUrl: peerUrls[0] ?? '' }))
-      writePod(files, patched(init, 'etcd', memberPod(ownerOf(init), init.etcdVersion(), known)))
+      const pod = memberPod(ownerOf(init), init.etcdVersion(), known)
+      writePod(files, pod, patched(init, 'etcd', pod))
       print('[etcd] Creating static Pod manifest for "etcd" and waiting for its promotion to a voting member')
       await promoteMember(members, own.id, join.timeouts.etcdAPICall, clock)
       const count = others.length + 1

@@ -1,11 +1,10 @@
 /** The context that all phases of `upgrade` share. It extends the context of `init` for an existing node. */
 import type { Launcher } from '../../service/machine-service.js'
-import type { UpgradePlan } from '../../upgrade/plan.js'
+import type { NodeChange } from '../../upgrade/change.js'
 import type { InitContext } from '../init/context.js'
 
-export interface UpgradeContext extends InitContext {
+export interface UpgradeContext extends InitContext, Omit<NodeChange, 'endpoint'> {
   readonly isControlPlane: boolean
-  readonly plan: UpgradePlan
   readonly launcher: Launcher
   /** --certificate-renewal */
   readonly renewsCertificates: boolean

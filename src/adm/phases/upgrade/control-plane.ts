@@ -1,26 +1,32 @@
 /** Upgrades one node's control plane to the installed Quorate, and rolls back if a component does not become healthy. */
-import { join } from 'node:path'
-import type { Container } from '../../../api/types/core-v1.js'
+import { basename, join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { QuorateError } from '../../../base/errors.js'
 import { phaseLine } from '../../preflight/check.js'
 import { kubeletClientBinding } from '../../../manifests/bootstrap-objects.js'
 import type { StaticPod } from '../../../manifests/static-pod.js'
 import { renew, renewableNames } from '../../certs/renew.js'
+import { virtualIpObjects } from '../../endpoint/objects.js'
 import { currentState } from '../../etcd/cluster-state.js'
 import { hostSurvey } from '../../etcd/host-survey.js'
 import { moveLeader } from '../../etcd/operations.js'
 import { saveSnapshot } from '../../etcd/save.js'
 import { socketPath } from '../../machine/cri-socket.js'
 import { waitForComponent } from '../../machine/wait-for-component.js'
-import { manifestDirectory, writePod } from '../../manifests/manifests.js'
+import { appliedPodPath, recordConfiguration, recordedConfiguration } from '../../manifests/applied.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import { failureOutput, withComponents } from '../../service/components.js'
-import { type ManifestChange, wantedManifests } from '../../upgrade/manifests.js'
-import { ownerOf, patched } from '../init/context.js'
-import { endpointPhase } from '../init/endpoint.js'
-import { type Phase, runPhases } from '../phase.js'
+import { saveEarlierConfiguration } from '../../upgrade/change.js'
+import { setServer } from '../../upgrade/endpoint.js'
+import { type ManifestChange, writeManifest } from '../../upgrade/manifests.js'
+import { isChanged } from '../../upgrade/names.js'
+import { containerOf } from '../../upgrade/pod-file.js'
+import { digestOf, markNodes } from '../../upgrade/progress.js'
+import { certificatesOf, ownerOf } from '../init/context.js'
+import type { Phase } from '../phase.js'
 import type { UpgradeContext } from './context.js'
-import { beginRestart, endRestart, interruptedRollback, rollBack } from './recovery.js'
+import { nodeChanges, waitForNewEndpoint } from './node-changes.js'
+import { beginRestart, endRestart, rollBack, rollbackOf } from './recovery.js'
 import { restartImpactOf } from './restart-impact.js'
 
 export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
@@ -28,44 +34,50 @@ export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
   description: 'Upgrade the control plane',
   when: ({ isControlPlane }) => isControlPlane,
   async run(context) {
-    const { print, files, clock, plan } = context
-    const changes = manifestChanges(context)
+    const { print, files, clock, plan, init, cluster } = context
+    const { manifests, names, serverUrl } = nodeChanges(context)
+    const renamed = names.filter(isChanged)
+    const certificates = certificatesOf(context)
     const directory = `/etc/kubernetes/tmp/quorate-backup-${new Date(clock.now()).toISOString().replaceAll(/[:.]/g, '-')}`
-    for (const { path, before } of changes) files.write(join(directory, path.slice(manifestDirectory.length)), before)
+    for (const { path } of manifests) if (files.exists(path)) files.write(join(directory, basename(path)), files.read(path) ?? '')
     print(`[upgrade/staticpods] Backed up the current manifests to "${directory}"`)
-    // The renewed kubelet client certificate depends on this binding, also after a rollback.
-    if (context.renewsCertificates) await ensureObjects(await context.client(), [kubeletClientBinding()])
-    await transferLeadership(context, changes, directory)
-    const rollback = interruptedRollback(files) ?? {
-      manifests: Object.fromEntries(changes.map(({ path, before }) => [path, before])),
-      launcher: await context.service.launched(),
-      certificatesDir: context.cluster.certificatesDir,
-    }
+    await prepareCluster(context, manifests)
+    await transferLeadership(context, manifests, directory)
+    const rollback = await rollbackOf(context, [
+      ...manifests.flatMap(({ path, wanted }) => [path, appliedPodPath(wanted.metadata.name)]),
+      ...renamed.flatMap(({ spec }) => [certificates.path(`${spec.file}.key`), certificates.path(`${spec.file}.crt`)]),
+    ])
     beginRestart(files, rollback)
     if (context.renewsCertificates) await renewAll(context)
     print(`[upgrade/staticpods] Upgrading the control plane on this node to ${plan.target.text}`)
     try {
       // Every component restarts, also if its manifest stays the same, and no old process can answer the health checks below.
       await withComponents(context.service, files, clock).stop()
-      for (const { pod } of changes) writePod(files, pod)
-      await runPhases([endpointPhase], context)
+      for (const { spec, leaf } of renamed) await certificates.makeLeaf(spec, ownerOf(context), leaf)
+      for (const change of manifests) writeManifest(files, change)
       await context.service.start()
-      for (const { pod } of changes) await waitForPod(context, pod)
+      for (const { pod } of manifests) await waitForPod(context, pod)
+      if (serverUrl) await waitForNewEndpoint(context, serverUrl, certificates.pemOf('ca'))
     } catch (error) {
-      throw await rollBack(context, rollback, error)
+      const isSameVersion = plan.nodes.some(({ name, version }) => name === init.nodeRegistration.name && version.text === plan.target.text)
+      throw await rollBack(context, rollback, error, isSameVersion)
     }
+    // The other kubeconfigs of a control plane node name its own API server.
+    if (serverUrl) for (const name of ['admin', 'super-admin'] as const) setServer(files, name, serverUrl)
+    recordConfiguration(files, cluster)
     endRestart(files)
   },
 }
 
-export function manifestChanges(context: UpgradeContext): ManifestChange[] {
-  const { files, changesEtcd, cluster } = context
-  return wantedManifests({
-    owner: ownerOf(context),
-    files,
-    ...(changesEtcd && cluster.etcd.local ? { etcdVersion: context.etcdVersion() } : {}),
-    patch: (target, pod) => patched(context, target, pod),
-  })
+/** Writes the objects that must exist before the restart. None of them has an effect after a rollback. */
+async function prepareCluster(context: UpgradeContext, manifests: readonly ManifestChange[]): Promise<void> {
+  const { client, files, plan, previous, cluster, endpoint = {} } = context
+  // The renewed kubelet client certificate depends on this binding, also after a rollback.
+  if (context.renewsCertificates) await ensureObjects(await client(), [kubeletClientBinding()])
+  if (manifests.some(({ current, wanted }) => !current && wanted.metadata.name === 'quorate-virtual-ip'))
+    await ensureObjects(await client(), virtualIpObjects(endpoint))
+  if (!recordedConfiguration(files) && digestOf(previous) !== digestOf(cluster)) await saveEarlierConfiguration(await client(), previous)
+  await markNodes(client, plan, context)
 }
 
 async function renewAll(context: UpgradeContext): Promise<void> {
@@ -91,7 +103,7 @@ async function transferLeadership(context: UpgradeContext, changes: readonly Man
   if (problem)
     throw new QuorateError('NoQuorum', problem, { remedy: 'Recover the other members first. Run "quorate etcd status" to check them.' })
   if (warning) print(phaseLine('upgrade/etcd', warning))
-  if (changes.some(({ path, before, after }) => path.endsWith('/etcd.yaml') && before !== after)) {
+  if (changes.some(({ path, current, pod }) => path.endsWith('/etcd.yaml') && !isDeepStrictEqual(current, pod))) {
     const file = files.locate(join(directory, 'etcd.db'))
     await saveSnapshot(file, options)
     print(`[upgrade/etcd] Saved an etcd snapshot to "${file}"`)
@@ -101,9 +113,11 @@ async function transferLeadership(context: UpgradeContext, changes: readonly Man
   print(`[upgrade/etcd] Transferred etcd leadership to ${to}`)
 }
 
-async function waitForPod({ clock, print, init, files }: UpgradeContext, { metadata: { name }, spec }: StaticPod): Promise<void> {
-  const [container] = (spec as { containers: [Container] }).containers
-  const probe = container.readinessProbe ?? container.livenessProbe
+async function waitForPod({ clock, print, init, files }: UpgradeContext, pod: StaticPod): Promise<void> {
+  const { name } = pod.metadata
+  const container = containerOf(pod)
+  const probe = container?.readinessProbe ?? container?.livenessProbe
+  if (!container || !probe) return
   try {
     await waitForComponent({ container, probe, timeout: init.timeouts.upgradeManifests, clock })
   } catch (error) {

@@ -5,17 +5,16 @@ import { pollUntil } from '../../../base/poll.js'
 import { scaledDuration, slowMachineHint } from '../../../base/timeout-scale.js'
 import { resources } from '../../../client/resources.js'
 import { parseKubeletConfigMap } from '../../config/stored.js'
-import { loadBalancerPod } from '../../endpoint/manifests.js'
-import { flagIn } from '../../etcd/own-member.js'
 import { kubeletConfigurationText } from '../../kubelet/config.js'
-import type { NodeFiles } from '../../machine/node-files.js'
-import { manifestDirectory, writePod } from '../../manifests/manifests.js'
 import { withComponents } from '../../service/components.js'
 import { kubeletConfigPath } from '../../service/kubelet-service.js'
+import { kubeletCa, setServer } from '../../upgrade/endpoint.js'
+import { writeManifest } from '../../upgrade/manifests.js'
 import { patched } from '../init/context.js'
 import { withHostSettings } from '../init/kubelet.js'
 import type { Phase } from '../phase.js'
 import type { UpgradeContext } from './context.js'
+import { type NodeChanges, nodeChanges, waitForNewEndpoint } from './node-changes.js'
 import { beginRestart, endRestart } from './recovery.js'
 
 const pollMs = 200
@@ -32,13 +31,15 @@ export const upgradeKubeletConfigPhase: Phase<UpgradeContext> = {
     const isNew = files.read(kubeletConfigPath) !== text
     // On a control plane node, the control-plane phase has already restarted the kubelet with the new version.
     if (isControlPlane && !isNew) return endRestart(files)
+    const changes = isControlPlane ? undefined : nodeChanges(context)
+    if (changes?.serverUrl) await waitForNewEndpoint(context, changes.serverUrl, kubeletCa(files))
     beginRestart(files)
     if (isNew) {
       print(`[upgrade/kubelet-config] Writing kubelet configuration to file "${kubeletConfigPath}"`)
       files.write(kubeletConfigPath, text)
     }
     print('[upgrade/kubelet-config] Restarting the kubelet')
-    await (isControlPlane ? service.start() : restartWorker(context))
+    await (changes ? restartWorker(context, changes) : service.start())
     endRestart(files)
     await waitForKubelet(context)
   },
@@ -60,19 +61,12 @@ async function waitForKubelet({ clock, init, plan, service, client }: UpgradeCon
   })
 }
 
-async function restartWorker({ service, files, clock }: UpgradeContext): Promise<void> {
+async function restartWorker({ service, files, clock }: UpgradeContext, { manifests, serverUrl }: NodeChanges): Promise<void> {
   await withComponents(service, files, clock).stop()
   try {
-    upgradeLoadBalancer(files)
+    for (const change of manifests) writeManifest(files, change)
+    if (serverUrl) setServer(files, 'kubelet', serverUrl)
   } finally {
     await service.start()
   }
-}
-
-/** Rewrites the manifest of a worker's load balancer, if it has one, with the settings that `join` chose. */
-function upgradeLoadBalancer(files: NodeFiles): void {
-  const manifest = files.read(`${manifestDirectory}/quorate-lb.yaml`) ?? ''
-  const caFile = flagIn(manifest, 'ca-file')
-  const [, firstServer] = /^endpoint=([^,]+)$/.exec(flagIn(manifest, 'backends') ?? '') ?? []
-  if (caFile && firstServer) writePod(files, loadBalancerPod({ caFile, firstServer }))
 }

@@ -25,8 +25,10 @@ export type UpgradedNode = Pick<UpgradeContext, 'files' | 'clock' | 'print' | 's
 
 /** The control plane of a node before its upgrade. */
 export interface Rollback {
-  /** The text of each manifest by its path. */
+  /** The text of each manifest, its record, and each certificate and key whose names change, by path. */
   readonly manifests: Readonly<Record<string, string>>
+  /** The files that did not exist. Releases up to 0.6.0 do not list them. */
+  readonly created?: readonly string[]
   readonly launcher: Launcher | undefined
   readonly certificatesDir: string
 }
@@ -51,6 +53,20 @@ export function endRestart(files: NodeFiles): void {
 export function interruptedRollback(files: NodeFiles): Rollback | undefined {
   const record = readUnfinished<UpgradeRecord>(files, unfinishedUpgradePath)
   return record?.target === gitVersion ? record.rollback : undefined
+}
+
+/** Returns the rollback of a change to these files. The state before an interrupted upgrade takes precedence. */
+export async function rollbackOf({ files, service, cluster }: UpgradeContext, paths: readonly string[]): Promise<Rollback> {
+  const earlier = interruptedRollback(files)
+  const manifests = { ...earlier?.manifests }
+  const created = new Set(earlier?.created)
+  for (const path of paths.filter((each) => !(each in manifests) && !created.has(each))) {
+    const text = files.read(path)
+    if (text === undefined) created.add(path)
+    else manifests[path] = text
+  }
+  const launcher = earlier ? earlier.launcher : await service.launched()
+  return { manifests, created: [...created], launcher, certificatesDir: cluster.certificatesDir }
 }
 
 /** Starts the services that an interrupted upgrade has stopped. Rolls back and throws if the API server does not become healthy. */
@@ -79,13 +95,15 @@ export async function recoverNode(node: UpgradedNode): Promise<void> {
 /** Restores the previous control plane, and returns the error to report. */
 export async function rollBack(
   { print, files, clock, launcher, service }: UpgradedNode,
-  { manifests, launcher: before }: Rollback,
+  { manifests, created = [], launcher: before }: Rollback,
   cause: unknown,
+  isSameVersion = false,
 ): Promise<QuorateError> {
   print('[upgrade/staticpods] A component failed to start. Restoring the previous manifests')
-  for (const [path, text] of Object.entries(manifests)) files.write(path, text)
+  for (const [path, text] of Object.entries(manifests)) files.write(path, text, path.endsWith('.crt') ? 0o644 : 0o600)
+  for (const path of created) files.remove(path)
   const hasPrevious = before !== undefined && before.entry !== launcher.entry
-  if (!hasPrevious)
+  if (!hasPrevious && !isSameVersion)
     print(
       '[upgrade/staticpods] Cannot switch back to the previous version of Quorate because this installation replaced it. If the control plane stays down, reinstall the previous version',
     )

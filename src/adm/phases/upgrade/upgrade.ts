@@ -5,9 +5,13 @@ import { warning } from '../../../base/warning.js'
 import { resources } from '../../../client/resources.js'
 import { adminBinding, bootstrapTokenObjects } from '../../../manifests/bootstrap-objects.js'
 import { parseKubeletConfigMap } from '../../config/stored.js'
+import { readEndpointConfiguration } from '../../endpoint/objects.js'
 import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import { checkLine, ignoredByUser, isIgnored } from '../../preflight/check.js'
+import { thisMachine } from '../../preflight/machine.js'
+import { manifestPath } from '../../upgrade/pod-file.js'
+import { markConfigured } from '../../upgrade/progress.js'
 import { certificatesOf } from '../init/context.js'
 import { uploadConfigPhase } from '../init/upload.js'
 import type { Phase } from '../phase.js'
@@ -17,12 +21,14 @@ import { upgradeControlPlanePhase } from './control-plane.js'
 import { upgradeKubeletConfigPhase } from './kubelet-config.js'
 
 /** Throws QuorateError PreflightFailed if a problem that the user has not ignored blocks the upgrade. */
-export function checkUpgrade({ print, plan, force, ignoredErrors }: UpgradeContext): void {
+export async function checkUpgrade(context: UpgradeContext): Promise<void> {
+  const { print, plan, force, ignoredErrors } = context
   print('[preflight] Running pre-flight checks')
   const down = plan.nodes.filter(({ role, ready }) => role === 'control-plane' && !ready).map(({ name }) => name)
   const findings = [
     ...plan.errors.map((problem) => ({ id: 'VersionSkew', problem })),
     ...(down.length > 0 ? [{ id: 'ControlPlaneNodesReady', problem: `these control plane nodes are not Ready: ${down.join(', ')}` }] : []),
+    ...(await virtualIpFindings(context)),
   ]
   const ignored = force ? ['all'] : ignoredErrors
   for (const { id, problem } of findings)
@@ -33,11 +39,27 @@ export function checkUpgrade({ print, plan, force, ignoredErrors }: UpgradeConte
     })
 }
 
+/** Checks the address only if no node of this cluster can hold it yet. */
+async function virtualIpFindings({
+  files,
+  endpoint,
+  isControlPlane,
+  plan,
+  client,
+}: UpgradeContext): Promise<{ id: string; problem: string }[]> {
+  const address = endpoint?.virtualIP
+  if (!isControlPlane || !address || files.exists(manifestPath('quorate-virtual-ip'))) return []
+  const hasPeers = plan.nodes.filter(({ role }) => role === 'control-plane').length > 1
+  if (hasPeers && (await readEndpointConfiguration(await client())).virtualIP === address) return []
+  const isTaken = await thisMachine(files).isAddressTaken(address)
+  return isTaken ? [{ id: 'VirtualIP', problem: `the virtual IP ${address} is already in use by another host` }] : []
+}
+
 const preflightPhase: Phase<UpgradeContext> = {
   name: 'preflight',
   description: 'Run upgrade pre-flight checks',
   async run(context) {
-    checkUpgrade(context)
+    await checkUpgrade(context)
     if (!(await context.confirmed()))
       throw new QuorateError('NotConfirmed', 'upgrade canceled: nothing was changed', {
         remedy: 'Answer "y" at the prompt, or pass --yes.',
@@ -74,12 +96,19 @@ const bootstrapTokenPhase: Phase<UpgradeContext> = {
 const postUpgradePhase: Phase<UpgradeContext> = {
   name: 'post-upgrade',
   description: 'Report the result and list the nodes that still need an upgrade',
-  run({ print, plan, init }) {
+  async run({ print, plan, init, cluster, client, firstEndpointUrl }) {
+    const own = plan.nodes.find(({ name }) => name === init.nodeRegistration.name)
+    if (own?.needsConfiguration) await markConfigured(await client(), own, cluster)
     const left = plan.nodes.filter(({ needsUpgrade, name }) => needsUpgrade && name !== init.nodeRegistration.name).map(({ name }) => name)
     print(`\n[upgrade] SUCCESS! This node was upgraded to ${plan.target.text}.`)
+    const install = plan.nodes.some(({ name, version }) => left.includes(name) && version.text !== plan.target.text)
     if (left.length > 0)
       print(
-        `[upgrade] Install this version and run "quorate upgrade node" on each remaining node, control plane nodes first: ${left.join(', ')}`,
+        `[upgrade] ${install ? 'Install this version and run' : 'Run'} "quorate upgrade node" on each remaining node, control plane nodes first: ${left.join(', ')}`,
+      )
+    if (firstEndpointUrl)
+      print(
+        `[upgrade] Change the server to ${firstEndpointUrl} in your copies of admin.conf, and in each addon that you installed with this node's address`,
       )
   },
 }

@@ -1,0 +1,54 @@
+/** Shows the difference between two static pods without their comments and without the values that may be secret. */
+import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff'
+import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
+import { isRecord } from '../../base/record.js'
+import type { StaticPod } from '../../manifests/static-pod.js'
+import { flagsOf } from './merge.js'
+
+export interface PodDifference {
+  readonly path: string
+  readonly current: StaticPod | undefined
+  readonly pod: StaticPod
+}
+
+type Hide = (value: string) => string
+
+const secretName = /passw|secret|token|credential|key/i
+/** Paths, switches, numbers and durations. */
+const harmlessValue = /^(\/[\w./-]*|true|false|(\d{1,4}[hms]?){1,3})$/
+const urlSecrets = /(?<=:\/\/)[^/\s]+(?=@)|(?<=:\/\/[^\s?]*\?)\S+/g
+
+/** Returns a unified diff, or an empty string if the pods are equal. */
+export function manifestDiff({ path, current, pod }: PodDifference): string {
+  // Equal values get the same number, so that a changed secret still shows as a change.
+  const hidden: string[] = []
+  const hide: Hide = (value) => `<hidden ${hidden.indexOf(value) + 1 || hidden.push(value)}>`
+  const textOf = (each: StaticPod | undefined): string => (each ? writeYaml(withoutSecrets(each, '', hide), { sortKeys: true }) : '')
+  const [before, after] = [textOf(current), textOf(pod)]
+  if (before === after) return ''
+  return createTwoFilesPatch(path, 'new manifest', before, after, undefined, undefined, { context: 3, headerOptions: FILE_HEADERS_ONLY })
+}
+
+function withoutSecrets(value: unknown, field: string, hide: Hide): unknown {
+  if (Array.isArray(value))
+    return field === 'command' || field === 'args'
+      ? shownWords(value.map(String), field === 'command', hide)
+      : value.map((item) => withoutSecrets(item, field, hide))
+  if (isRecord(value)) return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, withoutSecrets(each, name, hide)]))
+  if (typeof value !== 'string') return value
+  // Environment variables and the headers of probes have a field "value".
+  return field === 'value' ? hide(value) : shownValue(field, value, hide)
+}
+
+/** A word that is no flag may be a script, so only the executable is shown. */
+function shownWords(words: readonly string[], hasExecutable: boolean, hide: Hide): string[] {
+  return [...flagsOf(words).values()].flat().map((word, at) => {
+    const [, name, value] = /^(--[\w.-]+|-v)=(.*)$/s.exec(word) ?? []
+    if (name !== undefined && value !== undefined) return `${name}=${shownValue(name, value, hide)}`
+    return /^(--[\w.-]+|-\w)$/.test(word) || (at === 0 && hasExecutable) ? word : hide(word)
+  })
+}
+
+function shownValue(name: string, value: string, hide: Hide): string {
+  return secretName.test(name) && !harmlessValue.test(value) ? hide(value) : value.replaceAll(urlSecrets, hide)
+}
