@@ -53,7 +53,8 @@ export async function readChange({ client, files, plan, local, given, changesClu
   const endpoint = given?.endpoint ?? storedEndpoint
   const server = local ?? { advertiseAddress: '', bindPort: portOf(stored.controlPlaneEndpoint ?? '') ?? defaultBindPort }
   const cluster = { ...withEndpoint(given?.cluster ?? stored, endpoint, server), kubernetesVersion }
-  const isStored = digestOf(cluster) === digestOf(withEndpoint(stored, storedEndpoint, server)) && isDeepStrictEqual(endpoint, storedEndpoint)
+  const isStored =
+    digestOf(cluster) === digestOf(withEndpoint(stored, storedEndpoint, server)) && isDeepStrictEqual(endpoint, storedEndpoint)
   if (!isStored && !changesCluster) throw needsApply("change the cluster's configuration")
   if (!local) {
     const change = { previous: stored, cluster }

@@ -26,11 +26,14 @@ const earlierValues: readonly (readonly [pod: string, setting: string, value: un
 const containerSetting = /^(securityContext$|volumes\[(ca-file|kubelet-certs)\]|volumeMounts\[.*(\/ca\.crt|\/kubelet\/pki)\])/
 
 /** Returns whether an earlier release wrote this value of a setting. */
-export function isEarlierValue(files: NodeFiles, name: string): (setting: string, value: unknown) => boolean {
+export function isEarlierValue(files: NodeFiles, generated: StaticPod): (setting: string, value: unknown) => boolean {
+  const { name } = generated.metadata
+  const untagged = (image: unknown): string => String(image).replace(/:[^:/]*$/, '')
   // The image of etcd does not name the release.
   const isFirstRelease = containerOf(readPod(files, name === 'etcd' ? 'kube-apiserver' : name))?.image?.includes(':v1.36.0_quorate.0.1.0')
   return (setting, value) => {
     if (earlierValues.some((each) => isDeepStrictEqual(each, [name, setting, value]))) return true
+    if (setting === 'image') return untagged(value) === untagged(containerOf(generated)?.image)
     const isForContainers = setting === `metadata.annotations.${runAsAnnotation}` || containerSetting.test(setting)
     return isFirstRelease === true && value === undefined && isForContainers
   }

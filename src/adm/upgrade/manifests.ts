@@ -103,7 +103,7 @@ function manifestChange(
   const wanted = patched ?? generated
   const change = { path: manifestPath(name), current, wanted, applied: { generated, patched: patched ?? record?.patched } }
   if (!current) return { ...change, pod: wanted, kept: [], conflicts: [] }
-  const isEarlier = record ? () => false : isEarlierValue(files, name)
+  const isEarlier = record ? () => false : isEarlierValue(files, generated)
   const { pod, kept, conflicts } = mergePod({
     current,
     wanted,

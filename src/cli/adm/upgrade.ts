@@ -197,7 +197,14 @@ async function withContext(flags: UpgradeFlags, work: (context: UpgradeContext) 
     const plan = await (isControlPlane ? planUpgrade(client, gitVersion) : planWorkerUpgrade(client, { targetText: gitVersion, name }))
     await work({
       ...node,
-      ...(await readChange({ client, files, plan, local: endpoint, given: flags.configuration, changesCluster: isControlPlane && !flags.isNodeOnly })),
+      ...(await readChange({
+        client,
+        files,
+        plan,
+        local: endpoint,
+        given: flags.configuration,
+        changesCluster: isControlPlane && !flags.isNodeOnly,
+      })),
       isControlPlane,
       nowMs: clock.now(),
       hostname: hostname(),

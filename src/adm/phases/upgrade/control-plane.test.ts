@@ -8,7 +8,9 @@ import type { Client } from '../../../client/client.js'
 import { renew } from '../../certs/renew.js'
 import { type LeafSpec, leaves } from '../../certs/specs.js'
 import { loadInit } from '../../config/load.js'
+import { withEndpoint } from '../../endpoint/configuration.js'
 import { type NodeFiles, nodeFiles } from '../../machine/node-files.js'
+import { appliedDirectory } from '../../manifests/applied.js'
 import type { KubeletService } from '../../service/kubelet-service.js'
 import { parseVersion, type Version } from '../../upgrade/versions.js'
 import { certsPhase } from '../init/certs.js'
@@ -50,6 +52,8 @@ function context(files: NodeFiles, clock: VirtualClock, started: string[]): Upgr
   return {
     init,
     cluster: loaded.cluster,
+    previous: loaded.cluster,
+    rejectedChanges: [],
     files,
     clock,
     nowMs: Date.UTC(2026, 0, 1),
@@ -113,6 +117,37 @@ it('a control plane that does not become healthy is rolled back and restarted', 
   expect(started).toHaveLength(2)
   expect(started[0]).not.toContain('of the version before')
   expect(started[1]).toBe(old)
+})
+
+it('a failed change restores the names and the records, and removes the virtual IP', async () => {
+  const clock = new VirtualClock()
+  const made = context(nodeFiles(root), clock, [])
+  await runPhases([certsPhase, controlPlanePhase], made)
+  const state = () =>
+    [made.cluster.certificatesDir, '/etc/kubernetes/manifests', appliedDirectory].flatMap((directory) =>
+      made.files.list(directory).map((name) => [name, made.files.read(`${directory}/${name}`)]),
+    )
+  const before = state()
+  const endpoint = { virtualIP: '192.0.2.5' }
+  const names: unknown[] = []
+  const upgrade = runPhases([upgradeControlPlanePhase], {
+    ...made,
+    endpoint,
+    cluster: withEndpoint(made.cluster, endpoint, made.init.localAPIEndpoint),
+    service: { ...made.service, start: async () => void names.push(certificatesOf(made).certificateOf('apiserver')?.checkIP('192.0.2.5')) },
+    client: async () => ({ resource: () => ({ create: async () => undefined }) }) as unknown as Client,
+  })
+  await expect(withTimePassing(clock, upgrade)).rejects.toMatchObject({ code: 'UpgradeFailed' })
+  expect(names).toEqual(['192.0.2.5', undefined])
+  expect(state()).toEqual(before)
+})
+
+it('a change that cannot be applied stops the phase before it writes a file', async () => {
+  const made = context(nodeFiles(root), new VirtualClock(), [])
+  await runPhases([certsPhase, controlPlanePhase], made)
+  const cluster = { ...made.cluster, networking: { ...made.cluster.networking, dnsDomain: 'example' } }
+  await expect(runPhases([upgradeControlPlanePhase], { ...made, cluster })).rejects.toThrow('networking.dnsDomain cannot change')
+  expect(made.files.list('/etc/kubernetes').toSorted()).toEqual(['manifests', 'pki'])
 })
 
 it('the kubelet client certificate keeps its group until an upgrade has created its binding', async () => {
