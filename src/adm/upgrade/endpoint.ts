@@ -1,4 +1,4 @@
-/** Gives a cluster its first control plane endpoint. An endpoint cannot be replaced, because unknown clients depend on it. */
+/** Adds the first control plane endpoint to a cluster. An endpoint cannot be replaced, because unknown clients depend on it. */
 import { resolve } from 'node:path'
 import { ignoreNotFound } from '../../api/status.js'
 import type { ConfigMap } from '../../api/types/core-v1.js'

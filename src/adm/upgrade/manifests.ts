@@ -144,7 +144,7 @@ export function assertNoConflicts(changes: readonly ManifestChange[]): void {
   if (details.length === 0) return
   throw new QuorateError('ManifestConflict', `the upgrade would overwrite edits, so nothing was changed\n${details.join('').trimEnd()}`, {
     remedy:
-      'Give each of these settings the same value in both places, then run the command again. Edit the manifest, or the configuration: your --config file, your --patches, or "kubectl edit -n kube-system configmap/kubeadm-config".',
+      'Make both agree about each of these settings, then run the command again. Edit the manifest, or the configuration: your --config file, your --patches, or "kubectl edit -n kube-system configmap/kubeadm-config".',
   })
 }
 

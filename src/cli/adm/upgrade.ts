@@ -10,12 +10,11 @@ import { machineEtcd, machineFacts } from '../../adm/machine/facts.js'
 import { withHostLock } from '../../adm/machine/host-lock.js'
 import { installedNode } from '../../adm/machine/installed.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
-import { recordedConfiguration } from '../../adm/manifests/applied.js'
 import { clusterConfigurationText } from '../../adm/objects/kubeadm-config.js'
 import { readPatches } from '../../adm/patches/patches.js'
 import { findPhase, type Phase, runPhases } from '../../adm/phases/phase.js'
 import type { UpgradeContext } from '../../adm/phases/upgrade/context.js'
-import { changeLines, differences, nodeChanges } from '../../adm/phases/upgrade/node-changes.js'
+import { changeLines, differences, hasConfiguration, nodeChanges } from '../../adm/phases/upgrade/node-changes.js'
 import { recoverNode, type UpgradedNode } from '../../adm/phases/upgrade/recovery.js'
 import { checkUpgrade, upgradeApplyPhases, upgradeNodePhases } from '../../adm/phases/upgrade/upgrade.js'
 import { kubeletService } from '../../adm/service/choose.js'
@@ -23,7 +22,6 @@ import { componentUnits } from '../../adm/service/component-units.js'
 import { readChange } from '../../adm/upgrade/change.js'
 import { type UpgradeSettings, readUpgradeSettings } from '../../adm/upgrade/configuration.js'
 import { buildWarnings, planUpgrade, planWorkerUpgrade } from '../../adm/upgrade/plan.js'
-import { digestOf } from '../../adm/upgrade/progress.js'
 import { gitVersion, kubernetesVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 import { parseBool } from '../../base/parse-bool.js'
@@ -148,21 +146,25 @@ function withConfiguration(flags: UpgradeFlags, verb: 'apply' | 'node'): Upgrade
 
 async function run(phases: readonly Phase<UpgradeContext>[], flags: UpgradeFlags): Promise<void> {
   assertOwnVersion(flags.kubernetesVersion)
+  const runs = (phase: string): boolean => phases.some(({ name }) => name === phase) && !flags.skipPhases?.includes(phase)
   const work = async (context: UpgradeContext): Promise<void> => {
     const changes = nodeChanges(context)
+    // The later phases would point the cluster at an endpoint that does not work yet.
+    if (context.firstEndpointUrl && !runs('control-plane') && !hasConfiguration(context))
+      throw new QuorateError('BadUsage', 'cannot add a control plane endpoint without the control-plane phase', {
+        remedy: 'Run "quorate upgrade apply" with all its phases.',
+      })
     const editedPods = changes.manifests.filter(({ kept }) => kept.length > 0).map(({ pod }) => pod)
     const accepted = (await reviewUpgrade({ ...context, editedPods })).acceptStored(context.force ? ['all'] : context.ignoredErrors)
     for (const warning of [...buildWarnings(context.plan), ...accepted]) printWarning(warning)
     if (flags.printConfig) console.log(clusterConfigurationText(context.cluster))
     for (const line of changeLines(changes)) console.log(line)
-    const recorded = recordedConfiguration(context.files)
-    if (flags.dryRun || !recorded || digestOf(recorded) !== digestOf(context.cluster)) process.stdout.write(differences(changes))
+    if (flags.dryRun || (context.isControlPlane && !hasConfiguration(context))) process.stdout.write(differences(changes))
     if (!flags.dryRun) return runPhases(phases, context, flags.skipPhases)
-    const skipped = new Set(flags.skipPhases)
-    if (!skipped.has('preflight') && phases.some(({ name }) => name === 'preflight')) await checkUpgrade(context)
+    if (runs('preflight')) await checkUpgrade(context)
     console.log(planText(context.plan))
     for (const { name, description, when } of phases)
-      if (!skipped.has(name) && when?.(context) !== false) console.log(`[dryrun] Would run phase ${name}: ${description}`)
+      if (runs(name) && when?.(context) !== false) console.log(`[dryrun] Would run phase ${name}: ${description}`)
   }
   await withHostLock({ files: nodeFiles(), clock: realClock(), dryRun: flags.dryRun, print: console.log }, () => withContext(flags, work))
 }

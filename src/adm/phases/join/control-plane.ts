@@ -52,7 +52,7 @@ export const prepareControlPlanePhase: Phase<JoinContext> = {
         "unable to add a new control plane instance to a cluster that doesn't have a stable controlPlaneEndpoint address",
         {
           remedy:
-            'Give the cluster an endpoint with "quorate upgrade apply" on its control plane node, then join again. See "Growing to three control plane nodes" in docs/hosts/single-control-plane.md.',
+            'Add an endpoint with "quorate upgrade apply" on its control plane node, then join again. See "Growing to three control plane nodes" in docs/hosts/single-control-plane.md.',
         },
       )
   },

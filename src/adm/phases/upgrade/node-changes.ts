@@ -4,12 +4,13 @@ import { messageOf, QuorateError } from '../../../base/errors.js'
 import { escapeText } from '../../../base/terminal-text.js'
 import { loadBalancerUrl } from '../../endpoint/configuration.js'
 import { waitForApi } from '../../machine/wait-for-api.js'
+import { recordedConfiguration } from '../../manifests/applied.js'
 import { manifestDiff } from '../../upgrade/diff.js'
 import { clusterIn } from '../../upgrade/endpoint.js'
 import { fixedSettingErrors } from '../../upgrade/fixed-settings.js'
 import { assertNoConflicts, loadBalancerChanges, type ManifestChange, wantedManifests } from '../../upgrade/manifests.js'
 import { type NameChange, nameChanges } from '../../upgrade/names.js'
-import { endpointUrl } from '../../upgrade/progress.js'
+import { digestOf, endpointUrl } from '../../upgrade/progress.js'
 import { certificatesOf, ownerOf } from '../init/context.js'
 import type { UpgradeContext } from './context.js'
 
@@ -52,6 +53,14 @@ function workerChanges({ files, plan, cluster }: UpgradeContext): NodeChanges {
   const switches =
     plan.nodes.some(({ needsConfiguration }) => needsConfiguration) && clusterIn(files, 'kubelet')?.server !== loadBalancerUrl
   return { manifests: loadBalancerChanges(files), names: [], serverUrl: switches ? endpointUrl(cluster) : undefined }
+}
+
+/** Returns whether this node runs the configuration. It does not if the user has skipped the phase that applies it. */
+export function hasConfiguration(context: UpgradeContext): boolean {
+  const { files, cluster, isControlPlane } = context
+  if (!isControlPlane) return [loadBalancerUrl, endpointUrl(cluster)].includes(clusterIn(files, 'kubelet')?.server)
+  const recorded = recordedConfiguration(files)
+  return recorded !== undefined && digestOf(recorded) === digestOf(cluster)
 }
 
 /** Returns the differences of the manifests, as `diff -u` prints them. */

@@ -19,6 +19,7 @@ import { upgradeAddonPhase } from './addon.js'
 import type { UpgradeContext } from './context.js'
 import { upgradeControlPlanePhase } from './control-plane.js'
 import { upgradeKubeletConfigPhase } from './kubelet-config.js'
+import { hasConfiguration } from './node-changes.js'
 
 /** Throws QuorateError PreflightFailed if a problem that the user has not ignored blocks the upgrade. */
 export async function checkUpgrade(context: UpgradeContext): Promise<void> {
@@ -96,9 +97,10 @@ const bootstrapTokenPhase: Phase<UpgradeContext> = {
 const postUpgradePhase: Phase<UpgradeContext> = {
   name: 'post-upgrade',
   description: 'Report the result and list the nodes that still need an upgrade',
-  async run({ print, plan, init, cluster, client, firstEndpointUrl }) {
+  async run(context) {
+    const { print, plan, init, cluster, client, firstEndpointUrl } = context
     const own = plan.nodes.find(({ name }) => name === init.nodeRegistration.name)
-    if (own?.needsConfiguration) await markConfigured(await client(), own, cluster)
+    if (own?.needsConfiguration && hasConfiguration(context)) await markConfigured(await client(), own, cluster)
     const left = plan.nodes.filter(({ needsUpgrade, name }) => needsUpgrade && name !== init.nodeRegistration.name).map(({ name }) => name)
     print(`\n[upgrade] SUCCESS! This node was upgraded to ${plan.target.text}.`)
     const install = plan.nodes.some(({ name, version }) => left.includes(name) && version.text !== plan.target.text)
