@@ -14,6 +14,8 @@ import { containerOf, readPod } from './pod-file.js'
 
 /** The values that earlier releases generated and this one does not. */
 const earlierValues: readonly (readonly [pod: string, setting: string, value: unknown])[] = [
+  // Only a command with QUORATE_TIMEOUT_SCALE generates this flag.
+  ['etcd', '--election-timeout', undefined],
   ['etcd', 'livenessProbe.httpGet.path', '/health?serializable=true'],
   ['etcd', 'startupProbe.httpGet.path', '/health'],
   ['etcd', 'startupProbe.httpGet.path', '/readyz'],

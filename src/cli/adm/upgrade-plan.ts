@@ -1,6 +1,7 @@
 /** `quorate upgrade plan` shows which nodes need an upgrade, in which order, and whether anything blocks it. */
 import type { Command } from 'commander'
 import { isCompactNode } from '../../adm/compact/node.js'
+import type { ClusterConfiguration } from '../../adm/config/types.js'
 import { kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
 import { installedEndpoint } from '../../adm/machine/installed.js'
@@ -9,9 +10,10 @@ import { clusterConfigurationText } from '../../adm/objects/kubeadm-config.js'
 import { upgradePlanOutput } from '../../adm/output/objects.js'
 import { ignoredByUser, isIgnored } from '../../adm/preflight/check.js'
 import { componentUnits } from '../../adm/service/component-units.js'
-import { type NodeChange, readChange } from '../../adm/upgrade/change.js'
+import { readChange } from '../../adm/upgrade/change.js'
 import { readUpgradeSettings, type UpgradeSettings } from '../../adm/upgrade/configuration.js'
 import { buildWarnings, planUpgrade, type UpgradePlan } from '../../adm/upgrade/plan.js'
+import { ignoreNotFound } from '../../api/status.js'
 import { gitVersion, kubernetesVersion, releaseVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 import { table } from '../../base/table.js'
@@ -27,7 +29,7 @@ interface PlanFlags extends UpgradeSettings {
   readonly output: OutputFormat
 }
 
-type ShowPlan = (change: Pick<NodeChange, 'plan' | 'cluster'>, lines: readonly string[]) => void
+type ShowPlan = (change: { readonly plan: UpgradePlan; readonly cluster?: ClusterConfiguration }, lines: readonly string[]) => void
 /** Checks the upgrade of this control plane node, and shows the plan with the lines that describe the node's changes. */
 type NodePreview = (flags: UpgradeSettings & { readonly kubeconfig?: string }, show: ShowPlan) => Promise<void>
 
@@ -55,7 +57,7 @@ async function showPlan(version: string | undefined, { config, output, ...flags 
   const { printConfig, ignorePreflightErrors = [], kubeconfig, configuration } = merged
   const show: ShowPlan = ({ plan, cluster }, lines) => {
     buildWarnings(plan).forEach(printWarning)
-    if (printConfig) console.error(clusterConfigurationText(cluster))
+    if (printConfig && cluster) console.error(clusterConfigurationText(cluster))
     if (output === 'text') console.log([...lines, planText(plan)].join('\n'))
     else process.stdout.write(objectsText([upgradePlanOutput(plan)], output))
     if (plan.errors.length > 0 && !isIgnored('VersionSkew', ignorePreflightErrors))
@@ -65,11 +67,15 @@ async function showPlan(version: string | undefined, { config, output, ...flags 
     for (const problem of plan.errors) printWarning(warning(problem, ignoredByUser))
   }
   const files = nodeFiles()
-  if (hasUpgradableControlPlane(files)) return onNode(merged, show)
-  const client = clusterClient(files, [kubeconfig ?? kubeconfigPath('admin')])
+  // Another kubeconfig may be for another cluster than this node's.
+  const path = kubeconfig ?? kubeconfigPath('admin')
+  if (path === kubeconfigPath('admin') && hasUpgradableControlPlane(files)) return onNode(merged, show)
+  const client = clusterClient(files, [path])
   try {
     const plan = await planUpgrade(client, gitVersion)
-    show(await readChange({ client, files, plan, local: undefined, given: configuration, changesCluster: true }), [])
+    const change = readChange({ client, files, plan, local: undefined, given: configuration, changesCluster: true })
+    // A local cluster of processes stores no configuration.
+    show((await (printConfig ? change : ignoreNotFound(change))) ?? { plan }, [])
   } finally {
     await client.close()
   }
