@@ -10,7 +10,7 @@ import { needsPermissiveConfig } from '../../component-base/ignored/permissive-c
 import type { ApiEndpoint, ClusterConfiguration, ControlPlaneComponent } from '../config/types.js'
 import { clusterDefaults } from '../config/defaults.js'
 import type { NodeFiles } from '../machine/node-files.js'
-import { recordPod } from './applied.js'
+import { appliedPodPath, recordPod } from './applied.js'
 import { containerPod } from './container-pod.js'
 import { ipFamilyOf } from '../../api/ip-families.js'
 import { hostedIfCompact } from '../compact/node.js'
@@ -113,10 +113,19 @@ function url(host: string, port: number): string {
   return `https://${joinHostPort(host, port)}`
 }
 
-/** Writes a manifest and its record. `patched` is the generated pod after --patches. */
+/** Writes a manifest, and records it if it is new. `patched` is the generated pod after --patches. */
 export function writePod(files: NodeFiles, generated: StaticPod, patched: StaticPod = generated): void {
-  files.write(`${manifestDirectory}/${generated.metadata.name}.yaml`, manifestText(patched))
-  recordPod(files, { generated, ...(patched === generated ? {} : { patched }) })
+  const { name } = generated.metadata
+  if (isNewPod(files, name)) recordPod(files, { generated, ...(patched === generated ? {} : { patched }) })
+  files.write(`${manifestDirectory}/${name}.yaml`, manifestText(patched))
+}
+
+/**
+ * Returns whether the node has never had this pod. A phase that rewrites a manifest may use settings that the cluster does not store, so
+ * an upgrade must take them for edits.
+ */
+export function isNewPod(files: NodeFiles, name: string): boolean {
+  return !files.exists(appliedPodPath(name)) && !files.exists(`${manifestDirectory}/${name}.yaml`)
 }
 
 function etcdAccess({ etcd, certificatesDir: pki }: ClusterConfiguration) {

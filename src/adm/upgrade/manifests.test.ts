@@ -5,10 +5,11 @@ import type { ClusterConfiguration } from '../config/types.js'
 import { withMemberFlags } from '../etcd/own-member.js'
 import { type NodeFiles, nodeFiles } from '../machine/node-files.js'
 import { appliedPodPath } from '../manifests/applied.js'
+import { componentPod, writePod } from '../manifests/manifests.js'
 import { type PatchSet, readPatches } from '../patches/patches.js'
 import { assertNoConflicts, loadBalancerChanges, type ManifestChange, type WantedManifests, writeManifest } from './manifests.js'
 import { manifestPath } from './pod-file.js'
-import { changesOf, clusterWith, edit, nodeOf } from './testdata/node.js'
+import { changesOf, clusterWith, edit, nodeOf, ownerWith } from './testdata/node.js'
 
 const api = 'kube-apiserver'
 const withFlag = (name: string, value: string): ClusterConfiguration => clusterWith({ apiServer: { extraArgs: [{ name, value }] } })
@@ -167,6 +168,19 @@ it("keeps the edits and the first server of a worker's load balancer", () => {
     expect.stringMatching(/192.0.2.1:6443.*--v=4.*startupProbe/s),
   ])
   expect(loadBalancerChanges(nodeFiles(scratchDirectory({})))).toEqual([])
+})
+
+it.each(['0.6.0', 'record-format-1'] as const)('keeps a flag that a phase of init has added to a node of %s', (fixture) => {
+  const files = nodeOf(fixture)
+  writePod(files, componentPod(api, ownerWith(withFlag('event-ttl', '2h')), files))
+  expect(upgrade(files)).toEqual(['--event-ttl'])
+})
+
+it('removes a flag that init has generated and the configuration no longer has', () => {
+  const files = nodeFiles(scratchDirectory({}))
+  writePod(files, componentPod(api, ownerWith(withFlag('event-ttl', '2h')), files))
+  expect(upgrade(files)).toEqual([])
+  expect(textOf(files)).not.toContain('event-ttl')
 })
 
 it('keeps another image, but stops if the generated image has changed too', () => {

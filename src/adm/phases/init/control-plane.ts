@@ -1,6 +1,6 @@
 import { controlPlaneComponents } from '../../../manifests/control-plane.js'
 import { recordConfiguration } from '../../manifests/applied.js'
-import { componentPod, manifestDirectory, memberPod, writePod } from '../../manifests/manifests.js'
+import { componentPod, isNewPod, manifestDirectory, memberPod, writePod } from '../../manifests/manifests.js'
 import type { Phase } from '../phase.js'
 import { type InitContext, ownerOf, patched } from './context.js'
 
@@ -31,8 +31,8 @@ export const controlPlanePhase: Phase<InitContext> = {
     run(context) {
       context.print(`[control-plane] Creating static Pod manifest for "${component}"`)
       const pod = componentPod(component, ownerOf(context), context.files)
+      if (component === 'kube-apiserver' && isNewPod(context.files, component)) recordConfiguration(context.files, context.cluster)
       writePod(context.files, pod, patched(context, component, pod))
-      if (component === 'kube-apiserver') recordConfiguration(context.files, context.cluster)
     },
   })),
 }
