@@ -113,7 +113,7 @@ describe.skipIf(process.platform !== 'linux')('a backup', () => {
     expect(statSync(blank.locate(keysPath)).mode & 0o777).toBe(0o600)
     expect(rebuilt).toMatchObject({ endpoint: { virtualIP: '192.168.50.5' }, network: { disabled: true } })
     expect(files.list(path).map((name) => statSync(files.locate(`${path}/${name}`)).mode & 0o777)).toEqual(Array(4).fill(0o600))
-    expect(status()).toEqual({ succeededAt: expect.any(String), lacksTest: true })
+    expect(status()).toEqual({ succeededAt: expect.any(String), lacksTest: true, history: 1 })
   })
 
   it("gives the kubelet's own flags only to the node that init sets up", async () => {

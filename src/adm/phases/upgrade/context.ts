@@ -1,10 +1,9 @@
 /** The context that all phases of `upgrade` share. It extends the context of `init` for an existing node. */
-import type { UpgradePlan } from '../../upgrade/plan.js'
+import type { NodeChange } from '../../upgrade/change.js'
 import type { InitContext } from '../init/context.js'
 
-export interface UpgradeContext extends InitContext {
+export interface UpgradeContext extends InitContext, Omit<NodeChange, 'endpoint'> {
   readonly isControlPlane: boolean
-  readonly plan: UpgradePlan
   /** --certificate-renewal */
   readonly renewsCertificates: boolean
   /** --etcd-upgrade */
