@@ -69,7 +69,7 @@ describe('an aggregated API server', () => {
     seen = []
     server = createServer({ ...leaf, ca: proxies.cert, requestCert: true, rejectUnauthorized: true }, answer)
     await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve))
-    const options = { random: seededRandom(1), certificate: client.cert, key: client.key, route: () => '127.0.0.1' }
+    const options = { random: seededRandom(1), clientPair: () => client, route: () => '127.0.0.1' }
     api = await testApiServer(realClock(), { aggregate: (access) => remoteServers(access, options) })
   })
   afterAll(async () => {

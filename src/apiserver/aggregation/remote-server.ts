@@ -2,16 +2,16 @@
  * Sends requests to aggregated API servers as an authenticating proxy. They trust the X-Remote-* headers because of the front proxy
  * certificate, so a client's own X-Remote-* headers are never forwarded.
  */
-import { createSecureContext, type SecureContext } from 'node:tls'
 import { badRequest, serviceUnavailable } from '../../api/status.js'
 import { messageOf } from '../../base/errors.js'
 import { dialText } from '../../base/node/dial-text.js'
 import type { Random } from '../../base/random.js'
+import type { KeyPair } from '../../pki/certificates.js'
 import type { ServerAccess } from '../access.js'
 import type { UserInfo } from '../authn/authenticator.js'
 import type { RequestHeaderOptions } from '../authn/request-header.js'
 import type { ApiRequest, Responder } from '../handler.js'
-import { type Dialer, dialer, type Endpoint } from '../kubelet-connector/dial.js'
+import { clientTls, type Dialer, dialer, type Endpoint } from '../kubelet-connector/dial.js'
 import { exchange } from '../kubelet-connector/exchange.js'
 import { forwardedHeaders, upgradeHeaders } from '../kubelet-connector/forwarded-headers.js'
 import { serviceAddress } from '../kubelet-connector/service-address.js'
@@ -21,9 +21,8 @@ import type { Dial } from '../../base/node/dialing-agent.js'
 
 export interface RemoteServerOptions {
   readonly random: Random
-  /** The PEM contents of --proxy-client-cert-file and --proxy-client-key-file. */
-  readonly certificate?: string
-  readonly key?: string
+  /** Returns the current contents of --proxy-client-cert-file and --proxy-client-key-file. */
+  clientPair?(): KeyPair | undefined
   /** Maps a host to the one to dial. */
   route?(host: string): string
   readonly dial?: Dial | undefined
@@ -61,13 +60,11 @@ const documentBytesMax = 32 * 2 ** 20
 
 export function remoteServers(access: ServerAccess, options: RemoteServerOptions): RemoteServers {
   const dial = dialer({ ...(options.route ? { route: options.route } : {}), dial: options.dial })
-  const { certificate: cert, key } = options
-  let secureContext: SecureContext | undefined
+  const client = clientTls(options.clientPair)
   const endpointOf = async (api: RemoteApi): Promise<Endpoint> => {
     const { name, namespace } = api.service
     const { host, port } = await serviceAddress({ access, random: options.random }, api.service)
-    secureContext ??= createSecureContext({ ca: [], ...(cert && key ? { cert, key } : {}) })
-    const identity = { secureContext, serverName: `${name}.${namespace}.svc`, caBundle: api.authority }
+    const identity = { client: client(), serverName: `${name}.${namespace}.svc`, caBundle: api.authority }
     return { scheme: 'https', host, port, insecure: api.insecure, identity }
   }
   return {

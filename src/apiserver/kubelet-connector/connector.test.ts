@@ -78,8 +78,7 @@ describe('kubelet connector', () => {
         kubeletConnector(access, {
           random: seededRandom(1),
           certificateAuthority: ca.cert,
-          clientCertificate: own.cert,
-          clientKey: own.key,
+          clientPair: () => own,
           preferredAddressTypes: ['InternalIP'],
           route: (host) => (host === nodeIp ? '127.0.0.1' : host),
         }),

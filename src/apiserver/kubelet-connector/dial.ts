@@ -4,14 +4,14 @@ import { request as httpsRequest } from 'node:https'
 import { connect as tcpConnect, type Socket } from 'node:net'
 import { createSecureContext, type SecureContext } from 'node:tls'
 import { joinHostPort } from '../../base/host-port.js'
+import type { KeyPair } from '../../pki/certificates.js'
 import { connectVerified, type VerifiedOptions, VerifyingAgent } from '../../pki/verify/verified-tls.js'
 import { type Dial, dialingAgent } from '../../base/node/dialing-agent.js'
 import { scaled } from '../../base/timeout-scale.js'
 
 export interface DialOptions {
-  /** The PEM contents of --kubelet-client-certificate and --kubelet-client-key. */
-  readonly clientCertificate?: string
-  readonly clientKey?: string
+  /** Returns the current contents of --kubelet-client-certificate and --kubelet-client-key. */
+  clientPair?(): KeyPair | undefined
   /** The PEM contents of --kubelet-certificate-authority. Without it, kubelet certificates are not verified, as upstream. */
   readonly certificateAuthority?: string
   /** Maps a host to the one to dial. */
@@ -31,7 +31,23 @@ export interface Endpoint {
   /** Do not check the other side's certificate. */
   readonly insecure?: boolean
   /** The TLS settings for a backend with its own CA and a server name that differs from `host`. */
-  readonly identity?: { readonly secureContext: SecureContext; readonly serverName: string; readonly caBundle?: string | undefined }
+  readonly identity?: { readonly client: ClientTls; readonly serverName: string; readonly caBundle?: string | undefined }
+}
+
+export interface ClientTls {
+  readonly secureContext: SecureContext
+  /** An agent reuses a connection only for the same `cert`. Servers check its dates in every request. */
+  readonly cert?: string
+}
+
+/** Returns a getter for the TLS settings that present the current pair. */
+export function clientTls(currentPair?: () => KeyPair | undefined): () => ClientTls {
+  let made: ClientTls | undefined
+  return () => {
+    const pair = currentPair?.()
+    if (!made || made.cert !== pair?.cert) made = { secureContext: createSecureContext({ ca: [], ...pair }), cert: pair?.cert }
+    return made
+  }
 }
 
 export type SentHeaders = Readonly<Record<string, string | string[]>>
@@ -52,16 +68,14 @@ export function dialer(options: DialOptions): Dialer {
   const route = (host: string) => options.route?.(host) ?? host
   const http = dialingAgent(new HttpAgent({ keepAlive: true, timeout: idleMs }), options.dial)
   const https = dialingAgent(new VerifyingAgent({ keepAlive: true, timeout: idleMs }), options.dial)
-  let kubeletContext: SecureContext | undefined
-  let plainContext: SecureContext | undefined
+  const forKubelets = clientTls(options.clientPair)
+  const forOthers = clientTls()
   const tlsOptions = ({ host, kubelet, insecure, identity }: Endpoint): VerifiedOptions => {
     if (identity) return identityOptions(identity, insecure)
-    const { certificateAuthority: caBundle, clientCertificate: cert, clientKey: key } = options
-    const secureContext = kubelet
-      ? (kubeletContext ??= createSecureContext({ ca: [], ...(cert && key ? { cert, key } : {}) }))
-      : (plainContext ??= createSecureContext({ ca: [] }))
+    const { certificateAuthority: caBundle } = options
+    const client = kubelet ? forKubelets() : forOthers()
     const isVerified = kubelet === true && caBundle !== undefined && insecure !== true
-    return { secureContext, server: { name: host, caBundle, insecure: !isVerified }, ALPNProtocols: ['http/1.1'] }
+    return { ...client, server: { name: host, caBundle, insecure: !isVerified }, ALPNProtocols: ['http/1.1'] }
   }
   return {
     authority: ({ host, port }) => joinHostPort(host, port),
@@ -101,6 +115,6 @@ export function dialer(options: DialOptions): Dialer {
   }
 }
 
-function identityOptions({ secureContext, serverName, caBundle }: NonNullable<Endpoint['identity']>, insecure = false): VerifiedOptions {
-  return { secureContext, server: { name: serverName, caBundle, insecure }, ALPNProtocols: ['http/1.1'] }
+function identityOptions({ client, serverName, caBundle }: NonNullable<Endpoint['identity']>, insecure = false): VerifiedOptions {
+  return { ...client, server: { name: serverName, caBundle, insecure }, ALPNProtocols: ['http/1.1'] }
 }

@@ -59,7 +59,7 @@ export async function serveKubeletApi(
     const [toKubelets, toOthers] = [verifiedDial(network), guardedDial(network)]
     return (_host, port) => (port === kubeletPort ? toKubelets(host, serving.port) : toOthers(host, port))
   }
-  const options = { random, clientCertificate: pair.cert, clientKey: pair.key, preferredAddressTypes: ['InternalIP', 'Hostname'] }
+  const options = { random, clientPair: () => pair, preferredAddressTypes: ['InternalIP', 'Hostname'] }
   const connectors = new WeakMap<ServerAccess, Connector>()
   return {
     connector(access) {

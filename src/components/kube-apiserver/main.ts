@@ -20,6 +20,7 @@ import { checkAuditFlags } from './audit.js'
 import { checkAuthenticationFlags } from './authentication.js'
 import { authorizationOf, checkAuthorizationFlags } from './authorization.js'
 import { componentProbes } from '../../apiserver/virtual/component-probes.js'
+import { etcdTls } from './client-certificates.js'
 import { openEncryption } from './encryption.js'
 import { readFlagFile } from '../../component-base/flags/flag-files.js'
 import { runtimeConfig } from './runtime-config.js'
@@ -117,7 +118,7 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
   ends.push(() => encryption?.close())
   const storeAddress: StoreAddress = {
     servers: flags.list('etcd-servers'),
-    tls: { ca: read('etcd-cafile'), cert: read('etcd-certfile'), key: read('etcd-keyfile') },
+    tls: etcdTls(flags, deps),
     prefix: flags.string('etcd-prefix'),
     compactionIntervalMs: flags.durationMs('etcd-compaction-interval'),
     clock,

@@ -12,6 +12,7 @@ import { guardedConnectorOptions, guardedRemoteServers, guardedWebhookCaller } f
 import { listFromCaches, type SimulatedNetwork } from '../../component-base/local-ports/guarded-dial.js'
 import { platformName } from '../../api/version.js'
 import { admissionOf } from './admission.js'
+import { clientPair } from './client-certificates.js'
 import { remoteAuthentication } from './authentication.js'
 import { auditOptions } from './audit.js'
 import { readFlagFile, readFlagPath } from '../../component-base/flags/flag-files.js'
@@ -169,25 +170,18 @@ function callers(flags: Flags, deps: HostedDeps): Pick<ApiServerOptions, 'connec
   }
 }
 
-function connectorOptions(flags: Flags, { random, resolvePath }: HostedDeps): KubeletConnectorOptions {
-  const read = (name: string) => readFlagFile(flags, name, resolvePath)
-  const [certificateAuthority, clientCertificate, clientKey] = [
-    read('kubelet-certificate-authority'),
-    read('kubelet-client-certificate'),
-    read('kubelet-client-key'),
-  ]
+function connectorOptions(flags: Flags, deps: HostedDeps): KubeletConnectorOptions {
+  const certificateAuthority = readFlagFile(flags, 'kubelet-certificate-authority', deps.resolvePath)
   return {
-    random,
+    random: deps.random,
     ...(certificateAuthority ? { certificateAuthority } : {}),
-    ...(clientCertificate && clientKey ? { clientCertificate, clientKey } : {}),
+    clientPair: clientPair(flags, 'kubelet-client-certificate', 'kubelet-client-key', deps),
     preferredAddressTypes: flags.list('kubelet-preferred-address-types'),
   }
 }
 
-function aggregationOptions(flags: Flags, { random, resolvePath }: HostedDeps): RemoteServerOptions {
-  const certificate = readFlagFile(flags, 'proxy-client-cert-file', resolvePath)
-  const key = readFlagFile(flags, 'proxy-client-key-file', resolvePath)
-  return { random, ...(certificate && key ? { certificate, key } : {}) }
+function aggregationOptions(flags: Flags, deps: HostedDeps): RemoteServerOptions {
+  return { random: deps.random, clientPair: clientPair(flags, 'proxy-client-cert-file', 'proxy-client-key-file', deps) }
 }
 
 /** Returns the settings that the server publishes for extension API servers. */
