@@ -6,13 +6,15 @@ import { oid } from './der.js'
 /** The lifetime of every certificate that a local cluster issues. */
 const lifetimeMs = 365 * 24 * 3600_000
 /** The margin that new certificates get for clocks that differ. */
-const backdateMs = 5 * 60_000
+export const backdateMs = 5 * 60_000
 const versionTag = 0xa0
 const extensionsTag = 0xa3
 
 interface Changes {
   readonly subject?: Subject
   readonly publicKey?: KeyObject
+  readonly notBeforeMs?: number
+  readonly notAfterMs?: number
 }
 
 /** Returns whether a certificate's lifetime is shorter than Quorate's, which means that a user has issued it. */
@@ -22,7 +24,7 @@ export function hasShortLifetime({ validFrom, validTo }: X509Certificate): boole
 
 /**
  * Returns a copy of a certificate, in PEM, that is valid for a year from now. Subject, SANs and usages stay byte for byte. The key stays
- * too, so renewal replaces one file and cannot leave a certificate next to the wrong key. `changes` overrides the subject or the key.
+ * too, so renewal replaces one file and cannot leave a certificate next to the wrong key. `changes` overrides these defaults.
  */
 export function reissue(certificate: X509Certificate, ca: KeyPair, nowMs: number, changes: Changes = {}): string {
   const fields = childrenOf(childrenOf(elements(certificate.raw)[0])[0])
@@ -33,8 +35,8 @@ export function reissue(certificate: X509Certificate, ca: KeyPair, nowMs: number
   return issue(ca, {
     subject: changes.subject ? nameOf(changes.subject) : subject.whole,
     publicKey: changes.publicKey ?? certificate.publicKey,
-    notBeforeMs: nowMs - backdateMs,
-    notAfterMs: nowMs + lifetimeMs,
+    notBeforeMs: changes.notBeforeMs ?? nowMs - backdateMs,
+    notAfterMs: changes.notAfterMs ?? nowMs + lifetimeMs,
     extensions: extensions.filter((each) => !issuerKeyId.equals((childrenOf(each)[0] as Element).whole)).map(({ whole }) => whole),
   })
 }

@@ -4,7 +4,7 @@ import type { KeyPair } from '../../pki/certificates.js'
 import type { NodeFiles } from '../machine/node-files.js'
 
 /** As in kubeadm, certificates are world-readable, and only root can read keys. */
-const certificateMode = 0o644
+export const certificateMode = 0o644
 
 /** Writes `base`.crt and `base`.key. */
 export function writePair(files: NodeFiles, base: string, { cert, key }: KeyPair): void {

@@ -7,6 +7,7 @@ import { loadInit } from '../../adm/config/load.js'
 import { kubeconfigDirectory, kubeconfigPath } from '../../adm/kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../adm/machine/cluster-client.js'
 import { machineFacts } from '../../adm/machine/facts.js'
+import { withHostLock } from '../../adm/machine/host-lock.js'
 import { type NodeFiles, nodeFiles } from '../../adm/machine/node-files.js'
 import { clusterConfigurationText, readClusterConfiguration } from '../../adm/objects/kubeadm-config.js'
 import { expirationOutput } from '../../adm/output/objects.js'
@@ -155,12 +156,15 @@ async function renewCertificates(name: string, flags: CertsFlags): Promise<void>
   const { loaded, files, nowMs } = await contextOf(flags)
   const owner = { cluster: loaded.cluster, nodeName: loaded.init.nodeRegistration.name, endpoint: loaded.init.localAPIEndpoint, nowMs }
   let renewed = 0
-  for (const each of name === 'all' ? renewableNames() : [name]) {
-    if (await renew(each, owner, files)) {
-      console.log(`certificate ${each} renewed`)
-      renewed++
-    } else console.error(`MISSING! certificate ${each} does not exist`)
-  }
+  // The timer must not write a certificate for a key that this command is replacing.
+  await withHostLock({ files, clock: realClock(), print: console.error }, async () => {
+    for (const each of name === 'all' ? renewableNames() : [name]) {
+      if (await renew(each, owner, files)) {
+        console.log(`certificate ${each} renewed`)
+        renewed++
+      } else console.error(`MISSING! certificate ${each} does not exist`)
+    }
+  })
   if (renewed === 0) return
   console.log(`
 Restart kube-apiserver, kube-controller-manager, kube-scheduler and etcd so that they use the new certificates.
