@@ -124,7 +124,10 @@ function renewedByUp({ local }: Connection): Advice | undefined {
 
 function newKubeconfig({ local }: Connection): Advice {
   if (local?.cluster === undefined)
-    return { remedy: 'Get a new kubeconfig. An administrator can copy /etc/kubernetes/admin.conf from a control plane node.' }
+    return {
+      remedy:
+        'Get a new kubeconfig. An administrator can copy /etc/kubernetes/admin.conf from a control plane node. Renewal does not update earlier copies.',
+    }
   return { remedy: "Replace the cluster's entries in your kubeconfig.", commands: [sh`quorate kubeconfig ${local.cluster} --merge`] }
 }
 

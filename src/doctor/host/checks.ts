@@ -6,6 +6,7 @@ import { machines } from './machines.js'
 import { nodeDifferences } from './differences/node-differences.js'
 import { certificates } from './pki/certificates.js'
 import { encryption } from './pki/encryption.js'
+import { renewal } from './pki/renewal.js'
 import { networkChecks } from './network/checks.js'
 import { workerChecks } from './worker/checks.js'
 
@@ -16,6 +17,7 @@ export const hostChecks: readonly Check<Hosts>[] = [
   ...controlPlaneChecks,
   components,
   certificates,
+  renewal,
   encryption,
   ...workerChecks,
   ...networkChecks,
