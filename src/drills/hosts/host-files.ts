@@ -3,6 +3,7 @@ import { posix } from 'node:path'
 import { QuorateError } from '../../base/errors.js'
 import { sh } from '../../base/shell-word.js'
 import type { DrillContext } from '../drill.js'
+import { resumeRenewal } from './renewal-timer.js'
 
 /** The copies stay on the host, because some of the files contain keys. */
 const backups = '/var/lib/quorate-drill'
@@ -46,7 +47,7 @@ export async function editFile(context: DrillContext, node: string, path: string
   await writeFile(context, node, path, changed)
 }
 
-/** Restores all saved files. The caller restarts the services that have read them. */
+/** Restores all saved files, and lets the nodes renew their certificates again. The caller restarts the services that have read them. */
 export async function restoreFiles(context: DrillContext): Promise<void> {
   for (const [index, [node, path]] of [...savedFiles(context).entries()].reverse()) {
     const copy = `${backups}/${index}`
@@ -59,4 +60,5 @@ export async function restoreFiles(context: DrillContext): Promise<void> {
       )
     context.notes.set(notesKey, JSON.stringify(savedFiles(context).slice(0, index)))
   }
+  await resumeRenewal(context)
 }

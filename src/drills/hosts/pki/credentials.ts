@@ -10,6 +10,7 @@ import { createLeaf, type KeyPair, type LeafOptions, oids } from '../../../pki/c
 import type { DrillContext } from '../../drill.js'
 import { firstControlPlane } from '../../node-names.js'
 import { saveFile, writeFile } from '../host-files.js'
+import { pauseRenewal } from '../renewal-timer.js'
 
 export const pki = '/etc/kubernetes/pki'
 
@@ -48,6 +49,7 @@ export function reissueWith({ clock }: DrillContext, original: string, ca: KeyPa
 
 /** Replaces a certificate and its key. `name` is their path in the PKI directory without the extension. */
 export async function replacePair(context: DrillContext, node: string, name: string, ca: KeyPair, changes: Changes = {}): Promise<void> {
+  await pauseRenewal(context, node)
   const { cert, key } = await reissueWith(context, await readFile(context, node, `${pki}/${name}.crt`), ca, changes)
   await writeFile(context, node, `${pki}/${name}.key`, key)
   await writeFile(context, node, `${pki}/${name}.crt`, cert)
