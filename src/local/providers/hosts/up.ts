@@ -16,6 +16,7 @@ import { checkInotify } from '../../linux/inotify-needs.js'
 import { allSettled } from './all-settled.js'
 import { moveApiToGateway } from './api-move.js'
 import { bootHosts } from './boot.js'
+import { refreshKubeconfigAfterBoot } from './boot-renewal.js'
 import { bootstrap } from './bootstrap.js'
 import { installServices } from './control-plane-services/install.js'
 import { createLab, defersInotifyCheck } from './create.js'
@@ -158,7 +159,7 @@ async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport
     const lateBoot = bootLate(lab, late, progress)
     await allSettled([lateBoot, bootstrap(lab, options, lateBoot), ensureGateway(lab)])
   } else if (bootstrapped) await bootstrap(lab, options)
-  const hasKubeconfig = await refreshKubeconfig(lab)
+  const hasKubeconfig = await refreshKubeconfigAfterBoot(lab, booted)
   if (hasKubeconfig) await writeContext(lab.context, lab, options.kubeconfig)
   if (bootstrapped) {
     await createAddOns(lab, options)
