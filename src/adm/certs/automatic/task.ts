@@ -12,6 +12,7 @@ import { installedNode } from '../../machine/installed.js'
 import type { NodeFiles } from '../../machine/node-files.js'
 import { readClusterConfiguration } from '../../objects/kubeadm-config.js'
 import type { TaskContext } from '../../timers/task.js'
+import { serverIn } from '../renew.js'
 import { planRenewal, type RenewalSettings } from './plan.js'
 import { parseRecord, recordPath, recordText, renewalUnit } from './record.js'
 import { renewDueCertificates } from './renewal.js'
@@ -24,7 +25,7 @@ export async function runRenewalTask(context: Omit<TaskContext, 'launcher'>): Pr
   // A shutdown or a reset ends every wait.
   const clock: Clock = { ...context.clock, sleep: (ms) => context.clock.sleep(ms, signal) }
   let client: Client | undefined
-  const connect = (): Client => (client ??= clusterClient(files, [kubeconfigPath('admin')]))
+  const connect = (): Client => (client ??= connectLocally(files))
   const settings = await readSettings(files, connect)
   const problems: string[] = []
   const attempt = (step: () => Promise<unknown>): Promise<unknown> => step().catch((error: unknown) => problems.push(messageOf(error)))
@@ -46,6 +47,12 @@ export async function runRenewalTask(context: Omit<TaskContext, 'launcher'>): Pr
     throw new QuorateError('RenewalFailed', `cannot renew this node's certificates: ${problems.join('; ')}`, {
       remedy: `The timer tries again. To try now, run: systemctl start ${renewalUnit}`,
     })
+}
+
+/** Uses this node's API server, because a restart of the virtual IP leaves the connections to that address hanging. */
+function connectLocally(files: NodeFiles): Client {
+  const local = kubeconfigPath('controller-manager')
+  return clusterClient(files, [kubeconfigPath('admin')], { server: serverIn(files.read(local) ?? '', local) })
 }
 
 /** Without the API, the settings are those of the last run, or else the defaults. */
