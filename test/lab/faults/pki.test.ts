@@ -1,6 +1,7 @@
 /** Certificates, keys, kubeconfigs and encryption. A fault is on the last control plane node unless it names others. */
 import { randomBytes } from 'node:crypto'
 import { expect, it, vi } from 'vitest'
+import { renewalUnit } from '../../../src/adm/certs/automatic/record.js'
 import { dayMs } from '../../../src/base/duration.js'
 import { sh } from '../../../src/base/shell-word.js'
 import { resources } from '../../../src/client/resources.js'
@@ -238,6 +239,14 @@ describeLab('certificates and encryption', ['--control-planes=1', '--workers=1']
     expect(risk).toMatchObject({ isRisk: true, cause: expect.stringMatching(/^4 certificates on .* will expire/) })
     for (const command of risk?.commands?.filter((each) => each.includes('certs renew')) ?? []) await lab().paste(command)
     await untilSolved(anniversary, context)
+  })
+
+  it('anniversary: pauses the renewal timer until the drill ends', async () => {
+    const states = () => ssh(lab(), 'cp-1', `systemctl show --value -p ActiveState -p UnitFileState ${renewalUnit}.timer | xargs`)
+    const context = await lab().inject(anniversary)
+    expect(await states()).toMatch(/^inactive disabled/)
+    await anniversary.undo?.(context)
+    expect(await states()).toMatch(/^active enabled/)
   })
 
   it('nameplate: needs the new name and the old ones', async () => {
