@@ -21,4 +21,12 @@ export const tasks: readonly Task[] = [
     ],
     run: async (context) => (await import('../backups/backup.js')).runBackup(context),
   },
+  {
+    name: 'certificates',
+    description: "Renew this node's Kubernetes certificates before they expire",
+    // The first run follows the boot, which would otherwise wait for it. A clock that jumps can make certificates invalid.
+    timer: ['OnActiveSec=5s', 'OnUnitInactiveSec=15min', 'OnClockChange=true', 'AccuracySec=1s'],
+    service: ['TimeoutStartSec=30min'],
+    run: async (context) => (await import('../certs/automatic/task.js')).runRenewalTask(context),
+  },
 ]
