@@ -2,6 +2,7 @@
 import type { WarningReason } from '../../base/warning.js'
 import { ignoredConfiguredGates } from '../../component-base/features/feature-gates.js'
 import {
+  changesResult,
   type FieldRule,
   type IgnoredSetting,
   ignoredFields,
@@ -18,7 +19,7 @@ import type { Document } from '../../proxy/config.js'
 
 const otherMode = (...accepted: unknown[]): FieldRule => ({ ...otherProxyMode, accepted })
 
-/** kubeadm writes the mode iptables by default, and true is the default of its localhostNodePorts. */
+/** kubeadm writes the mode iptables by default, so it does not show that anything needs NodePorts on localhost. */
 const exceptOnLocalhost: WarningReason = {
   changesNoResult: 'Services get the same routes, except on localhost, where a connection fails with an error of its own',
 }
@@ -36,7 +37,7 @@ const rules: Readonly<Record<string, FieldRule>> = {
   windowsRunAsService: { reason: 'kube-proxy runs only on Linux', impact: unusedInKubernetes, accepted: [false] },
   'iptables.localhostNodePorts': {
     reason: 'kube-proxy does not serve NodePorts on localhost',
-    impact: exceptOnLocalhost,
+    impact: changesResult,
     accepted: [false],
   },
   'ipvs.excludeCIDRs': otherMode(),

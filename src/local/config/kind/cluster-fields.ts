@@ -36,7 +36,7 @@ export async function controlPlaneSettings(
   for (const [section, component] of Object.entries(sections)) {
     const patched = argsOf(at(`${section}.extraArgs`), review)
     const args = await acceptedArgs(component, withPatchedArgs(switches(config, component, review), patched, review), review)
-    const volumes = at(`${section}.extraVolumes`).flatMap((each) => volumesOf(each, args, review))
+    const volumes = at(`${section}.extraVolumes`).flatMap((each) => volumesOf(each, component, args, review))
     if (args.length + volumes.length > 0) components[component] = { args, volumes }
   }
   const sans = at('apiServer.certSANs').flatMap((each) => sansOf(each, review))
@@ -99,7 +99,7 @@ function switches({ featureGates = {}, runtimeConfig = {} }: KindConfig, compone
   ]
 }
 
-function volumesOf({ value, field }: PatchField, args: readonly Arg[], review: Review): ExtraVolume[] {
+function volumesOf({ value, field }: PatchField, component: string, args: readonly Arg[], review: Review): ExtraVolume[] {
   const [error] = validateShape(volumesShape, value)
   if (error) return review.reject(`${field}${error.path}`, error.detail ?? 'is not valid')
   return (value as (ExtraVolume | null)[]).flatMap((volume, index) => {
@@ -110,15 +110,17 @@ function volumesOf({ value, field }: PatchField, args: readonly Arg[], review: R
       review.ignore(
         `${field}[${index}].mountPath`,
         "the component reads the node's files directly, so its flags must use the hostPath",
-        mountPathImpact(hostPath, mountPath, args),
+        mountPathImpact(component, hostPath, mountPath, args),
       )
     return volume
   })
 }
 
 /** A volume that no flag names is for a file that another file names, or that every program reads, such as the system's CAs. */
-function mountPathImpact(hostPath: string, mountPath: string, args: readonly Arg[]): Impact {
-  if (mountPath === '/etc/localtime') return { changesNoResult: 'only the times in the log depend on it' }
+function mountPathImpact(component: string, hostPath: string, mountPath: string, args: readonly Arg[]): Impact {
+  // The controller manager's time zone decides when CronJobs run.
+  if (mountPath === '/etc/localtime' && component !== 'kube-controller-manager')
+    return { changesNoResult: 'only the times in the log depend on it' }
   const isNamed = (directory: string): boolean => args.some(({ value }) => isWithin(value, directory))
   return isNamed(hostPath) && !isNamed(mountPath) ? { changesNoResult: 'the flags already use the hostPath' } : changesResult
 }

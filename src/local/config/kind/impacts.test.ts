@@ -98,6 +98,7 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['sim', managerFlags({ 'cgroup-driver': 'systemd' })],
     ['sim', unnamedVolume('/etc/ssl/certs')],
     ['sim', etcdDirectory('/mnt/etcd')],
+    ['sim', cluster({ controllerManager: { extraVolumes: [{ name: 'a', hostPath: '/a', mountPath: '/etc/localtime' }] } })],
     ['sim', mounted('worker', { containerPath: '/etc/kubernetes/manifests/web.yaml' })],
   ],
   warning: [
