@@ -34,7 +34,7 @@ it(`finds no violation in ${count} histories`, { timeout: 900_000 }, async () =>
   expect([...outcomes.keys()]).toEqual(expect.arrayContaining(expected))
 })
 
-const everyHost = [...'abcde']
+const everyHost = 'abcde'.split('')
 
 it.each([
   [

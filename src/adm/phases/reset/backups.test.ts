@@ -28,7 +28,7 @@ it.each([
   expect(backupLines(files, fate)).toHaveLength(left === clusters ? 0 : 1)
   files.write(`${backupsDirectory}/.new-1-0/files.tgz`, 'keys')
   deleteBackups(files, fate)
-  expect(listBackups(files).map(({ cluster }) => cluster)).toEqual([...left])
+  expect(listBackups(files).map(({ cluster }) => cluster)).toEqual(left.split(''))
   expect([files.list(backupsDirectory).length, files.exists(backupsDirectory)]).toEqual([left.length, left !== ''])
   expect(keptBackupLines(files)).toHaveLength(left === '' ? 0 : 1)
 })

@@ -53,7 +53,7 @@ it.each([
   ['a cluster of several', { lists: 'ab', recorded: { hosts: 'abc' } }, 'ab'],
   ['a member without a record', {}, 'a'],
 ])('the snapshot of %s has its recorded members', (_, facts, names) => {
-  expect(withRecordedMembers(cluster('1', 'a', facts)[0]).members.map(({ name }) => name)).toEqual([...names])
+  expect(withRecordedMembers(cluster('1', 'a', facts)[0]).members.map(({ name }) => name)).toEqual(names.split(''))
 })
 
 it('reads the members, the UID and the last version of each record from a database', () => {

@@ -9,7 +9,7 @@ const lists = ({ members }: State, { url }: Host): boolean => members.some(({ cl
 
 const namesOf = (state: State): string[] => state.members.filter(({ name, isLearner }) => name && !isLearner).map(({ name }) => name)
 
-/** What an operator said and did when a cluster was restored or recovered. */
+/** The choices of the operator when a cluster was restored or recovered. */
 interface Takeover {
   readonly host: Host
   /** The hosts that the operator gave up, by name or with --force. */
@@ -115,7 +115,7 @@ export class Guarantees {
 
   #givesWay(raft: Raft, other: Raft): boolean {
     if (this.#wasChosenOver(other, raft) || this.#grown.has(other)) return true
-    // Restored data that nobody chose is no majority of the cluster whose host it runs on.
+    // Restored data that no operator chose is no majority of the cluster whose host it runs on.
     const isOnItsHost = namesOf(this.#states.get(raft)).some((name) => lists(this.#states.get(other), this.world.host(name)))
     const takeover = this.#takeovers.get(raft)
     if (!takeover || this.#choices.has(`${other.age} ${raft.id}`)) return false

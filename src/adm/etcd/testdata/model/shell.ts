@@ -25,7 +25,7 @@ export interface ShellOptions {
 
 /** Every API server makes a check within this time. */
 const checkEveryMs = 5_000
-const everyHost = [...'abcde']
+const everyHost = 'abcde'.split('')
 
 export class Shell {
   readonly printed: string[] = []
