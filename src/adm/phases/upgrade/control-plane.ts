@@ -11,8 +11,10 @@ import { currentState } from '../../etcd/cluster-state.js'
 import { hostSurvey } from '../../etcd/host-survey.js'
 import { moveLeader } from '../../etcd/operations.js'
 import { saveSnapshot } from '../../etcd/save.js'
+import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
 import { socketPath } from '../../machine/cri-socket.js'
 import { waitForComponent } from '../../machine/wait-for-component.js'
+import { waitForEndpoint } from '../../machine/wait-for-endpoint.js'
 import { appliedPodPath, recordConfiguration, recordedConfiguration } from '../../manifests/applied.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import { failureOutput, withComponents } from '../../service/components.js'
@@ -66,6 +68,8 @@ export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
     if (serverUrl) for (const name of ['admin', 'super-admin'] as const) setServer(files, name, serverUrl)
     recordConfiguration(files, cluster)
     endRestart(files)
+    // The only control plane node takes the virtual IP back a moment after its API server is ready, and the next phase connects to it.
+    if (context.endpoint?.virtualIP) await waitForEndpoint(clusterUrl(cluster, init.localAPIEndpoint), clock)
   },
 }
 
