@@ -25,3 +25,7 @@ export function responding(host: number, more: Partial<EtcdStatus> = {}, lineage
 /** The only member of a cluster with new IDs. */
 export const alone = (host: number, lineage?: Lineage): Report =>
   responding(host, { clusterId: '8', memberId: '9', leaderId: '9', members: [listed(host, { id: '9' })] }, lineage)
+
+/** The same member after a recovery that gave up the other two. */
+export const recovered = (host: number): Report =>
+  alone(host, { kubernetesUid: 'a', recovery: { clusterId: '8', timeMs: 1, replaced: [], formerEndpoints: [1, 2, 3].map((each) => silent(each).url) } })

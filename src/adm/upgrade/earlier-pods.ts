@@ -16,6 +16,7 @@ import { containerOf, readPod } from './pod-file.js'
 const earlierValues: readonly (readonly [pod: string, setting: string, value: unknown])[] = [
   // Only a command with QUORATE_TIMEOUT_SCALE generates this flag.
   ['etcd', '--election-timeout', undefined],
+  ['etcd', '--initial-cluster-token', undefined],
   ['etcd', 'livenessProbe.httpGet.path', '/health?serializable=true'],
   ['etcd', 'startupProbe.httpGet.path', '/health'],
   ['etcd', 'startupProbe.httpGet.path', '/readyz'],

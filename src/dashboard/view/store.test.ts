@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { alone, responding } from '../../adm/testdata/etcd-reports.js'
+import { alone, recovered, responding } from '../../adm/testdata/etcd-reports.js'
 import type { MemberReport } from '../../local/status/probes.js'
 import type { NodeView } from '../model.js'
 import type { HostReadings } from '../observe/host-poller.js'
@@ -44,7 +44,7 @@ it('ignores a leader that is cut off from the majority', () => {
 
 it('shows the restored member as the leader, whether or not the old members run', () => {
   expect(membersOf([alone(3)])).toEqual(['outsider false undefined', 'outsider false undefined', 'leader true 0'])
-  expect(membersOf([responding(1), responding(2), alone(3)])).toEqual([
+  expect(membersOf([responding(1), responding(2), recovered(3)])).toEqual([
     'replaced false undefined',
     'replaced false undefined',
     'leader true 0',

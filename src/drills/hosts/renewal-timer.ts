@@ -13,14 +13,14 @@ export async function pauseRenewal(context: DrillContext, node: string): Promise
   const host = context.cluster.node(node)
   if ((await host.shell(sh`systemctl is-enabled ${timer} 2>/dev/null || true`)).trim() !== 'enabled') return
   context.notes.set(notesKey, JSON.stringify([...pausedNodes(context), node]))
-  await host.shell(sh`systemctl disable --now ${timer} && systemctl stop ${`${renewalUnit}.service`}`)
+  await host.shell(sh`systemctl disable --now ${timer} && systemctl stop ${renewalUnit}.service`)
 }
 
 export async function resumeRenewal(context: DrillContext): Promise<void> {
   for (const node of pausedNodes(context)) {
     await context.cluster.start(node)
     // The user may have reset the node, which removes the timer.
-    await context.cluster.node(node).shell(sh`[ ! -f ${`/etc/systemd/system/${timer}`} ] || systemctl enable --now ${timer}`)
+    await context.cluster.node(node).shell(sh`[ ! -f /etc/systemd/system/${timer} ] || systemctl enable --now ${timer}`)
     context.notes.set(notesKey, JSON.stringify(pausedNodes(context).filter((each) => each !== node)))
   }
 }

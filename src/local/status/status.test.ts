@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { alone, listed, responding, silent } from '../../adm/testdata/etcd-reports.js'
+import { listed, recovered, responding, silent } from '../../adm/testdata/etcd-reports.js'
 import type { Client } from '../../client/client.js'
 import { leadersOf, problemOf, queryApi } from './status.js'
 import { storeStatusOf } from './store-status.js'
@@ -40,7 +40,7 @@ describe('the problem of a control plane', () => {
   })
 
   it.each([
-    ['split into 2 clusters, one on cp-3 and one on cp-1, cp-2', [responding(1), responding(2), alone(3)]],
+    ['split into 2 clusters, one on cp-3 and one on cp-1, cp-2', [responding(1), responding(2), recovered(3)]],
     ['the alarm NOSPACE on cp-1', [1, 2, 3].map((host) => responding(host, { alarms: [{ memberId: '1', alarm: 'NOSPACE' }] }))],
   ])('comes from etcd: %s', (problem, reports) => {
     expect(problemOf(storeStatusOf('stacked', reports), 3)).toContain(problem)

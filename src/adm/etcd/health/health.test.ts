@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { alone, listed, responding, silent } from '../../testdata/etcd-reports.js'
+import { alone, listed, recovered, responding, silent } from '../../testdata/etcd-reports.js'
 import { activeAlarms, etcdHealthOf } from './health.js'
 import type { EtcdReport } from './report.js'
 
@@ -10,10 +10,7 @@ function summaryOf(...args: Parameters<typeof etcdHealthOf>): string {
 }
 
 const two = [responding(1), responding(2)]
-const restored = alone(3, {
-  kubernetesUid: 'a',
-  recovery: { clusterId: '8', timeMs: 1, replaced: [], formerEndpoints: [3, 1, 2].map((host) => silent(host).url) },
-})
+const restored = recovered(3)
 const leaderless = { leaderId: '0' }
 const pair = { members: [listed(1), listed(2)] }
 const forced = { leaderId: '3', members: [listed(3)] }

@@ -2,6 +2,7 @@
 import { backupIntervalHours, backupStatusPath, backupTaskName, parseBackupStatus } from '../../../adm/backups/status.js'
 import { backupSettingsPath, parseBackupSettings } from '../../../adm/config/backups.js'
 import { unitName, unitPath } from '../../../adm/timers/task.js'
+import { sh } from '../../../base/shell-word.js'
 import type { Check, Finding } from '../../check.js'
 import type { Hosts } from '../host.js'
 import { perHost, type VisibleHost } from '../per-host.js'
@@ -17,7 +18,7 @@ export const backups: Check<Hosts> = {
   explanation: {
     reads: `The backup timer of each control plane node, ${backupSettingsPath} and ${backupStatusPath}.`,
     manually: 'On the node, check when the timer last ran, and read the log of its service.',
-    commands: [`systemctl list-timers --all ${unit}.timer`, `journalctl --unit ${unit}.service`],
+    commands: [sh`systemctl list-timers --all ${unit}.timer`, sh`journalctl --unit ${unit}.service`],
   },
   run: perHost(async (host, { nowMs }) => {
     const { node, view } = host
@@ -59,8 +60,8 @@ function risk({ view }: VisibleHost, cause: string, evidence: string): Finding {
     isRisk: true,
     remedy: 'Read the log and fix the cause. Then take a backup, and make sure that the timer runs.',
     commands: [
-      view.command(`journalctl --unit ${unit}.service --lines 30 --no-pager`),
-      view.command(`systemctl restart ${unit}.service && systemctl enable --now ${unit}.timer`),
+      view.command(sh`journalctl --unit ${unit}.service --lines 30 --no-pager`),
+      view.command(sh`systemctl restart ${unit}.service && systemctl enable --now ${unit}.timer`),
     ],
   }
 }

@@ -12,7 +12,7 @@ export const renewal: Check<Hosts> = {
   explanation: {
     reads: `The outcome of each node's last renewal, in ${recordPath}.`,
     manually: 'Read the log of the renewal service on each control plane node.',
-    commands: [`journalctl -u ${renewalUnit} -n 20`],
+    commands: [sh`journalctl -u ${renewalUnit} -n 20`],
   },
   run: perHost(async ({ node, role, view }) => {
     if (!view.canRun || role === 'worker' || role === 'etcd') return []

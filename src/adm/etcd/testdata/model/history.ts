@@ -142,7 +142,8 @@ class History {
   async #loseQuorum(): Promise<void> {
     const survivor = this.#anyHost()
     for (const host of this.world.hosts) if (host !== survivor && host.isOn && host.isSetUp) this.#event('off', powerOff, host)
-    await this.#pick([() => this.#recover(survivor), () => this.#restore(survivor, false), () => this.#etcdctl(survivor)])()
+    const commands = [() => this.#recover(survivor), () => this.#restore(survivor, false), async () => this.#etcdctl(survivor)]
+    await this.#pick(commands)()
     if (this.#chance(0.6)) this.#bootAll()
   }
 
