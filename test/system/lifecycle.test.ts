@@ -95,7 +95,7 @@ describe.skipIf(missing !== undefined)(`a machine before, during and after it is
   })
 
   it('runs the kubelet as a systemd unit that starts at boot, and components that outlive it', {
-    timeout: 240_000,
+    timeout: 360_000,
   }, async () => {
     const host = await fabric.addHost('unit', { init: 'systemd' })
     await host.must(['sysctl', '-w', 'net.ipv4.ip_forward=1'])
@@ -116,7 +116,13 @@ describe.skipIf(missing !== undefined)(`a machine before, during and after it is
     expect(await host.must(['systemctl', 'is-enabled', 'kubelet'])).toBe('enabled\n')
     await checkComponents(host)
     await surviveFullDisk(host)
-    await done(host, 'reset', '--force')
+    const advice = await done(host, 'reset', '--force')
     expect((await host.exec(['systemctl', 'cat', 'kubelet'])).code).not.toBe(0)
+
+    // The data directory is a file system of its own, and the printed steps bring the cluster back.
+    await host.must(['sh', '-c', /cp -aT .*/.exec(advice)?.[0] ?? 'false'])
+    await done(host, 'init', ...flags)
+    await done(host, ...(/etcd snapshot restore .*/.exec(advice)?.[0].split(' ') ?? []))
+    await host.must(['kubectl', '--kubeconfig=/etc/kubernetes/admin.conf', 'get', 'configmap', 'after'])
   })
 })
