@@ -177,7 +177,7 @@ const longSuites = [
   {
     ...onLab,
     name: 'interrupted',
-    summary: 'Commands that are killed at each step and run again',
+    summary: 'Commands that are killed at each step, or get a 503 at each request',
     minutes: 60,
     steps: [{ vitest: { include: ['test/lab/interrupted/*.test.ts'] } }],
   },
