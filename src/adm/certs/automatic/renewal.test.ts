@@ -1,5 +1,7 @@
 import { X509Certificate } from 'node:crypto'
+import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs'
+import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -230,6 +232,21 @@ describe('the task', () => {
     await run()
     expect(end()).toBe(3)
     expect(parseRecord(files.read(recordPath))?.problems).toEqual([])
+  })
+
+  it("calls this node's API server instead of the endpoint in admin.conf", async () => {
+    const { files, text } = await newNode()
+    const accept = vi.fn((socket: Socket) => socket.destroy())
+    const local = createServer(accept).listen(0, '127.0.0.1')
+    await once(local, 'listening')
+    onTestFinished(() => void local.close())
+    const address = `127.0.0.1:${(local.address() as AddressInfo).port}`
+    files.write('/var/lib/kubelet/config.yaml', '{}')
+    files.write('/etc/kubernetes/admin.conf', text(scheduler))
+    files.write('/etc/kubernetes/controller-manager.conf', text(scheduler).replace('127.0.0.1:1', address))
+    const clock = { ...realClock(), now: () => startMs }
+    await runRenewalTask({ files, clock, print: () => undefined, signal: new AbortController().signal })
+    expect(accept).toHaveBeenCalled()
   })
 
   it.each(['{', 'null', firstVersion.replace('1,', '2,'), firstVersion.replace('120000', '"2m"')])('ignores the record %s', (text) => {
