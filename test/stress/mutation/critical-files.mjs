@@ -3,7 +3,13 @@
 /** A folder ends with a slash, and includes its subfolders. Prefer a folder, because it also covers the files that are added later. */
 export const criticalPaths = {
   "Deletes or overwrites a user's files": [
+    'src/adm/backups/directory.ts',
+    'src/adm/backups/retention.ts',
     'src/adm/machine/backup.ts',
+    'src/adm/phases/reset/backups.ts',
+    'src/adm/phases/reset/etcd-member.ts',
+    'src/adm/phases/reset/fate.ts',
+    'src/adm/phases/reset/set-aside.ts',
     'src/adm/provider/ssh/identity.ts',
     'src/adm/provider/ssh/kubeconfig-output.ts',
     'src/adm/provider/ssh/remove.ts',
@@ -21,6 +27,7 @@ export const criticalPaths = {
   ],
   'Loses writes or splits a cluster': [
     'src/adm/etcd/',
+    'src/adm/machine/repeated-writes.ts',
     'src/apiserver/lifecycle/fenced.ts',
     'src/client/leader-election/leader-election.ts',
     'src/components/virtual-ip/',
