@@ -46,7 +46,11 @@ describe.skipIf(why !== undefined)(`a healthy majority (skipped: ${why ?? 'no'})
     await create(lab, 'after-backup')
     const peer = 'https://10.89.0.13:2380'
     const identity = `--name cp-3 --initial-cluster cp-3=${peer} --initial-advertise-peer-urls ${peer}`
-    await on(lab, 'cp-3', `etcdutl snapshot restore /root/nightly.db --data-dir /var/lib/restored ${identity}`)
+    await on(
+      lab,
+      'cp-3',
+      `$(command -v etcdutl || echo etcdctl) snapshot restore /root/nightly.db --data-dir /var/lib/restored ${identity}`,
+    )
     const swap = 'mv /var/lib/etcd/member /var/lib/member.old && mv /var/lib/restored/member /var/lib/etcd/'
     await on(lab, 'cp-3', `systemctl stop kubelet && ${swap} && systemctl start kubelet`)
     await eventually(() => readyz(lab, 'cp-3')).toContain('has kept its quorum')
