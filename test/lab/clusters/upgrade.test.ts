@@ -37,5 +37,14 @@ it.skipIf(why !== undefined)(`upgrades a lab of ${previousRelease} under load (s
   // A connection cannot follow the virtual IP, so each of the four clients may repeat one write for each control plane node.
   expect(new Set(failures.map(({ name }) => name)).size, JSON.stringify(failures)).toBeLessThanOrEqual(4 * 3)
   expect(await lab.quorate('ssh', 'cp-1', '--', 'quorate upgrade plan')).toContain('All nodes are up to date')
+  for (const node of ['cp-1', 'cp-2', 'cp-3'])
+    await lab.quorate(
+      'ssh',
+      node,
+      '--',
+      'systemctl is-active quorate-auto-backup.timer && systemctl is-active quorate-auto-certificates.timer',
+    )
+  const backUp = 'systemctl start quorate-auto-backup.service && ls /var/backups/quorate-auto/*'
+  expect(await lab.quorate('ssh', 'cp-2', '--', backUp)).toContain('etcd.db')
   await lab.quorate('e2e')
 })
