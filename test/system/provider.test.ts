@@ -81,8 +81,12 @@ describe('the providers', () => {
       return kubeconfigText(await createKubeconfig({ ca, server: 'https://127.0.0.1:6443', user: 'kubernetes-admin', nowMs: 0 }))
     }
     const [mine, other] = [await adminConf(), await adminConf()]
-    // This ssh runs its last argument here, with the host's directories inside `home`.
-    write('ssh', `#!/bin/sh\nfor line; do :; done\nexec sh -c "$(printf %s "$line" | sed -E 's,/(etc|var/lib)/,${home}/,g')"\n`)
+    // This ssh runs its last argument here, with the host's directories inside `home`. It must never run the script that installs packages.
+    const skipProvisioning = `case $line in *bash*) cat > /dev/null; echo provision >> ${home}/log; exit ;; esac`
+    write(
+      'ssh',
+      `#!/bin/sh\nfor line; do :; done\n${skipProvisioning}\nexec sh -c "$(printf %s "$line" | sed -E 's,/(etc|var/lib)/,${home}/,g')"\n`,
+    )
     const { version } = JSON.parse(quorate(['version', '-o', 'json']).stdout) as { version: string }
     write('quorate', `#!/bin/sh\necho "$1" >> ${home}/log\necho '{"version":"${version}"}'\n`)
     write('hosts.yaml', 'apiVersion: quorate.dev/v1alpha1\nkind: Hosts\npackage: example\ncontrolPlanes: [{ name: a, address: 127.0.0.1 }]')
@@ -95,6 +99,7 @@ describe('the providers', () => {
     expect(read('log')).not.toContain('reset')
     expect(provider()).toMatchObject({ status: 0, stderr: '' })
     expect(read('config').match(/server:/g)).toHaveLength(2)
+    expect(read('log')).not.toContain('provision')
     expect(provider('--reset')).toMatchObject({ status: 0, stderr: '' })
     expect(read('log')).toContain('reset')
     expect(read('config').replace(/current-context:.*/, '')).toBe(other.replace(/current-context:.*/, ''))
