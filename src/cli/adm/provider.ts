@@ -139,6 +139,7 @@ async function runSsh(
   const hosts = [...file.controlPlanes, ...file.workers]
   const deps = {
     remotes: new Map(hosts.map((host) => [host.name, sshRemote(host, file.ssh, controlDir)])),
+    version: packageVersion,
     build: buildOf(specified),
     hostPackage: () => specified ?? packRunningCopy(),
     provision: (packageSpec: string) => provisionScript({ nodeVersion: process.version, packageSpec }),

@@ -12,7 +12,8 @@ import { sharesCa } from './identity.js'
 import type { Remote } from './remote.js'
 
 export interface InstallDeps extends Hosts {
-  /** The digest of the build that hosts must have. It is unknown for a package that the hosts download, so every host installs that. */
+  readonly version: string
+  /** The digest of the build that hosts must have. It is unknown for a package that the hosts download, so only versions are compared. */
   readonly build: string | undefined
   /** Returns a tarball to upload, or an npm package spec. It is called at most once, before any host is changed. */
   hostPackage(): Uint8Array | string
@@ -41,8 +42,7 @@ export async function installCluster(file: HostsFile, deps: InstallDeps): Promis
   const first = listed.find(({ isControlPlane }) => isControlPlane) ?? listed[0]
   if (!first) throw new QuorateError('BadConfig', 'the hosts file lists no control plane node')
   checkOneCluster(first, states)
-  for (const state of states)
-    if (isProvisioned(state, deps)) deps.print(state.host.name, state.isNode ? 'is already a cluster node' : 'is already provisioned')
+  for (const state of states) reportBuild(state, deps)
   const unprovisioned = states.filter((state) => !isProvisioned(state, deps))
   if (unprovisioned.length > 0) {
     const hostPackage = deps.hostPackage()
@@ -76,8 +76,16 @@ function checkOneCluster(first: HostState, states: readonly HostState[]): void {
     )
 }
 
-function isProvisioned({ version }: HostState, { build }: InstallDeps): boolean {
-  return build !== undefined && version.includes(`"build":"${build}"`)
+function isProvisioned({ version }: HostState, deps: InstallDeps): boolean {
+  return version.includes(deps.build ? `"build":"${deps.build}"` : `"version":"${deps.version}"`)
+}
+
+function reportBuild(state: HostState, deps: InstallDeps): void {
+  if (!isProvisioned(state, deps)) return
+  const { name } = state.host
+  deps.print(name, state.isNode ? 'is already a cluster node' : 'is already provisioned')
+  if (!deps.build)
+    deps.print(name, `has version ${deps.version}, but may have another build. To compare builds, set "package" to a tarball file.`)
 }
 
 async function provisionHost(remote: Remote, hostPackage: Uint8Array | string, deps: InstallDeps): Promise<void> {

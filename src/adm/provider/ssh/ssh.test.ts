@@ -52,7 +52,7 @@ describe('installing a cluster over SSH', () => {
 
   it.each([
     ['provisions a host that has another build of the same version', 'b2', 'is being provisioned'],
-    ['installs a package that hosts download, because its build is unknown', undefined, 'is being provisioned'],
+    ['reports that it cannot compare the build of a package that hosts download', undefined, 'may have another build'],
   ])('%s', async (_, wanted, expected) => {
     const { file, deps } = fakeHosts()
     const lines: string[] = []

@@ -52,6 +52,7 @@ export function fakeHosts(hosts: Readonly<Record<string, FakeHost>> = {}) {
   )
   const deps: InstallDeps = {
     remotes: new Map(remotes.map((remote) => [remote.host.name, remote])),
+    version,
     build,
     hostPackage: () => 'example',
     provision: () => '',
