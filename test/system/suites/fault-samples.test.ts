@@ -7,6 +7,7 @@ import { hostChecks } from '../../../src/doctor/host/checks.js'
 const faults = join(import.meta.dirname, '../../lab/faults')
 const reasonsForNoFault = {
   'host-backups': 'It reports only risks, which fail no diagnosis. backups.test.ts finds a failed copy with it.',
+  'host-certificate-renewal': 'It reports only risks, which fail no diagnosis.',
   'host-inotify': "A lab's hosts share the machine's inotify instances, so the fault would also break every other program of root.",
   'node-image': 'Hosts in namespaces have no image. The `docker` suite builds one whose downloads fail.',
 }

@@ -22,6 +22,8 @@ export const backups: Check<Hosts> = {
   },
   run: perHost(async (host, { nowMs }) => {
     const { node, view } = host
+    // The nodes of a local cluster of processes have no systemd, and no files outside their own directories.
+    if (!view.canRun) return []
     if (!(await view.file(unitPath(backupTaskName, 'timer'))) || (await isTurnedOff(view))) return []
     const { succeededAt, lacksTest, error } = parseBackupStatus(await view.file(backupStatusPath))
     const last = succeededAt === undefined ? 'no backup has succeeded' : `the last backup succeeded at ${succeededAt}`
