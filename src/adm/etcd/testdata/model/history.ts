@@ -243,7 +243,7 @@ class History {
     let overlaps = false
     const gate = async (change: string): Promise<void> => {
       const { raft, records } = host.disk.state
-      const isSuccessor = (each: Host): boolean => each.reaches(host) && each.disk.state.raft.id === records.replacement?.successorId
+      const isSuccessor = (each: Host): boolean => each.reaches(host) && each.disk.state.kubernetesUid === production && each.disk.state.raft.id === records.replacement?.successorId
       this.guarantees.chosen(raft)
       overlaps ||= change === reinstatementKey && !force && this.world.serving().some(isSuccessor)
     }
