@@ -63,9 +63,9 @@ async function replaceWithNewest(host: MemberHost, options: RecoverOptions): Pro
   announceFence(host, history, found)
   const silentIn = (finding: Finding): SilentHost[] =>
     silentHosts(fencedUrls(historyToRecord(host, finding), host), finding, ownViews(finding))
-  const lost = dryRun ? [] : await confirmLost(silentIn(found), options)
-  if (dryRun && silentIn(found).length > 0)
-    print(`Without --dry-run, confirm that the silent hosts are lost with ${lostFlag(silentIn(found))}`)
+  const silent = silentIn(found)
+  const lost = dryRun ? [] : await confirmLost(silent, options)
+  if (dryRun && silent.length > 0) print(`Without --dry-run, confirm that the silent hosts are lost with ${lostFlag(silent)}`)
   return host.withStaging(async (dir) => {
     const file = join(dir, 'survivor.db')
     print('Reading the data of the survivors')

@@ -87,6 +87,11 @@ export function isWhole(list: Pick<MemberView, 'members'>, recovery: Recovery): 
   return recovery.wasWhole === true || votersOf(list).length >= wholeSizeOf(recovery)
 }
 
+/** Returns whether any member shows that its recovered cluster is, or once was, whole. */
+export function isSeenWhole(cluster: Cluster, recovery: Recovery): boolean {
+  return cluster.some((view) => isWhole(view, recoveryOf([view]) ?? recovery))
+}
+
 /** Returns the record that a cluster's snapshot brought from another cluster. */
 export function inheritedMembership(cluster: Cluster): Membership | undefined {
   return cluster.find(({ clusterId, membership }) => membership && membership.clusterId !== clusterId)?.membership
@@ -104,7 +109,7 @@ export function unrecordedOrigin(cluster: Cluster): Membership | undefined {
 /** Returns the client URLs of the members, and of the former members that the cluster has not forgotten. Its API servers query these. */
 export function watchedUrls(cluster: Cluster): string[] {
   const recovery = recoveryOf(cluster)
-  const isRemembered = recovery && !cluster.some((view) => isWhole(view, recoveryOf([view]) ?? recovery))
+  const isRemembered = recovery && !isSeenWhole(cluster, recovery)
   return [...clientUrlsOf(cluster), ...(isRemembered ? recovery.formerEndpoints : (unrecordedOrigin(cluster)?.endpoints ?? []))]
 }
 

@@ -5,7 +5,7 @@ import {
   clientUrlsOf,
   idOf,
   isMajority,
-  isWhole,
+  isSeenWhole,
   recoveryOf,
   reinstatementOf,
   runsOnHostOf,
@@ -30,7 +30,7 @@ export function isUnconfirmed(cluster: Cluster): boolean {
   const recovery = recoveryOf(cluster)
   if (reinstatementOf(cluster)) return false
   if (!recovery) return unrecordedOrigin(cluster) !== undefined
-  return recovery.isUnconfirmed === true && !cluster.some((view) => isWhole(view, recoveryOf([view]) ?? recovery))
+  return recovery.isUnconfirmed === true && !isSeenWhole(cluster, recovery)
 }
 
 /** Returns whether `restored` must give way to `cluster`, which has its quorum and counts on one of the hosts of `restored`. */
