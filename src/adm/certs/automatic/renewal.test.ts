@@ -12,7 +12,9 @@ import { createCa, createLeaf } from '../../../pki/certificates.js'
 import { keyPairError } from '../../../pki/key-pair.js'
 import { isValidAt, storedPair, storePair } from '../../../pki/key-pair-store.js'
 import { createKubeconfig, kubeconfigText } from '../../../pki/kubeconfig.js'
+import { defaultCluster } from '../../config/defaults.js'
 import { type NodeFiles, nodeFiles } from '../../machine/node-files.js'
+import { recordConfiguration } from '../../manifests/applied.js'
 import { embeddedCertificate } from '../expiration.js'
 import { writePair } from '../pair-files.js'
 import { parseRecord, recordPath } from './record.js'
@@ -234,6 +236,19 @@ describe('the task', () => {
     expect(parseRecord(files.read(recordPath))?.problems).toEqual([])
   })
 
+  it('keeps certificates short-lived if the API is down during the first run', async () => {
+    const { files, end } = await newNode({ validityMs: 120_000 })
+    files.remove(scheduler)
+    files.write('/var/lib/kubelet/config.yaml', '{}')
+    const clock = { ...realClock(), now: () => startMs + 240_000 }
+    const run = () => runRenewalTask({ files, clock, print: () => undefined, signal: new AbortController().signal })
+    await expect(run()).rejects.toThrow('their validity period is unknown')
+    expect(end()).toBe(1)
+    recordConfiguration(files, defaultCluster({ certificateValidityPeriod: '2m' }))
+    await run()
+    expect(end()).toBe(3)
+  })
+
   it("calls this node's API server instead of the endpoint in admin.conf", async () => {
     const { files, text } = await newNode()
     const accept = vi.fn((socket: Socket) => socket.destroy())
@@ -244,6 +259,7 @@ describe('the task', () => {
     files.write('/var/lib/kubelet/config.yaml', '{}')
     files.write('/etc/kubernetes/admin.conf', text(scheduler))
     files.write('/etc/kubernetes/controller-manager.conf', text(scheduler).replace('127.0.0.1:1', address))
+    recordConfiguration(files, defaultCluster({}))
     const clock = { ...realClock(), now: () => startMs }
     await runRenewalTask({ files, clock, print: () => undefined, signal: new AbortController().signal })
     expect(accept).toHaveBeenCalled()

@@ -4,12 +4,12 @@ import type { Clock } from '../../../base/clock.js'
 import { parseDurationMs } from '../../../base/duration.js'
 import { messageOf, QuorateError } from '../../../base/errors.js'
 import type { Client } from '../../../client/client.js'
-import { defaultCluster } from '../../config/defaults.js'
 import type { ClusterConfiguration } from '../../config/types.js'
 import { kubeconfigPath } from '../../kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../machine/cluster-client.js'
 import { installedNode } from '../../machine/installed.js'
 import type { NodeFiles } from '../../machine/node-files.js'
+import { recordedConfiguration } from '../../manifests/applied.js'
 import { readClusterConfiguration } from '../../objects/kubeadm-config.js'
 import type { TaskContext } from '../../timers/task.js'
 import { serverIn } from '../renew.js'
@@ -55,12 +55,22 @@ function connectLocally(files: NodeFiles): Client {
   return clusterClient(files, [kubeconfigPath('admin')], { server: serverIn(files.read(local) ?? '', local) })
 }
 
-/** Without the API, the settings are those of the last run, or else the defaults. */
+/**
+ * Without the API, the settings are those of the last run, or else those that the node was set up with. The defaults are no substitute,
+ * because they would replace a short-lived certificate with one that lasts a year.
+ */
 async function readSettings(files: NodeFiles, connect: () => Client): Promise<RenewalSettings> {
   try {
     return settingsOf(await readClusterConfiguration(connect(), briefly().signal))
-  } catch {
-    return parseRecord(files.read(recordPath)) ?? settingsOf(defaultCluster({}))
+  } catch (error) {
+    const lastRun = parseRecord(files.read(recordPath))
+    if (lastRun) return lastRun
+    const applied = recordedConfiguration(files)
+    if (applied) return settingsOf(applied)
+    const problem = `cannot renew this node's certificates, because their validity period is unknown: ${messageOf(error)}`
+    throw new QuorateError('RenewalFailed', problem, {
+      remedy: 'The timer tries again. If the certificates have expired, run: quorate certs renew all && quorate restart-components',
+    })
   }
 }
 
