@@ -41,6 +41,22 @@ it.each([
   expect([shell.changes, s.serving()]).toEqual([['remove a', 'stop', 'set aside', 'add', peers('bca'), 'promote'], 'abc'])
 })
 
+it('returns only when its member serves clients', async () => {
+  const rejoinWith = async (silentChecks) => {
+    const shell = (await situation()).on('a')
+    const { member } = shell.survey.io
+    let checks = 0
+    shell.survey.io.member = (address) =>
+      address === url('a') && shell.changes.includes('promote') && checks++ < silentChecks
+        ? { status: () => Promise.reject(new Error('connection refused')), close: () => undefined }
+        : member(address)
+    await shell.rejoin()
+    return checks
+  }
+  expect(await rejoinWith(1)).toBe(2)
+  await expect(rejoinWith(Number.POSITIVE_INFINITY)).rejects.toThrow('has rejoined, but did not respond')
+})
+
 it('needs only the other member in a cluster of two', async () => {
   const s = await situation({ members: 'ab' })
   await s.on('b').rejoin()

@@ -2,8 +2,11 @@
  * Adds the local member to a running cluster as a new member, after a restore on another host or after data corruption. It joins as a
  * learner, and is promoted once it has caught up.
  */
+import { parseDurationMs } from '../../base/duration.js'
 import { QuorateError } from '../../base/errors.js'
+import { pollUntil } from '../../base/poll.js'
 import { remainingLosses } from '../../base/quorum.js'
+import { scaledDuration, slowMachineHint } from '../../base/timeout-scale.js'
 import { rejoinCommand } from '../../storage/etcd/fence/records.js'
 import type { EtcdMember } from '../../storage/etcd/members.js'
 import { clusterStateOf, type ListedMember } from './cluster-state.js'
@@ -11,6 +14,7 @@ import { type Finding, findAfterElection, type FoundCluster, seenText } from './
 import type { MemberHost } from './member-host.js'
 import { addMember, promoteMember, removeMember } from './membership.js'
 import { withMembers, workingUrls } from './operations.js'
+import { responds } from './survey.js'
 import { withdrawRecovery } from './unfence.js'
 import { fencedAtEndpoints, respondsAt } from './verdict.js'
 
@@ -35,7 +39,21 @@ export async function rejoinCluster(host: MemberHost, timeout: string): Promise<
     await host.startAsLearner([...rest.map((each) => `${each.name}=${each.peerUrls[0]}`), `${name}=${peerUrl}`])
     await promoteMember(client, own.id, timeout, clock)
   })
+  await waitUntilServing(host, timeout)
   print(`${name} has rejoined the etcd cluster`)
+}
+
+/** A promoted member can still be starting. Until it serves clients, the next host to rejoin cannot count on it for a quorum. */
+async function waitUntilServing({ clientUrl, survey }: MemberHost, timeout: string): Promise<void> {
+  const polling = { clock: survey.clock, timeoutMs: parseDurationMs(timeout) ?? 0, intervalMs: 200 }
+  if (await pollUntil(polling, () => responds(clientUrl, survey))) return
+  throw new QuorateError(
+    'ComponentDown',
+    `the etcd member has rejoined, but did not respond at ${clientUrl} within ${scaledDuration(timeout)}`,
+    {
+      remedy: `Run "quorate etcd status" to check the members. ${slowMachineHint}`,
+    },
+  )
 }
 
 function isOwn({ peerUrls }: EtcdMember, peerUrl: string): boolean {
