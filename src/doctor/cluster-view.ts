@@ -52,6 +52,8 @@ export interface ClusterView {
   readonly failedReads: readonly FailedRead[]
   /** Returns the objects that have been read so far, whose values the report must not show. */
   objectsRead(): readonly ReadObjects[]
+  /** Returns the Secrets that have been read so far, whole or as metadata. No option lets a report show their values. */
+  secretsRead(): readonly KubeObject[]
 }
 
 /** The objects of one response, and their API group. */
@@ -95,6 +97,8 @@ export interface ClusterViewOptions {
   readonly namespace?: string
   readonly local?: LocalAccess
   readonly readsSecrets?: boolean
+  /** The Secrets that the caller has read from files. */
+  readonly secrets?: readonly KubeObject[]
   readonly showsValues?: boolean
   readonly isComplete?: boolean
   readonly deniedPrefix?: string
@@ -121,8 +125,10 @@ export function viewCluster(server: Client, options: ClusterViewOptions): Cluste
   }
   const lists: ReadObjects[] = []
   const bodies = new Map<string, string>()
-  const noted = <T>({ group }: { readonly group: string }, page: Page<T>): Page<T> => {
+  const secrets = [options.secrets ?? []]
+  const noted = <T extends KubeObject>({ group, resource }: TypedResource<T>, page: Page<T>): Page<T> => {
     lists.push({ group, items: page.items })
+    if (resource === 'secrets') secrets.push(page.items)
     return page
   }
   const listOnce = <T extends KubeObject>(of: TypedResource<T>, metadataOnly: boolean, only?: string): Promise<readonly T[]> =>
@@ -135,7 +141,12 @@ export function viewCluster(server: Client, options: ClusterViewOptions): Cluste
       ? orIfNotRecorded(listOnce(of, false, only), () => listOnce(of, true, only))
       : listOnce(of, true, only)
   const logs = new Logs(reader, { namespace, nodes: () => listOnce(resources.nodes, false).catch(() => []) })
-  const secretData: SecretData = (...key) => once(['secret', ...key], () => readSecret(client, ...key))
+  const secretData: SecretData = (...key) =>
+    once(['secret', ...key], async () => {
+      const secret = await ignoreNotFound(client.resource(resources.secrets).get(...key))
+      if (secret) secrets.push([secret])
+      return new Map(Object.entries(secret?.data ?? {}).map(([name, value]) => [name, Buffer.from(value, 'base64')]))
+    })
   return {
     nowMs,
     namespace,
@@ -169,6 +180,7 @@ export function viewCluster(server: Client, options: ClusterViewOptions): Cluste
     skipped: [],
     failedReads: reader.failures,
     objectsRead: () => [...lists, ...[...bodies].flatMap(([path, body]) => objectsIn(path, body))],
+    secretsRead: () => secrets.flat(),
   }
 }
 
@@ -176,11 +188,6 @@ function objectsIn(path: string, body: string): readonly ReadObjects[] {
   const json = jsonIn(body)
   if (!isRecord(json) || !json.metadata) return []
   return [{ group: /^\/apis\/([^/]+)/.exec(path)?.[1] ?? '', items: Array.isArray(json.items) ? json.items : [json] }]
-}
-
-async function readSecret(client: Client, namespace: string, name: string): ReturnType<SecretData> {
-  const secret = await ignoreNotFound(client.resource(resources.secrets).get(namespace, name))
-  return new Map(Object.entries(secret?.data ?? {}).map(([key, value]) => [key, Buffer.from(value, 'base64')]))
 }
 
 const asText = ({ status, body }: TransportResponse): TextResponse => ({ status, body: new TextDecoder().decode(body) })

@@ -2,6 +2,7 @@
  * Runs `quorate doctor`. It checks the accessible hosts and the cluster's API objects. If the API server does not respond, it diagnoses the
  * connection instead of the objects.
  */
+import type { KubeObject } from '../api/object.js'
 import { QuorateError } from '../base/errors.js'
 import { type Client, ConnectionError, NotSent, type TransportResponse } from '../client/client.js'
 import type { ClusterAccess } from '../client/kubeconfig/read-kubeconfig.js'
@@ -47,6 +48,8 @@ export interface ExamineOptions {
   readonly probe?: TestAccess
   /** Allows the doctor to read the values of Secrets. A bundle must not record such a run. */
   readonly readsSecrets?: boolean
+  /** The Secrets of an export, whose values the report must not show. */
+  readonly secrets?: readonly KubeObject[]
   /** Shows the values of all objects other than Secrets, although they can be credentials. */
   readonly showsValues?: boolean
   /** Lifts the limits on the number of logs and objects that are read. */

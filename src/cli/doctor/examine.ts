@@ -94,7 +94,7 @@ async function findAccess(context: LocalContext, flags: ExamineFlags): Promise<{
 }
 
 const contentsNote = `Variables, arguments, ConfigMap values, logs and host files are redacted, except for the parts that checks need.
-It still contains names, addresses, certificates, common words and short numbers, so a password that equals one of these can remain.
+It still contains names, addresses, certificates, common words and short numbers, so a password from a Secret that equals one of these can remain.
 Review the file before you share it. The report below shows more of the logs than the file does.`
 
 async function collect(

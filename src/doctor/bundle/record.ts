@@ -28,6 +28,7 @@ export async function collectBundle(
     machines: machineFacts(source.machines),
     calls: recorder.outcomes,
     objects: api?.objectsRead() ?? [],
+    secrets: api?.secretsRead() ?? [],
     roots,
   })
   const { nowMs, namespace, target, isComplete } = options

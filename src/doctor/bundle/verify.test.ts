@@ -52,7 +52,7 @@ test("a finding's message may differ after redaction, and is redacted if the fin
   }
   // This password is one letter away from a known word, which would keep it in the doctor's own sentence.
   const live = analysisOf('passwort is invalid')
-  const run = redactRun({ machines: {}, calls: new Map(), objects: [], roots: live.roots })
+  const run = redactRun({ machines: {}, calls: new Map(), objects: [], secrets: [], roots: live.roots })
 
   expect(await gapsOf(live, run, async () => analysisOf('redacted-b is invalid'))).toEqual([])
   expect(await gapsOf(live, run, async () => analyze([]))).toEqual([{ check: 'a', lost: 'the pod fails: redacted-b is invalid' }])

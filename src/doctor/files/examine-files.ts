@@ -115,7 +115,8 @@ async function examineExport(
   const pods = objectsOfKind<Pod>(objects, 'v1', 'Pod')
   if (namespace !== undefined && !coverage.has(namespace) && !namespacesOf(pods).has(namespace))
     ledger.record('namespace', namespace, unread('The files have no pods in the selected namespace', 'Export its pods.', {}))
-  const lacksSecrets = readSecrets && objectsOfKind<Secret>(objects, 'v1', 'Secret').some(isRedacted)
+  const secrets = objectsOfKind<Secret>(objects, 'v1', 'Secret')
+  const lacksSecrets = readSecrets && secrets.some(isRedacted)
   if (lacksSecrets) gaps.add('Secret', '--read-secrets has no effect on redacted Secrets', source, 'Run the doctor on the cluster.')
 
   const nowMs = exportTime(objects, logs.texts)
@@ -132,6 +133,7 @@ async function examineExport(
     nowMs,
     namespace,
     readsSecrets: readSecrets && !lacksSecrets,
+    secrets,
     showsValues: showValues,
     isComplete: true,
     deniedPrefix: lackPrefix,

@@ -8,13 +8,16 @@ import { hiddenText } from '../changes/difference-text.js'
 import { isCustomGroup } from '../checks/resources/custom-objects.js'
 import { fieldsOf } from '../checks/resources/fields.js'
 import type { ReadObjects } from '../cluster-view.js'
+import { valuesOfSecrets, valuesOfSettings } from './credential-values.js'
 import { hideCredentials } from './credentials.js'
 import { isHarmless, suggestsCredential, withoutHarmless } from './harmless-values.js'
+import { type Author, KnownCredentials } from './known-credentials.js'
 import { hiddenMark, Replacer } from './replacer.js'
+import { replaceSpans } from './spans.js'
 import { inTokenFormats } from './token-formats.js'
 
 export interface Filter {
-  text(text: string): string
+  text(text: string, author: Author): string
   isSafeCommand(command: string): boolean
 }
 
@@ -33,10 +36,40 @@ export const textFilter: Filter = {
   isSafeCommand: (command) => !hasToken(command),
 }
 
-/** Returns a function that builds the filter for one entry of a report, such as a cause. */
-export function filtersOf(lists: readonly ReadObjects[]): (entry: object) => Filter {
+/** Returns the filter for a report with --show-values, which hides only the values of Secrets. */
+export function secretsFilter(lists: readonly ReadObjects[], secrets: readonly unknown[]): Filter {
+  const { text, isSafeCommand } = credentialsFilter(valuesOfSecrets(secrets), namesIn(lists))
+  return { text: (...given) => text(...given).replaceAll(hiddenMark, hiddenText), isSafeCommand }
+}
+
+function namesIn(lists: readonly ReadObjects[]): Names {
   const names = new Names()
   for (const { items, group } of lists) treatList({ items }, isCustomGroup(group), names)
+  return names
+}
+
+/** Returns a filter that puts `hiddenMark` in the place of these values. */
+function credentialsFilter(values: readonly string[], names: Names): Filter {
+  const credentials = new KnownCredentials(values, names)
+  const unusual = [...credentials.distinct].filter((value) => !isPlain(value))
+  // It also finds a value that the report has shortened.
+  const inText = new Replacer(
+    unusual.map((value) => [value, hiddenMark]),
+    names.has,
+  )
+  return {
+    text(text, author) {
+      const spans = [...credentials.spansIn(text, author), ...credentials.encodedSpansIn(text)]
+      return inText.replace(replaceSpans(text, spans, () => hiddenMark))
+    },
+    // A command can set a name that equals a password, as in '"value":"postgres"'.
+    isSafeCommand: (command) => !credentials.spansIn(command, 'doctor').some((span) => credentials.distinct.has(command.slice(...span))),
+  }
+}
+
+/** Returns a function that builds the filter for one entry of a report, such as a cause. */
+export function filtersOf(lists: readonly ReadObjects[], secrets: readonly unknown[]): (entry: object) => Filter {
+  const names = namesIn(lists)
   const redactor = new Redactor(names, { hide: (value) => value && hiddenMark })
   const partsOf = privatePartsFinder(names)
   const screen = screenOf(names)
@@ -48,7 +81,8 @@ export function filtersOf(lists: readonly ReadObjects[]): (entry: object) => Fil
   const parts = [...all].map((part) => [part, part.startsWith('/') ? `/${hiddenMark}` : hiddenMark] as const)
   // Keep the names that settings mention, such as the host that an init container waits for, although they may not exist.
   for (const name of names.mentioned()) names.name(name)
-  // In a whole command line, even a known word such as "admin" can be hidden.
+  const credentials = credentialsFilter([...valuesOfSecrets(secrets), ...valuesOfSettings(lists, names.aliases)], names)
+  // In a whole command line, even a known word such as "root" can be hidden.
   const lines = [...names.commands].map(([line, { options }]) => {
     const words = line.trim().split(/\s+/)
     const isShown = (word: string, at: number): boolean => !all.has(word) && isHarmlessArgument(words, at)
@@ -76,8 +110,8 @@ export function filtersOf(lists: readonly ReadObjects[]): (entry: object) => Fil
       return pieces.map((piece, at) => (isSubcommand(piece, at) ? piece : inText.replace(piece, isNear))).join('')
     }
     return {
-      text: (text) => withoutLogins(withoutValues(text)).replaceAll(hiddenMark, hiddenText),
-      isSafeCommand: (command) => inCommands.replace(command) === command && !hasToken(command),
+      text: (text, author) => withoutLogins(credentials.text(withoutValues(text), author)).replaceAll(hiddenMark, hiddenText),
+      isSafeCommand: (command) => inCommands.replace(command) === command && !hasToken(command) && credentials.isSafeCommand(command),
     }
   }
 }

@@ -16,7 +16,7 @@ const request = (httpGet: object): object => pod({ livenessProbe: { httpGet } })
 /** Returns the cause of a finding with this text, in a cluster that has one object. */
 function reported(object: object, text: string, { group = '', commands = [] as string[], message = '' } = {}): Cause | undefined {
   const found = [{ check: 'a', area: 'application' as const, cause: text, message, about: [], evidence: [text], remedy: text, commands }]
-  const view: Partial<ClusterView> = { objectsRead: () => [{ group, items: [object] }] }
+  const view: Partial<ClusterView> = { secretsRead: () => [], objectsRead: () => [{ group, items: [object] }] }
   return redactedReport(diagnose([{ found, notChecked: [], checked: 1, isIncomplete: false }]), view as ClusterView).causes[0]
 }
 
@@ -147,14 +147,16 @@ test.each([
   const items = [variable(value), { metadata: { name: 'relay', namespace: 'mail' } }]
   const diagnosis = { ...blank, causes: [{ ...blankCause, cause: `mail/relay got ${value}` }] }
 
-  expect(redactedReport(diagnosis, { objectsRead: () => [{ group: '', items }] }).causes[0]?.cause).toBe(expected)
+  expect(redactedReport(diagnosis, { secretsRead: () => [], objectsRead: () => [{ group: '', items }] }).causes[0]?.cause).toBe(expected)
 })
 
 test('a word from an object without a namespace is hidden in every namespace', () => {
   const items = [{ metadata: { name: 'fast' }, parameters: { key: 'swordfish' } }, { metadata: { name: 'relay', namespace: 'mail' } }]
   const diagnosis = { ...blank, causes: [{ ...blankCause, cause: 'mail/relay got swordfish' }] }
 
-  expect(redactedReport(diagnosis, { objectsRead: () => [{ group: '', items }] }).causes[0]?.cause).toBe('mail/relay got (hidden)')
+  expect(redactedReport(diagnosis, { secretsRead: () => [], objectsRead: () => [{ group: '', items }] }).causes[0]?.cause).toBe(
+    'mail/relay got (hidden)',
+  )
 })
 
 test('generated names of interfaces, regions and modes stay, but not under the name of a password', () => {
@@ -182,7 +184,7 @@ test.each([
   const items = [pod({ env }), named('settings', { data: { shop: 'zebra' } })]
   const diagnosis = { ...blank, causes: [{ ...blankCause, cause: 'got zebra' }] }
 
-  expect(redactedReport(diagnosis, { objectsRead: () => [{ group: '', items }] }).causes[0]?.cause).toBe(expected)
+  expect(redactedReport(diagnosis, { secretsRead: () => [], objectsRead: () => [{ group: '', items }] }).causes[0]?.cause).toBe(expected)
 })
 
 test('a harmless value is hidden if it is also a password', () => {
@@ -193,7 +195,7 @@ test('a harmless value is hidden if it is also a password', () => {
 
 const blankCause = { cause: '', about: [], evidence: [], leadsTo: [], advice: '', remedy: '', commands: [] }
 const blank = { causes: [], observations: [], notChecked: [], tooYoung: [] }
-const withPassword = { objectsRead: () => [{ group: '', items: [variable('hunter2')] }] }
+const withPassword = { secretsRead: () => [], objectsRead: () => [{ group: '', items: [variable('hunter2')] }] }
 
 test.each([
   ['cause', (text) => ({ causes: [{ ...blankCause, cause: text }] })],

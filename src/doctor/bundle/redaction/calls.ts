@@ -6,6 +6,8 @@ import { withOnlyTimes } from '../../host/control-plane/etcd/stored-times.js'
 import { componentNames, manifestsDirectory, parseManifest } from '../../host/control-plane/manifests.js'
 import { asCriLog } from '../../host/pod-logs.js'
 import type { HostEntry, ProgramResult } from '../../host/view.js'
+import { valuesOfSecrets, valuesOfSettings } from '../../redaction/credential-values.js'
+import { KnownCredentials } from '../../redaction/known-credentials.js'
 import { type Bundle, callKey, type Outcome, type Reply, recordedFunction } from '../format.js'
 import { Names } from './names.js'
 import { treatAll, treatObject, treatReply } from './objects.js'
@@ -13,11 +15,13 @@ import { Placeholders } from './placeholders.js'
 import { privateParts } from './private-parts.js'
 import { Redactor } from './redactor.js'
 import type { Treatment } from './treatment.js'
+import { defaultPasswords } from './vocabulary.js'
 
 /** The reads and causes of a run, before redaction. */
 interface LiveRun extends Pick<Bundle, 'server' | 'machines'> {
   readonly calls: ReadonlyMap<string, Outcome>
   readonly objects: readonly ReadObjects[]
+  readonly secrets: readonly unknown[]
   readonly roots: readonly Finding[]
 }
 
@@ -29,15 +33,16 @@ export interface RedactedRun extends Pick<Bundle, 'server' | 'machines' | 'calls
   restore(text: string): string
 }
 
-export function redactRun({ server, machines, calls, objects, roots }: LiveRun): RedactedRun {
+export function redactRun({ server, machines, calls, objects, secrets, roots }: LiveRun): RedactedRun {
   const names = new Names()
   if (server !== undefined) names.name(new URL(server).host)
   treatFacts(machines, names)
   for (const [key, outcome] of calls) treatOutcome(key, outcome, names)
-  const withheld = privateParts(objects, names)
+  const values = [...valuesOfSecrets(secrets), ...valuesOfSettings(objects, names.aliases)]
+  const withheld = new Set([...privateParts(objects, names), ...values])
   names.learnMistakes(roots, withheld)
   const placeholders = new Placeholders()
-  const redactor = new Redactor(names, placeholders, withheld)
+  const redactor = new Redactor(names, placeholders, withheld, new KnownCredentials(values, names, defaultPasswords))
   const replayed: Record<string, Outcome> = {}
   return {
     server: server && redactor.url(server),

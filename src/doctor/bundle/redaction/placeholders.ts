@@ -9,11 +9,12 @@ export class Placeholders {
   readonly #byValue = new Map<string, string>()
   readonly #values = new Map<string, string>()
 
-  /** Returns the placeholder of a value. An empty value stays empty. */
-  hide(value: string): string {
+  /** Returns the placeholder of a value. An empty value stays empty. Equal values get different placeholders in different scopes. */
+  hide(value: string, scope: 'any' | 'credential' = 'any'): string {
     if (value === '') return value
-    const word = this.#byValue.get(value) ?? `redacted-${String(this.#values.size).replace(/\d/g, (digit) => digits.charAt(Number(digit)))}`
-    this.#byValue.set(value, word)
+    const key = `${scope} ${value}`
+    const word = this.#byValue.get(key) ?? `redacted-${String(this.#values.size).replace(/\d/g, (digit) => digits.charAt(Number(digit)))}`
+    this.#byValue.set(key, word)
     this.#values.set(word, value)
     return word
   }

@@ -4,10 +4,13 @@ import { targetOf } from '../../../dependencies/calls.js'
 import { denialsIn } from '../../checks/application/access-denial.js'
 import { encodedPem, redact } from '../../host/redact.js'
 import { unlessInvalid } from '../../parsing.js'
+import { KnownCredentials } from '../../redaction/known-credentials.js'
+import { canBeCredential, credentialsInSetting, namesCredential } from '../../redaction/named-credentials.js'
+import { replaceSpans } from '../../redaction/spans.js'
 import { bootstrapTokenId, type Names } from './names.js'
 import type { Placeholders } from './placeholders.js'
 import type { CommandOptions, Treatment } from './treatment.js'
-import { shellWords, vocabulary } from './vocabulary.js'
+import { defaultPasswords, shellWords, vocabulary } from './vocabulary.js'
 import { isKnownHost, knownSchemeOf, redactWords, type WordPolicy, wordsIn } from './words.js'
 
 const javaHeap = /(-Xmx\d{1,6}[mMgG]\b)/
@@ -26,11 +29,20 @@ export class Redactor implements Treatment {
   readonly #policy: WordPolicy
   readonly #phrases: readonly string[]
   readonly #privateParts: ReadonlySet<string>
+  readonly #credentials: KnownCredentials
+  readonly #placeholders: Pick<Placeholders, 'hide'>
   /** Caches the redacted texts, because most messages of a large cluster repeat. */
   readonly #texts = new Map<string, string>()
 
   /** `privateParts` are the strings from specs that no message can vouch for. */
-  constructor(names: Names, placeholders: Pick<Placeholders, 'hide'>, privateParts: ReadonlySet<string> = new Set()) {
+  constructor(
+    names: Names,
+    placeholders: Pick<Placeholders, 'hide'>,
+    privateParts: ReadonlySet<string> = new Set(),
+    credentials = new KnownCredentials([], names),
+  ) {
+    this.#credentials = credentials
+    this.#placeholders = placeholders
     this.#privateParts = new Set([...privateParts].map((part) => part.toLowerCase()))
     this.#names = names
     const isName = names.has
@@ -59,7 +71,8 @@ export class Redactor implements Treatment {
       (text, phrase) => (text.includes(phrase) ? text.replaceAll(phrase, this.hidden(phrase)) : text),
       redact(value.replace(quotedCommand, (line) => this.#commandLine(line))),
     )
-    const result = rest.replace(/.+/g, (line) => this.#words(line, this.#policyFor(line)))
+    const withoutCredentials = replaceSpans(rest, this.#credentials.spansIn(rest, 'program'), this.hidden)
+    const result = withoutCredentials.replace(/.+/g, (line) => this.#words(line, this.#policyFor(line)))
     this.#texts.set(value, result)
     return result
   }
@@ -75,6 +88,7 @@ export class Redactor implements Treatment {
   }
 
   label(key: string, value: string): string {
+    if (namesCredential(key) && canBeCredential(value) && !this.#names.selectorKeys.has(key)) return this.#credential(value)
     const isKept = this.#names.selectorKeys.has(key) || wellKnownLabel.test(key) || this.#policy.isName(value.toLowerCase())
     return isKept || (key === 'status' && helmStatus.test(value)) ? value : this.hidden(value)
   }
@@ -89,6 +103,7 @@ export class Redactor implements Treatment {
     }
     if (names.some((each) => /(?:^|_|^PG)PORT$/i.test(each)) && /^\d{1,5}$/.test(value) && Number(value) <= 65_535) return value
     if (/secret|config.?map/i.test(name) && this.#names.reported.has(value)) return value
+    if (names.some(namesCredential) && canBeCredential(value)) return this.#credential(value)
     const ports = /ADDR|LISTEN|BIND|OPTS|OPTIONS|ARGS/i.test(name) ? value.match(/(?<=[:=])\d{2,5}\b/g) : undefined
     const forms = [
       ...this.#referencesIn(value),
@@ -121,8 +136,22 @@ export class Redactor implements Treatment {
       if (at === 0 && program) return program
       // Redact the program as in the runtime's error that quotes it, because checks compare the two.
       if (at === 0 && this.#names.programs.has(word)) return this.text(word)
-      return word === '--leader-elect=false' ? word : except(word, javaHeap, (rest) => redactWords(rest, policy))
+      if (word === '--leader-elect=false') return word
+      return except(this.#withoutNamedCredentials(word, words[at - 1], reported), javaHeap, (rest) => this.#words(rest, policy))
     })
+  }
+
+  /** Takes a word of a command line and the word before it. `reported` are the names of Secrets, which a flag such as --secret can take. */
+  #withoutNamedCredentials(word: string, before = '', reported: readonly string[]): string {
+    const hide = (value: string): string => (reported.includes(value) ? value : this.#credential(value))
+    const isValueOfFlag = /^--[\w-]+$/.test(before) && namesCredential(before) && !word.startsWith('-')
+    return isValueOfFlag && canBeCredential(word) ? hide(word) : replaceSpans(word, credentialsInSetting(word), hide)
+  }
+
+  /** A reader can guess a public word from its other places, such as the user "postgres", so a credential must not share its placeholder. */
+  #credential(value: string): string {
+    const isPublic = this.#policy.isKnown(value.toLowerCase()) || defaultPasswords.includes(value)
+    return this.#placeholders.hide(value, isPublic ? 'credential' : 'any')
   }
 
   #commandLine(line: string): string {

@@ -29,3 +29,9 @@ export const shellWords: ReadonlySet<string> = new Set(
   infinity tail while until wait for do done if then else fi true false break exit c e f z http https
   exec test redis-cli mysqladmin mariadb-admin mongosh psql`.split(/\s+/),
 )
+
+/** The common passwords that are also known words or usual names. A bundle does not read Secrets, so any of them can be in one. */
+export const defaultPasswords: readonly string[] =
+  `123 000 111 access admin administrator airflow cassandra database default demo dev docker elastic example grafana guest jenkins keycloak
+  kubernetes local login manager mariadb master minio mongo mongodb mysql neo4j operator oracle password postgres postgresql private public
+  rabbitmq redis root secret server service support system test user wordpress`.split(/\s+/)

@@ -1,0 +1,96 @@
+/** Follows a password of ordinary words from its origin to the report and the bundle. */
+import { describe, expect, test } from 'vitest'
+import { diagnoseBundle } from '../bundle/replay.js'
+import { collectScene, copiesIn, crashingPod, named } from '../bundle/testdata/planted.js'
+import type { ClusterView } from '../cluster-view.js'
+import { diagnose } from '../diagnose.js'
+import { redactedReport } from './report.js'
+
+const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration'
+const fromSecret = { env: [{ name: 'A', valueFrom: { secretKeyRef: { name: 'db', key: 'a' } } }] }
+
+describe.each(['admin', 'root', 'master', 'open gate'])('the password %j', (password) => {
+  const forms = [password, btoa(password), btoa(`app:${password}`), encodeURIComponent(password)]
+  const log = `error: the server rejected ${forms.join(', ')}`
+  const applied = { annotations: { [lastApplied]: JSON.stringify({ stringData: { a: password } }) } }
+
+  test.each([
+    ['a variable', { env: [{ name: 'DB_PASSWORD', value: password }] }, []],
+    ['a flag', { args: ['--db-password', password] }, []],
+    ['a script', { command: ['sh', '-c', `PGPASSWORD='${password}' psql`] }, []],
+    ['the metadata of a Secret', fromSecret, [named('db', {}, applied)]],
+  ])('from %s is in neither the report nor the bundle', async (_, container, secrets) => {
+    const { diagnosis, bundle } = await collectScene({ objects: { pods: [crashingPod('web', container)], secrets }, log })
+    const report = JSON.stringify(diagnosis.causes)
+    expect(report).toContain('the server rejected')
+    expect(forms.filter((form) => report.includes(form))).toEqual([])
+    expect(copiesIn(bundle, password)).toEqual([])
+  })
+})
+
+test.each(['admin', 'root', 'postgres', 'password'])(
+  'a bundle hides %s as a value although it has not read the Secret',
+  async (password) => {
+    const services = [named('postgres', { spec: { clusterIP: '10.96.0.9', ports: [{ port: 5432 }] } })]
+    const log = `error: parsing "${password}": invalid syntax\nerror: login failed with ${password}`
+    const { bundle } = await collectScene({ objects: { pods: [crashingPod('web', fromSecret)], services }, log })
+    expect([...copiesIn(bundle, `parsing "${password}`), ...copiesIn(bundle, `with ${password}`)]).toEqual([])
+  },
+)
+
+test('a flag or a label that names a credential keeps no word that other commands and labels keep', async () => {
+  const container = { args: ['--token', 'python', '--pin=python', '--token', '--verbose'] }
+  const { bundle } = await collectScene({ objects: { pods: [crashingPod('web', container, { metadata: { labels: { pin: 'shop' } } })] } })
+  expect([...copiesIn(bundle, 'python'), ...copiesIn(bundle, '"pin":"shop"')]).toEqual([])
+  expect(copiesIn(bundle, '--verbose')).not.toEqual([])
+})
+
+describe.each(['postgres', 'password'])('the password %s, which names and messages also have,', (password) => {
+  function collect(value: string) {
+    const env = [
+      { name: 'POSTGRES_USER', value: 'postgres' },
+      { name: 'POSTGRES_PASSWORD', value },
+      { name: 'DB_HOST', value: 'postgres' },
+    ]
+    const pods = [crashingPod('postgres', { name: 'main', image: 'postgres:17', env })]
+    const services = [named('postgres', { spec: { clusterIP: '10.96.0.9', selector: { app: 'postgres' }, ports: [{ port: 5432 }] } })]
+    const log = 'error: dial tcp postgres:5432: connection refused\nFATAL: password authentication failed for user "postgres"'
+    return collectScene({ objects: { pods, services }, log })
+  }
+
+  test('leaves the report and the bundle as any other password does', async () => {
+    const [common, random] = [await collect(password), await collect('x9Kq2mZ7')]
+    expect(common.diagnosis).toEqual(random.diagnosis)
+    expect(common.bundle).toEqual(random.bundle)
+  })
+
+  test('replays to the same causes', async () => {
+    const { diagnosis, bundle } = await collect(password)
+    expect(bundle.gaps).toEqual([])
+    expect((await diagnoseBundle(bundle, 'bundle.json')).causes.map(({ cause }) => cause)).toEqual(
+      diagnosis.causes.map(({ cause }) => cause),
+    )
+  })
+})
+
+describe.each([false, true])('the value of a Secret that was read, with --show-values %s,', (showsValues) => {
+  function reported(value: string, text: string, commands: string[] = []) {
+    const found = [{ check: 'a', area: 'application' as const, cause: text, about: [], evidence: [text], remedy: text, commands }]
+    const items = [crashingPod('postgres', {})]
+    const secrets = [named('db', { data: { a: btoa(value) } })]
+    const view: Partial<ClusterView> = { showsValues, objectsRead: () => [{ group: '', items }], secretsRead: () => secrets }
+    return redactedReport(diagnose([{ found, notChecked: [], checked: 1, isIncomplete: false }]), view as ClusterView).causes[0]
+  }
+
+  test.each([
+    ['Plum#Tart55', 'parsing "Plum#Tart55"', 'parsing "(hidden)"'],
+    ['Plum#Tart55', 'got Plum#Ta ... failed', 'got (hidden) ... failed'],
+    ['root', 'it failed: root was rejected', 'it failed: (hidden) was rejected'],
+    ['root', 'it runs as root', 'it runs as root'],
+  ])('%s makes the cause %j read %j', (value, text, expected) => expect(reported(value, text)?.cause).toBe(expected))
+
+  test('withholds a command that has it, unless it is a name', () => {
+    expect(reported('Plum#Tart55', 'a', ['run Plum#Tart55'])?.commands).toEqual([])
+    expect(reported('postgres', 'a', ['patch {"value":"postgres"}'])?.commands).toHaveLength(1)
+  })
+})
