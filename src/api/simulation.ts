@@ -23,8 +23,12 @@ export function blamesSimulation(message: string): boolean {
 }
 
 /** Returns the error message for a connection to a port of the user's machine that is not open to a simulated cluster. */
-export function closedPortMessage({ host, port }: { readonly host: string; readonly port: number }, howToOpen: string): string {
-  return `${joinHostPort(host, port)} is a port of your machine, and has no server that a caBundle verifies. To let the cluster reach any program on that port, ${howToOpen}`
+export function closedPortMessage(
+  { host, port, trustsCaBundles }: { readonly host: string; readonly port: number; readonly trustsCaBundles: boolean },
+  howToOpen: string,
+): string {
+  const why = trustsCaBundles ? 'and has no server that a caBundle verifies' : 'which is closed to a copy and to a restore without --trust'
+  return `${joinHostPort(host, port)} is a port of your machine, ${why}. To let the cluster reach any program on that port, ${howToOpen}`
 }
 
 /** Returns the address in a message that includes `closedPortMessage`, or undefined for any other message. */

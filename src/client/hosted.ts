@@ -42,6 +42,8 @@ export interface LocalPorts {
   isOpen(port: number): boolean
   /** Returns the user's next step for a closed port, in the imperative and in lowercase. */
   howToOpen(port: number): string
+  /** False if another author chose the cluster's objects, as in a copy. A caBundle among them then opens no port. */
+  readonly trustsCaBundles: boolean
   /** The address of the node of `--runtime process`. All its ports are open, because its pods are programs of this machine. */
   readonly processNode?: string | undefined
 }

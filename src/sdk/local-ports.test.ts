@@ -4,6 +4,7 @@ import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { resources } from '../client/resources.js'
+import { fileWith } from '../copy/read/testdata/files.js'
 import { createCa, createLeaf } from '../pki/certificates.js'
 import { startCluster } from './cluster.js'
 import type { ClusterOptions } from './options.js'
@@ -99,6 +100,24 @@ describe.each<[string, ClusterOptions, (started: Started) => Promise<unknown>]>(
     await addBackend(started)
     await started.expectApiService(tls, 'all checks passed')
     expect(started.seen.connections).toBeGreaterThan(0)
+  })
+})
+
+describe('a copy', () => {
+  const from = () => fileWith({ apiVersion: 'v1', kind: 'ServiceAccount', metadata })
+
+  it('does not reach a server that a caBundle verifies', async () => {
+    const { seen, nextStep, addPod, expectApiService } = await start(() => ({ from: from() }))
+    await addPod()
+    await expectApiService({ caBundle: btoa(ca.cert) }, nextStep)
+    expect(seen.connections).toBe(0)
+  })
+
+  it('reaches it on a listed port', async () => {
+    const { seen, addPod, expectApiService } = await start((port) => ({ from: from(), ...listed(port) }))
+    await addPod()
+    await expectApiService({ caBundle: btoa(ca.cert) }, 'all checks passed')
+    expect(seen.connections).toBeGreaterThan(0)
   })
 })
 

@@ -7,10 +7,11 @@ import { routeToLoopback } from '../component-base/simulated-networks.js'
 import { routeKwokAddress } from '../components/kube-apiserver/kwok-route.js'
 import type { ClusterOptions } from './options.js'
 
-export function localPortsOf({ allowLocalPorts = [] }: ClusterOptions): LocalPorts {
+export function localPortsOf({ allowLocalPorts = [], contents }: ClusterOptions & { readonly contents?: unknown }): LocalPorts {
   return {
     isOpen: (port) => allowLocalPorts.includes(port),
     howToOpen: (port) => `add ${port} to the option allowLocalPorts of startCluster`,
+    trustsCaBundles: contents === undefined,
   }
 }
 

@@ -8,6 +8,7 @@ import { guardedDial, type SimulatedNetwork, verifiedDial } from './guarded-dial
 
 const podIp = '192.0.2.1'
 const closed = /^127\.0\.0\.1:\d+ is a port of your machine.*, open it$/
+const untrusted = { isOpen: () => false, howToOpen: () => 'open it', trustsCaBundles: false }
 
 async function listen(server: Server = createServer((socket) => socket.end()), address = '127.0.0.1') {
   const seen = { connections: 0 }
@@ -20,7 +21,7 @@ async function listen(server: Server = createServer((socket) => socket.end()), a
 function networkWith(objects: Record<string, object[]> = {}, others: Partial<SimulatedNetwork> = {}): SimulatedNetwork {
   return {
     route: (host) => (host.startsWith('192.0.2.') ? '127.0.0.1' : host),
-    localPorts: { isOpen: () => false, howToOpen: () => 'open it' },
+    localPorts: { isOpen: () => false, howToOpen: () => 'open it', trustsCaBundles: true },
     list: async ({ resource }) => (objects[resource] ?? []) as never,
     ...others,
   }
@@ -44,13 +45,15 @@ it.each([podIp, '127.0.0.1', 'localhost', '::1', '::ffff:127.0.0.1', '0.0.0.0'])
 
 it('connects to an open port', async () => {
   const { port } = await listen()
-  const localPorts = { isOpen: (each: number) => each === port, howToOpen: () => 'open it' }
+  const localPorts = { isOpen: (each: number) => each === port, howToOpen: () => 'open it', trustsCaBundles: true }
   expect(await portOf(guardedDial(networkWith({}, { localPorts }))(podIp, port))).toBe(port)
 })
 
 it('connects to any port of the node whose pods are local processes, and of no other node', async () => {
   const { port } = await listen()
-  const dial = guardedDial(networkWith({}, { localPorts: { isOpen: () => false, howToOpen: () => 'open it', processNode: '192.0.2.31' } }))
+  const dial = guardedDial(
+    networkWith({}, { localPorts: { isOpen: () => false, howToOpen: () => 'open it', trustsCaBundles: true, processNode: '192.0.2.31' } }),
+  )
   expect(await portOf(dial('192.0.2.31', port))).toBe(port)
   await expect(dial(podIp, port)).rejects.toThrow(closed)
 })
@@ -58,6 +61,14 @@ it('connects to any port of the node whose pods are local processes, and of no o
 it('connects a caller that verifies the server to any port', async () => {
   const { port } = await listen()
   expect(await portOf(verifiedDial(networkWith())(podIp, port))).toBe(port)
+})
+
+it("connects it only to an open port if the caBundles are not the user's own", async () => {
+  const [open, other] = [await listen(), await listen()]
+  const dial = verifiedDial(networkWith({}, { localPorts: { ...untrusted, isOpen: (port) => port === open.port } }))
+  expect(await portOf(dial(podIp, open.port))).toBe(open.port)
+  await expect(dial(podIp, other.port)).rejects.toThrow('closed to a copy and to a restore without --trust')
+  expect(other.seen.connections).toBe(0)
 })
 
 it('guards the connections that a tunnel does not take', async () => {
@@ -116,6 +127,13 @@ describe('a server in place of a pod', async () => {
   ])('is reached if the caBundle of %s verifies it', async (_, objects) => {
     const { port } = await serve(leaf)
     expect(await dialWith({ ...objects, ...slices(port) }, port)).toBe(port)
+  })
+
+  it("gets no handshake if the caBundles are not the user's own", async () => {
+    const { port, seen } = await serve(leaf)
+    const dial = guardedDial(networkWith({ ...webhookWith(clientConfig), ...slices(port) }, { localPorts: untrusted }))
+    await expect(dial(podIp, port)).rejects.toThrow(closed)
+    expect(seen.connections).toBe(0)
   })
 
   it('is reached by a host name', async () => {

@@ -1,7 +1,7 @@
 /**
  * Opens the connections of a simulated cluster's API server to the addresses in its objects. Many users and any saved file can write those
  * objects, but the API server runs among the user's other programs. It therefore reaches a program on this machine only if the port is open
- * to the cluster, or if a caBundle verifies the server.
+ * to the cluster, or if the user's own caBundle verifies the server.
  */
 import type { LookupAddress } from 'node:dns'
 import { lookup } from 'node:dns/promises'
@@ -33,7 +33,12 @@ const systemResolver: AddressResolver = { resolve: (host) => lookup(host, { all:
 const connectTimeoutMs = 10_000
 
 /** Returns the dial function for a caller that sends nothing until the object's caBundle has verified the server. */
-export function verifiedDial({ route, tunnel, allowHalfOpen }: SimulatedNetwork): Dial {
+export function verifiedDial(network: SimulatedNetwork): Dial {
+  return network.localPorts.trustsCaBundles ? unguardedDial(network) : guardedDial(network)
+}
+
+/** Returns the dial function for a port that no object has chosen. */
+export function unguardedDial({ route, tunnel, allowHalfOpen }: SimulatedNetwork): Dial {
   const direct: Dial = (host, port) => open({ host, port, allowHalfOpen })
   return (host, port) => (tunnel ? tunnel(route(host), port, direct) : direct(route(host), port))
 }
@@ -41,18 +46,19 @@ export function verifiedDial({ route, tunnel, allowHalfOpen }: SimulatedNetwork)
 /** Returns the dial function for any other caller. */
 export function guardedDial(network: SimulatedNetwork, { resolve, isLocal }: AddressResolver = systemResolver): Dial {
   const { route, tunnel, localPorts, list, allowHalfOpen } = network
-  const verified = verifiedDial(network)
+  const unguarded = unguardedDial(network)
   const direct: Dial = async (host, port) => {
     // The connection uses the addresses that were checked, because a second lookup could return others.
     const addresses = await resolve(host)
     const openChecked = (): Promise<Socket> => open({ host, port, allowHalfOpen, ...resolvedTo(addresses) })
     const local = addresses.find(({ address }) => isLocal(address))
-    if (local && !(await hasStandIn(port, list, openChecked)))
-      throw new Error(closedPortMessage({ host: local.address, port }, localPorts.howToOpen(port)))
+    const { trustsCaBundles } = localPorts
+    if (local && !(trustsCaBundles && (await hasStandIn(port, list, openChecked))))
+      throw new Error(closedPortMessage({ host: local.address, port, trustsCaBundles }, localPorts.howToOpen(port)))
     return openChecked()
   }
   return (host, port) => {
-    if (localPorts.isOpen(port) || host === localPorts.processNode) return verified(host, port)
+    if (localPorts.isOpen(port) || host === localPorts.processNode) return unguarded(host, port)
     return tunnel ? tunnel(route(host), port, direct) : direct(route(host), port)
   }
 }

@@ -7,7 +7,7 @@ import { Metrics } from '../../base/metrics.js'
 import type { Dial } from '../../base/node/dialing-agent.js'
 import type { Client } from '../../client/client.js'
 import type { LocalPorts } from '../../client/hosted.js'
-import { guardedDial, listFromCaches, type SimulatedNetwork, verifiedDial } from '../../component-base/local-ports/guarded-dial.js'
+import { guardedDial, listFromCaches, type SimulatedNetwork, unguardedDial } from '../../component-base/local-ports/guarded-dial.js'
 import type { Fleet } from '../../kubelet/fleet/fleet.js'
 import { createCa, createLeaf } from '../../pki/certificates.js'
 import { validAtAnyTime } from '../../pki/validity.js'
@@ -56,7 +56,7 @@ export async function serveKubeletApi(
   const dialOf = (access: ServerAccess): Dial => {
     // The addresses of simulated nodes and pods may belong to real hosts on the user's network, so they are never dialed.
     const network: SimulatedNetwork = { route: () => host, localPorts, list: listFromCaches(() => access) }
-    const [toKubelets, toOthers] = [verifiedDial(network), guardedDial(network)]
+    const [toKubelets, toOthers] = [unguardedDial(network), guardedDial(network)]
     return (_host, port) => (port === kubeletPort ? toKubelets(host, serving.port) : toOthers(host, port))
   }
   const options = { random, clientPair: () => pair, preferredAddressTypes: ['InternalIP', 'Hostname'] }

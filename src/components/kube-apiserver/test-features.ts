@@ -94,6 +94,7 @@ export class TestFeatures {
         localPorts: {
           isOpen: (port) => this.#flags.list('allow-local-ports').includes(String(port)),
           howToOpen: (port) => `start the API server with --allow-local-ports=${port}`,
+          trustsCaBundles: true,
         },
         // envtest has no kubelet settings with which a test could allow them.
         allowedUnsafeSysctls: namespacedSysctls,

@@ -48,7 +48,7 @@ test('a new webhook whose pod is simulated is one finding, unless a server respo
   const patient = await start()
   await addWebhook(patient)
   expect(await causesOf(patient)).toMatchObject([{ cause: expect.stringMatching(/are simulated.*127.0.0.1:9443/), advice }])
-  const closed = { status: 503, body: closedPortMessage({ host: '127.0.0.1', port: 9443 }, 'list it') }
+  const closed = { status: 503, body: closedPortMessage({ host: '127.0.0.1', port: 9443, trustsCaBundles: true }, 'list it') }
   expect(await causesOf(patient, closed)).toMatchObject([{ cause: expect.stringMatching(/no trusted server listens on.*:9443/) }])
   expect(await causesOf(patient, { status: 404, body: '' })).toEqual([])
 })

@@ -59,7 +59,7 @@ test('malformed headers close only the connection', async () => {
 
 test('forwards only open ports on a machine that the cluster shares with its user', async () => {
   const [open, closed] = [await listen((socket) => socket.pipe(socket)), await listen((socket) => socket.pipe(socket))]
-  const localPorts = { isOpen: (port: number) => port === open, howToOpen: () => 'list it' }
+  const localPorts = { isOpen: (port: number) => port === open, howToOpen: () => 'list it', trustsCaBundles: true }
   const kubelet = await listen((socket) => {
     void forwardStreams({ incoming: socket, write: (chunk) => void socket.write(chunk), end: () => void socket.end() }, localPorts)
   })

@@ -212,6 +212,7 @@ function writeMachineConfig(context: LocalContext, cluster: ProcessCluster, { na
       cluster: state.name,
       portBlock: state.portBlock,
       listed: state.localPorts ?? [],
+      isUntrusted: state.restoredWithoutTrust ?? state.settings?.copy !== undefined,
       processNode: state.realNode?.runtime === 'process' ? state.realNode.address : undefined,
     },
     tunnel: tunnelOf(context, cluster),

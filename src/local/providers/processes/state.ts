@@ -27,6 +27,8 @@ export interface ClusterState extends CommonState {
   readonly fleetPort: number
   /** The ports of --allow-local-ports. They describe this machine, so they are not a setting, which a saved cluster would include. */
   readonly localPorts?: readonly number[]
+  /** Set if the objects come from a file that the user has not trusted, whose caBundles must open no port of this machine. */
+  readonly restoredWithoutTrust?: true
 }
 
 export interface ControlPlane extends WithSettings<NodeSettings> {

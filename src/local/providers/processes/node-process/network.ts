@@ -17,14 +17,17 @@ export interface LocalPortsConfig {
   readonly portBlock: number
   /** The ports of --allow-local-ports. */
   readonly listed: readonly number[]
+  /** True for a copy, and for a cluster that was restored without --trust. */
+  readonly isUntrusted?: boolean | undefined
   /** The address of the node of `--runtime process`. */
   readonly processNode?: string | undefined
 }
 
-export function localPortsOf({ cluster, portBlock, listed, processNode }: LocalPortsConfig): LocalPorts {
+export function localPortsOf({ cluster, portBlock, listed, isUntrusted, processNode }: LocalPortsConfig): LocalPorts {
   return {
     isOpen: (port) => isInBlock(port, portBlock) || listed.includes(port),
     howToOpen: (port) => `run "quorate up ${cluster} --allow-local-ports ${[...listed, port].join(',')}"`,
+    trustsCaBundles: !isUntrusted,
     processNode,
   }
 }

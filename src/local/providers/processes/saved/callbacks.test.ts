@@ -95,8 +95,8 @@ it.each([
 ])('needs no trust for a store that calls %s', async (_, objects) => expect(await hostsOf(objects)).toEqual([]))
 
 it.each([
-  [{ url: 'https://localhost:9443' }, undefined, ['localhost']],
-  [{ url: 'https://a.invalid' }, { copy: { hasNodes: false } }, ['a.invalid']],
+  [{ url: 'https://localhost:9443' }, undefined, []],
+  [{ url: 'https://a.invalid' }, undefined, ['a.invalid']],
   [{ service }, undefined, []],
 ])('with a caBundle for %j and the settings %j, needs trust for %j', async (target, settings, hosts) => {
   const configuration = { webhooks: [{ clientConfig: { ...target, caBundle: 'Q0E=' } }] }

@@ -33,7 +33,6 @@ interface ServiceName {
 
 interface Callback {
   readonly url?: string
-  readonly caBundle?: string
   readonly service?: ServiceName | undefined
 }
 
@@ -50,9 +49,8 @@ export function trustForStore(snapshot: string, settings: ClusterSettings | unde
     ...callbacks.flatMap((callback) => hostOf(callback) ?? []),
     ...services.flatMap((service) => hostsBehind(service, backends)),
   ]
-  // The ports of this machine are closed to the cluster, except where a caBundle verifies the server. The file chooses that CA and name.
-  const verified = new Set(callbacks.flatMap((callback) => (callback.caBundle && hostOf(callback)) || []))
-  const reached = [...new Set(hosts)].filter((host) => verified.has(host) || !isLocalHost(host, settings))
+  // Without --trust, the ports of this machine are closed to the cluster.
+  const reached = [...new Set(hosts)].filter((host) => !isLocalHost(host, settings))
   return reached.map((host) => `call a webhook or an aggregated API at ${host}`)
 }
 

@@ -76,6 +76,7 @@ function stateOf(context: LocalContext, saved: SavedSimulation, options: Options
     workers: nodes.flatMap(({ role, name, address, power, settings }) =>
       role === 'worker' ? { name, address, ...(power === 'off' && { stopped: true }), ...settingsField(settings) } : [],
     ),
+    ...(!options.trust && { restoredWithoutTrust: true }),
     ...(killedKwokNodes.length > 0 && { kwokNodes: killedKwokNodes.map((node) => ({ ...node, state: 'killed' as const })) }),
   }
 }

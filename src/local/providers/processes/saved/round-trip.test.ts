@@ -20,7 +20,7 @@ import { createCluster } from '../create.js'
 import { setPausedWorkers } from '../fleet-nodes.js'
 import { egressConfigFile } from '../node-process/upstream/config.js'
 import { openProcessCluster } from '../process-cluster.js'
-import { processSpec } from '../process-specs.js'
+import { prepareProcess, processSpec } from '../process-specs.js'
 import { restoreFiles } from './restore.js'
 import { planSave } from './save.js'
 import { etcdSnapshot, fillStore } from './testdata/stores.js'
@@ -254,4 +254,15 @@ describe.runIf(isPosix)('a copy with etcd', () => {
   it('rejects an older etcd than the one that wrote the data', async () => {
     await expect(restoreOnEtcd('stacked', 6)).rejects.toMatchObject({ code: 'EtcdUnusable' })
   })
+})
+
+it.each([
+  [{}, true],
+  [{ trust: true }, false],
+  [{ trust: true, layout: { settings: { copy: { hasNodes: false } } } }, true],
+])('after a restore with %j, the nodes distrust the caBundles: %s', async (options, isUntrusted) => {
+  await restore(await save(), options)
+  const cluster = openProcessCluster(context, 'copy')
+  prepareProcess(context, cluster, 'cp-1')
+  expect(JSON.parse(read(on(cluster, 'machine.json'))).localPorts).toMatchObject({ isUntrusted })
 })
