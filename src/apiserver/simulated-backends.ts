@@ -48,6 +48,10 @@ export class SimulatedBackends {
     this.#options = options
   }
 
+  get isPermissive(): boolean {
+    return this.#options.permissive === true
+  }
+
   /** Returns undefined if the simulation is not the cause, or if the lookup fails: the call's own error then stands. */
   explain(call: FailedCall): Promise<Explanation | undefined> {
     return this.#explain(call).catch(() => undefined)

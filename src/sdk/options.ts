@@ -49,14 +49,15 @@ export interface ClusterOptions {
   readonly serve?: boolean | number
   /**
    * If true, webhooks and aggregated APIs whose pods are simulated are skipped unless a server responds in their place, and pods start
-   * although a Secret, ConfigMap or key is missing. Helm tests succeed, and `from` and `apply` accept incomplete exports. Defaults to false.
+   * although a Secret, ConfigMap or key is missing. Helm tests succeed, `from` and `apply` accept incomplete exports, and a copy
+   * admits requests without its webhooks. Defaults to false.
    */
   readonly permissive?: boolean
   /** If true, the cluster serves the FaultRule resource, which `Cluster.inject` needs. Defaults to false. */
   readonly faults?: boolean
   /**
    * Lists the ports of this machine on which the cluster may reach any program, such as through a simulated pod's proxy. On other ports, it
-   * reaches only a server that a caBundle verifies. Defaults to none.
+   * reaches only a server that a caBundle verifies, and a copy reaches none. Defaults to none.
    */
   readonly allowLocalPorts?: readonly number[]
   /** Sets the default time limit of `waitFor` and `settle`. Defaults to 4 seconds, which is less than a test's in Vitest and Jest. */

@@ -20,7 +20,7 @@ it('copies an export, and keeps the copy across a restart', { timeout: 120_000 }
     must(process.execPath, [join(packageDir, 'bin/quorate.js'), ...args], { cwd: dir, env, timeoutMs: 90_000 })
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }))
   const objects = exportOf('kubeadm')
-  const rules = [{ apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps'], operations: ['CREATE'] }]
+  const rules = [{ apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps', 'pods/*', 'nodes/*'], operations: ['*'] }]
   const clientConfig = { url: 'https://guard.invalid' }
   const guard = {
     apiVersion: 'admissionregistration.k8s.io/v1',
@@ -49,7 +49,7 @@ it('copies an export, and keeps the copy across a restart', { timeout: 120_000 }
   await client.resource(resources.serviceAccounts).get('new', 'applied')
   if (isOnPath('kubectl')) {
     const { stderr } = await run('kubectl', ['create', 'configmap', 'guarded', '--dry-run=server'], { env })
-    expect(stderr).toContain('did not call webhook "guard.example.com"')
+    expect(stderr).toContain('cannot call webhook "guard.example.com"')
   }
   expect(await quorate('status')).toMatch(/is Running.*local-cp-1 +control-plane +on +- /s)
 })

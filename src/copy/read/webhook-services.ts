@@ -41,9 +41,9 @@ export function unseenServicesOf(
   return { keys: [...keys], gaps: gaps.list() }
 }
 
-/** The manifest of a webhook asks a cluster to enforce it, but a stand-in admits every request. */
+/** The manifest of a webhook asks a cluster to enforce it, which a stand-in cannot do. */
 export function addUncalledWebhooks(manifests: readonly UnknownObject[], gaps: Gaps): void {
-  const problem = 'A copy never calls the webhooks of these manifests, so it admits the requests that they would deny'
+  const problem = 'A copy never calls the webhooks of these manifests, so it cannot decide the requests that they cover'
   for (const each of manifests.filter(isConfiguration))
     gaps.add(each.kind ?? '', problem, keyOf(each), 'Test them on a cluster that is not a copy.', asOmission(each))
 }

@@ -6,10 +6,12 @@ import { podPolicies } from '../../copy/policies/policies.js'
 
 export function admissionAssumptions(start: Start): string[] {
   const policies = podPolicies(start.inventory.objects)
+  const hasValidators = start.inventory.objects.some(({ kind }) => kind === 'ValidatingWebhookConfiguration')
   const exempt = [...start.replacements.exemptScopes].toSorted()
   const completed = completedWorkloads(start)
   return [
     policies.length > 0 && 'Admission policies are applied only to new pods and to evictions.',
+    hasValidators && 'Validating webhooks are not called, and are assumed to accept the manifests and the new pods.',
     exempt.length > 0 && `Pod Security has admitted violating pods in ${someOf(exempt)}, so new pods there count as exempt.`,
     completed.length > 0 &&
       `The pods of ${someOf(completed)} meet Pod Security, but their templates do not. Admission is assumed to complete new ones.`,

@@ -148,9 +148,9 @@ export class Runtime {
     const first = await this.#startServer('cp-1')
     if (!contents) await createStorageClass(this.clientAs(masterUser('admin'), 'admin'))
     this.#nodes = typeof nodes === 'number' ? numberedNodes(nodes) : nodes
-    await validateNodeObjects(this.#nodes, this.clientAs(masterUser('admin'), 'admin'))
-    const synced = first.startComponents()
     const client = this.clientAs(masterUser('system:nodes'), 'system:nodes')
+    await validateNodeObjects(this.#nodes, client)
+    const synced = first.startComponents()
     this.#simulation = new InProcessNodes({
       ...this.#deps,
       heartbeatClock: this.#options.isQuiet ? stoppedClock(this.clock) : this.#routineClock,

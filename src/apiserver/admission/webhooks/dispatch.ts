@@ -12,6 +12,7 @@ import type { VersionedObjects, ViewedObjects } from '../policies/versioned-obje
 import type { WebhookCaller } from './caller.js'
 import { InvalidReviewResponse, readReviewResponse, denialOf, type ReviewResponse, reviewOf, reviewVersion } from './review.js'
 import { callStandIn } from './stand-in.js'
+import { decides, needsResponses, uncalledWebhook } from './uncalled.js'
 import type { MatchedHook } from './webhook-source.js'
 
 export interface DispatchDeps {
@@ -75,18 +76,12 @@ export async function callHook(
     if (!version) throw new Error('webhook does not accept known AdmissionReview versions (v1, v1beta1)')
     const uid = deps.admission.random.uuid()
     const address = { ...clientConfig, query: `timeout=${timeoutSeconds}s` }
-    if (hook.hasStandIn) {
-      const admitted = await callStandIn(address, deps.admission.access)
-      request.warn(
-        `this cluster is a copy, and did not call webhook ${JSON.stringify(webhook.name)}, which could deny or change the request`,
-      )
-      return admitted
+    if (hook.hasStandIn) answer = await callStandIn(address, deps.admission.access)
+    else {
+      const review = reviewOf(version, uid, request, view, viewed)
+      const text = await callWebhook(address, review, timeoutSeconds, { ...deps.admission, call: deps.call })
+      answer = readReviewResponse({ version, uid, mutates: phase === 'mutation' }, text)
     }
-    const text = await callWebhook(address, reviewOf(version, uid, request, view, viewed), timeoutSeconds, {
-      ...deps.admission,
-      call: deps.call,
-    })
-    answer = readReviewResponse({ version, uid, mutates: phase === 'mutation' }, text)
   } catch (error) {
     const isSkipped = error instanceof SkippedWebhook
     if (isSkipped) request.warn(`the permissive cluster skipped webhook ${JSON.stringify(webhook.name)}: ${error.message}`)
@@ -96,6 +91,10 @@ export async function callHook(
     }
     const why = error instanceof InvalidReviewResponse ? error.message : `failed to call webhook: ${messageOf(error)}`
     throw internalError(`failed calling webhook ${JSON.stringify(webhook.name)}: ${why}`)
+  }
+  if (hook.hasStandIn) {
+    if (decides(hook) && needsResponses(request.user, deps.admission)) throw uncalledWebhook(request, hook, 'the request')
+    request.warn(`this cluster is a copy, and did not call webhook ${JSON.stringify(webhook.name)}, which could deny or change the request`)
   }
   // A header cannot contain control characters.
   for (const warning of answer.warnings) if (!/\p{Cc}/u.test(warning)) request.warn(warning)

@@ -15,6 +15,7 @@ export interface Hook {
   readonly webhook: Webhook
   readonly configuration: string
   readonly isStatic: boolean
+  readonly mutates: boolean
   /** True for a copied webhook, whose server must never be called. */
   readonly hasStandIn: boolean
   readonly matcher: Matcher
@@ -57,11 +58,7 @@ export class WebhookSource {
 
   /** Returns the webhooks whose rules match the request. The result is cached by operation and resource. */
   matching(request: AdmissionRequest): readonly MatchedHook[] {
-    this.#watch?.()
-    const hooks = (this.#hooks ??= [
-      ...this.#build(this.#deps.staticManifests?.list(this.#resource) ?? [], true),
-      ...this.#build(this.#list(), false),
-    ])
+    const hooks = this.#all()
     if (hooks.length === 0) return []
     const { operation, resource, subresource, namespace } = request
     const key = `${operation} ${resource.group}/${resource.version}/${resource.resource}/${subresource} ${namespace !== ''}`
@@ -77,6 +74,18 @@ export class WebhookSource {
     return found
   }
 
+  hasStandIns(): boolean {
+    return this.#all().some((hook) => hook.hasStandIn)
+  }
+
+  #all(): readonly Hook[] {
+    this.#watch?.()
+    return (this.#hooks ??= [
+      ...this.#build(this.#deps.staticManifests?.list(this.#resource) ?? [], true),
+      ...this.#build(this.#list(), false),
+    ])
+  }
+
   #build(configurations: readonly Configuration[], isStatic: boolean): Hook[] {
     const sorted = [...configurations].sort((a, b) => ((a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1))
     return sorted.flatMap(({ metadata, webhooks = [] }) =>
@@ -86,6 +95,7 @@ export class WebhookSource {
         return {
           webhook,
           isStatic,
+          mutates: this.#resource === 'mutatingwebhookconfigurations',
           hasStandIn: hasStandIn({ metadata }),
           configuration: metadata.name ?? '',
           matcher: compileMatch({ resourceRules: rules, matchPolicy, namespaceSelector, objectSelector }, this.#deps.resources),

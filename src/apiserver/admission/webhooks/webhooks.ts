@@ -17,6 +17,8 @@ import { ConvertBackError, VersionedObjects } from '../policies/versioned-object
 import { type Mutator, runMutators } from '../reinvocation.js'
 import type { WebhookCaller } from './caller.js'
 import { callHook, type Call, type DispatchDeps, shouldCallHook } from './dispatch.js'
+import { failureOf } from './stand-in.js'
+import { decides, needsResponses, podRequestAfter, uncalledWebhook } from './uncalled.js'
 import { type MatchedHook, WebhookSource } from './webhook-source.js'
 import { withoutLoneSurrogates } from '../../../api/codec/json-text.js'
 
@@ -28,11 +30,35 @@ export function validatingAdmissionWebhook(admission: AdmissionDeps, call: Webho
   return {
     name: 'ValidatingAdmissionWebhook',
     handles: (_, resource) => !isExempt(resource),
-    validate(request) {
-      const matched = source.matching(request)
-      return matched.length === 0 ? undefined : validate(matched, request, { admission, call, run, objects: new VersionedObjects(request) })
-    },
+    validate: (request) =>
+      afterCheckOfPods(request, source, { admission, run }, () => {
+        const matched = source.matching(request)
+        if (matched.length === 0) return undefined
+        return validate(matched, request, { admission, call, run, objects: new VersionedObjects(request) })
+      }),
   }
+}
+
+/** In a copy, a client must not get past a webhook for pods by letting a controller create them. Other clusters only run `next`. */
+function afterCheckOfPods(
+  request: AdmissionRequest,
+  source: WebhookSource,
+  { admission, run }: Pick<DispatchDeps, 'admission' | 'run'>,
+  next: () => void | Promise<void>,
+): void | Promise<void> {
+  const ofPod = source.hasStandIns() && needsResponses(request.user, admission) && podRequestAfter(request)
+  if (!ofPod) return next()
+  const check = async (): Promise<void> => {
+    const deps = { admission, run, objects: new VersionedObjects(ofPod) }
+    for (const matched of source.matching(ofPod)) {
+      const { hook } = matched
+      // If the webhook is down, its failurePolicy applies to each pod, as in the source.
+      if (!hook.hasStandIn || !decides(hook) || (await failureOf(hook.webhook.clientConfig, admission.access))) continue
+      // A condition can fail on a field that the template lacks and the pod will have.
+      if (await shouldCallHook(matched, ofPod, deps).catch(() => true)) throw uncalledWebhook(request, hook, 'its pods')
+    }
+  }
+  return check().then(next)
 }
 
 async function validate(matched: readonly MatchedHook[], request: AdmissionRequest, deps: DispatchDeps): Promise<void> {
@@ -49,13 +75,15 @@ export function mutatingAdmissionWebhook(admission: AdmissionDeps, call: Webhook
   return {
     name: 'MutatingAdmissionWebhook',
     handles: (_, resource) => !isExempt(resource),
-    mutate(request, reinvocation) {
-      const matched = source.matching(request)
-      if (matched.length === 0) return undefined
-      const deps = { admission, call, run, objects: new VersionedObjects(request) }
-      const mutators = matched.map((each, index) => mutatorOf(each, request, deps, { phase: 'mutation', round: reinvocation.round, index }))
-      return runMutators(request, reinvocation, mutators)
-    },
+    mutate: (request, reinvocation) =>
+      afterCheckOfPods(request, source, { admission, run }, () => {
+        const matched = source.matching(request)
+        if (matched.length === 0) return undefined
+        const deps = { admission, call, run, objects: new VersionedObjects(request) }
+        const { round } = reinvocation
+        const mutators = matched.map((each, index) => mutatorOf(each, request, deps, { phase: 'mutation', round, index }))
+        return runMutators(request, reinvocation, mutators)
+      }),
   }
 }
 

@@ -138,7 +138,7 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
     flag: '--permissive',
     help: [
       groups.pods,
-      'Let charts install on simulated pods: skip their webhooks, pass their tests, and start them although a Secret or ConfigMap is missing. Also allows unsupported settings of --config',
+      'Let charts install on simulated pods: skip their webhooks, pass their tests, and start them although a Secret or ConfigMap is missing. Also skips the webhooks of a copy, and allows unsupported settings of --config',
     ],
     needs: ['simulatedPods', 'ownApiServer'],
     setting: 'permissive',
@@ -149,7 +149,7 @@ export const upOptions: { readonly [Name in OptionName & string]: UpOption<NonNu
     help: [
       groups.pods,
       'Comma-separated ports of this machine on which the API server may reach any program in place of a simulated pod, or "none". ' +
-        "A server that a caBundle verifies needs no entry. Replaces an existing cluster's list",
+        "A server that a caBundle verifies needs no entry, except in a copy or a restore without --trust. Replaces an existing cluster's list",
     ],
     needs: ['simulatedPods'],
     field: 'localPorts',

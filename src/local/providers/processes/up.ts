@@ -5,6 +5,7 @@ import { messageOf, QuorateError } from '../../../base/errors.js'
 import { progressLimit } from '../../../base/progress-limit.js'
 import { type Warning, warning, warningLine } from '../../../base/warning.js'
 import type { Seed } from '../../../copy/seed/seed.js'
+import { connectAsAdmin } from '../../api/api-access.js'
 import { selectContext } from '../../api/kubeconfig-merge.js'
 import { type WrittenContext, writeContext } from '../../api/user-kubeconfig.js'
 import { failUnlessBestEffort } from '../../best-effort.js'
@@ -278,7 +279,8 @@ async function settle(context: LocalContext, launched: Launched, { waitMs, progr
 async function finishCopy(context: LocalContext, launched: Launched, seed: Seed, options: UpOptions): Promise<void> {
   const { name, progress, signal } = options
   try {
-    await applySeed(connectAsSuperAdmin(context, launched.cluster), seed, options)
+    // The manifests are the user's own requests, for which a copy needs the responses of its webhooks.
+    await applySeed(connectAsAdmin(context, launched.cluster.paths), seed, options)
     signal.throwIfAborted()
   } catch (error) {
     if (!signal.aborted && error instanceof QuorateError && error.code === 'BadSource') throw error
