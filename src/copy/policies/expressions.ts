@@ -8,25 +8,47 @@ const accessFunctions = ['_?._', '_[_]', '_[?_]']
 
 /** Returns a phrase for an input that the expressions read and that a copy lacks. */
 export function missingInputOf(expressions: readonly string[]): string | undefined {
+  const names = readsOf(expressions)
+  if (!names) return 'support for its syntax'
+  if (names.has('authorizer')) return "the source's authorizer"
+  if (names.has('userInfo')) return 'the identity of the client'
+  const redacted = redactedFieldAmong(names)
+  return redacted && `the redacted values of ${redacted}`
+}
+
+/** Returns whether an expression reads a field of a pod that has placeholders in a copy. */
+export function readsRedactedField(expression: string): boolean {
+  return redactedFieldAmong(readsOf([expression]) ?? new Set()) !== undefined
+}
+
+function redactedFieldAmong(names: ReadonlySet<string>): string | undefined {
+  if (names.has('env') && names.has('value')) return 'env'
+  if (names.has('flexVolume') && names.has('options')) return 'options'
+  if ([...names].some((name) => name.startsWith(annotationRead('')))) return 'annotations'
+  return [...redactedFields, 'annotations'].find((field) => names.has(field))
+}
+
+/** Returns the entry of `readsOf` for one annotation. The entry "annotations" stands for all of them. */
+export const annotationRead = (key: string): string => `annotation ${key}`
+
+/** Returns the variables and fields that the expressions read, or undefined if one of them does not parse. */
+export function readsOf(expressions: readonly string[]): ReadonlySet<string> | undefined {
   const names = new Set<string>()
   for (const expression of expressions) {
     const parsed = admissionEnvironment({ params: true, authorizer: true }).parse(expression)
-    if ('issues' in parsed) return 'support for its syntax'
+    if ('issues' in parsed) return undefined
     collectReads(parsed.expr, names)
   }
-  if (names.has('authorizer')) return "the source's authorizer"
-  if (names.has('userInfo')) return 'the identity of the client'
-  if (names.has('env') && names.has('value')) return 'the redacted values of env'
-  const redacted = [...redactedFields, 'annotations'].find((field) => names.has(field))
-  return redacted && `the redacted values of ${redacted}`
+  return names
 }
 
 /** Adds the names of the variables and fields that the expression reads, except where redaction cannot change the result. */
 function collectReads(expr: Expr, names: Set<string>): void {
   const harmless = harmlessAnnotationsIn(expr)
   const name = expr.kind === 'ident' ? expr.name : fieldOf(expr)
-  if (name && !harmless) names.add(name)
-  for (const child of children(harmless ?? expr)) collectReads(child, names)
+  const annotations = name ? asAnnotations(children(expr)[0]) : undefined
+  if (name && !harmless) names.add(annotations ? annotationRead(name) : name)
+  for (const child of children(harmless ?? annotations ?? expr)) collectReads(child, names)
 }
 
 /** Returns the map of annotations if the expression only tests one of its keys, or reads a value that a copy keeps. */

@@ -5,6 +5,7 @@ import type { ClusterCopy, Effect } from '../copy.js'
 import { asOmission, policyKinds } from '../omissions.js'
 import { Gaps } from '../read/gaps.js'
 import { coversPods, enforcingBindings, type Policy, unmetNeedOf } from './policies.js'
+import { removedValuesFor } from './removed-values.js'
 
 /** Returns the copy without the policies that would decide differently than in the source, and with a Gap for those. */
 export function withEvaluablePolicies(copy: ClusterCopy): ClusterCopy {
@@ -12,7 +13,7 @@ export function withEvaluablePolicies(copy: ClusterCopy): ClusterCopy {
   const gaps = new Gaps()
   const leftOut = new Set<UnknownObject>()
   for (const policy of all) {
-    const need = needInCluster(policy as Policy)
+    const need = needInCluster(policy as Policy, copy)
     if (!need) continue
     leftOut.add(policy)
     const problem = `The copy does not enforce these admission policies, because it lacks ${need}`
@@ -26,12 +27,12 @@ export function withEvaluablePolicies(copy: ClusterCopy): ClusterCopy {
 
 /**
  * The copy's own controllers write pods and workloads again, from redacted templates. Other requests come from the user, so they have
- * their real values and their real client.
+ * their real client, and placeholders only from the copied objects that they change.
  */
-function needInCluster(policy: Policy): string | undefined {
+function needInCluster(policy: Policy, copy: ClusterCopy): string | undefined {
   const coversWorkloads = (rule: NamedRuleWithOperations): boolean =>
     coversPods(rule) || (rule.apiGroups ?? []).some((group) => group === 'apps' || group === 'batch')
-  return policy.spec?.paramKind || rulesOf(policy).some(coversWorkloads) ? unmetNeedOf(policy) : undefined
+  return policy.spec?.paramKind || rulesOf(policy).some(coversWorkloads) ? unmetNeedOf(policy) : removedValuesFor(policy, copy)
 }
 
 function effectOf(policy: Policy, all: readonly UnknownObject[]): Effect {

@@ -37,11 +37,16 @@ export function coversPods({ apiGroups = [], resources = [] }: NamedRuleWithOper
 }
 
 /** Returns a phrase for an input that the policy needs and that a copy lacks. */
-export function unmetNeedOf({ spec }: Policy): string | undefined {
-  const { paramKind, matchConditions = [], variables = [], validations = [], mutations = [] } = spec ?? {}
-  if (paramKind) return `parameters of kind ${paramKind.kind}`
+export function unmetNeedOf(policy: Policy): string | undefined {
+  const paramKind = policy.spec?.paramKind
+  return paramKind ? `parameters of kind ${paramKind.kind}` : missingInputOf(expressionsOf(policy))
+}
+
+/** Returns the expressions that decide the result of a policy. */
+export function expressionsOf({ spec }: Policy): string[] {
+  const { matchConditions = [], variables = [], validations = [], mutations = [] } = spec ?? {}
   const patches = mutations.flatMap(({ jsonPatch, applyConfiguration }) => jsonPatch ?? applyConfiguration ?? [])
-  return missingInputOf([...matchConditions, ...variables, ...validations, ...patches].flatMap(({ expression }) => expression ?? []))
+  return [...matchConditions, ...variables, ...validations, ...patches].flatMap(({ expression }) => expression ?? [])
 }
 
 /** Returns the policy without the validations that a copy cannot evaluate, or undefined if its other parts need such input too. */

@@ -27,6 +27,11 @@ function placeholderOf(value: unknown): unknown {
   return placeholders.get(digest)
 }
 
+/** Returns whether a value, or any of its parts, is a placeholder. */
+export function hasPlaceholder(value: unknown): boolean {
+  return /"removed-\d+"/.test(JSON.stringify(value))
+}
+
 const knownParameters = /^(?:type|skuname|storageaccounttype|replication-type|zones?|(?:csi\.storage\.k8s\.io\/)?fstype)$/i
 const controlPlanePods = /^(?:etcd|kube-apiserver|kube-controller-manager|kube-scheduler)-/
 /** The flags that a control plane keeps, each with the form of its value. Any static pod can have flags of these names. */

@@ -6,6 +6,7 @@ import type { PersistentVolume, PersistentVolumeClaim, PersistentVolumeSpec } fr
 import type { CSIDriver } from '../../api/types/storage-v1.js'
 import { noProvisioner, storageProvisionerAnnotation } from '../../api/well-known.js'
 import { migratedProvisioners } from '../../controllers/persistent-volume-binder/claim-step.js'
+import { readsRedactedField } from '../policies/expressions.js'
 import { addedFor, controllerPermissions } from './added-objects.js'
 import { withAttachments } from './attachments.js'
 
@@ -43,7 +44,7 @@ function withStandIn(object: UnknownObject, hasCapacities: boolean): KubeObject 
   switch (`${object.apiVersion}/${object.kind}`) {
     case 'admissionregistration.k8s.io/v1/MutatingWebhookConfiguration':
     case 'admissionregistration.k8s.io/v1/ValidatingWebhookConfiguration':
-      return marked(withoutUrls(object as ValidatingWebhookConfiguration))
+      return marked(withEvaluableConditions(withoutUrls(object as ValidatingWebhookConfiguration)))
     case 'storage.k8s.io/v1/StorageClass':
       return object.provisioner === noProvisioner ? object : marked(object)
     case 'storage.k8s.io/v1/CSIDriver':
@@ -69,6 +70,15 @@ function withoutUrls(configuration: ValidatingWebhookConfiguration): ValidatingW
     const url = webhook.clientConfig?.url
     if (!url || url === controlPlaneUrl) return webhook
     return { ...webhook, clientConfig: { url: loopbackUrl.test(url) ? controlPlaneUrl : otherUrl } }
+  })
+  return webhooks ? { ...configuration, webhooks } : configuration
+}
+
+/** A condition on a placeholder could exempt a request that the source sends to the webhook, so it counts as met. */
+function withEvaluableConditions(configuration: ValidatingWebhookConfiguration): ValidatingWebhookConfiguration {
+  const webhooks = configuration.webhooks?.map((webhook) => {
+    const matchConditions = webhook.matchConditions?.filter(({ expression }) => !readsRedactedField(expression))
+    return matchConditions ? { ...webhook, matchConditions } : webhook
   })
   return webhooks ? { ...configuration, webhooks } : configuration
 }
