@@ -28,14 +28,13 @@ import { addUncalledWebhooks, unseenServicesOf } from './webhook-services.js'
 /** The memory for the maps and lists in which later steps look up an object. */
 const indexBytesPerObject = 300
 
-interface Loading extends Pick<SavedFiles, 'budget' | 'origins'> {
+interface Loading extends Pick<SavedFiles, 'budget' | 'origins'>, Pick<Request, 'hasClients'> {
   readonly ledger: Ledger
   readonly uncopied: UncopiedObjects
   readonly calls?: CallFinder
   readonly versions: VersionFactFinder | undefined
   readonly isRegenerated: (object: UnknownObject) => boolean
-  /** Returns the object without the values that the copy must not have. */
-  readonly redact: (object: UnknownObject) => UnknownObject
+  readonly configMaps: ConfigMaps
 }
 
 interface Request {
@@ -67,15 +66,8 @@ async function read(paths: readonly string[], { defaultNamespace, versions, hasC
   for (const part of [stored, declared]) unquoteNulls(part)
   const configMaps = new ConfigMaps(saved)
   const calls = new CallFinder(configMaps)
-  const redact = (object: UnknownObject): UnknownObject => {
-    if (hasClients && hasData(object)) {
-      const problem = `A copy does not hold the values of these ${object.kind}s, because they can be confidential`
-      gaps.add(object.kind ?? '', problem, keyOf(object), 'Add them with kubectl.', likeLiveCopy)
-    }
-    return removeValuesWith(object, configMaps)
-  }
   const uncopied = new UncopiedObjects(ledger)
-  const loading = { ledger, budget, origins, uncopied, calls, versions, isRegenerated: regeneratedAmong(saved), redact }
+  const loading = { ledger, budget, origins, uncopied, calls, versions, isRegenerated: regeneratedAmong(saved), configMaps, hasClients }
   // This list would keep the objects that `load` releases.
   saved.length = 0
   const objects = load(stored, 'stored', loading)
@@ -118,8 +110,7 @@ export async function readChanges(
   setNamespace(objects, defaultNamespace)
   const uncopied = new UncopiedObjects(ledger)
   const configMaps = new ConfigMaps(objects)
-  const redact = (object: UnknownObject): UnknownObject => removeValuesWith(object, configMaps)
-  const loading = { ledger, budget, origins, uncopied, versions, isRegenerated: regeneratedAmong(objects), redact }
+  const loading = { ledger, budget, origins, uncopied, versions, isRegenerated: regeneratedAmong(objects), configMaps, hasClients: false }
   const manifests = load(objects, 'change', loading)
   uncopied.finish([])
   const problems = gaps.list().map(({ message }) => message)
@@ -137,7 +128,7 @@ function setNamespace(manifests: readonly UnknownObject[], namespace: string | u
 
 /** Returns the converted objects, and empties `saved`. */
 function load(saved: UnknownObject[], layer: Saved['layer'], loading: Loading): UnknownObject[] {
-  const { ledger, origins, uncopied, calls, versions, isRegenerated, redact } = loading
+  const { ledger, origins, uncopied, calls, versions, isRegenerated, configMaps, hasClients } = loading
   const convert = { stored: asStored, manifest: asManifest, change: asPatch }[layer]
   const { memory } = loading.budget
   const loaded = Array.from(takeEach(saved, memory), (each) => {
@@ -154,7 +145,11 @@ function load(saved: UnknownObject[], layer: Saved['layer'], loading: Loading): 
       return []
     }
     calls?.add(object)
-    return withOriginOf(each, redact(object), origins)
+    if (hasClients && hasData(object)) {
+      const problem = `A copy does not hold the values of these ${object.kind}s, because they can be confidential`
+      ledger.gaps.add(object.kind ?? '', problem, keyOf(object), 'Add them with kubectl.', likeLiveCopy)
+    }
+    return withOriginOf(each, removeValuesWith(object, configMaps), origins)
   }).flat()
   memory.reserve(loaded.length * indexBytesPerObject)
   // Changes can be partial, so a later one would not replace an earlier one but lose it.
