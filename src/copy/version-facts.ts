@@ -68,6 +68,7 @@ export interface KubeletConfigFacts {
   /** For example, "the kubelet's /configz" or "ConfigMap kube-system/kubelet-config". */
   readonly origin: string
   readonly failCgroupV1?: boolean | undefined
+  readonly eventRecordQPS?: number | undefined
   readonly cgroupDriver?: string | undefined
   readonly featureGates: Readonly<Record<string, boolean>>
   /** The top-level keys that are set. A running kubelet also reports the keys that have their default values. */

@@ -1,6 +1,7 @@
 /** Renders a rehearsal and its verdict for scripts. */
 import { omissionMessages } from '../../copy/sort-gaps.js'
 import { distinctRisks, type Evaluation } from '../gate/evaluate.js'
+import { openNotesCaveat } from './versions.js'
 
 export function reportJson(evaluation: Evaluation): string {
   const { rehearsal, verdict, staleEntries } = evaluation
@@ -14,5 +15,6 @@ export function reportJson(evaluation: Evaluation): string {
   }))
   // `gaps` has the warnings already.
   const { warnings: _, ...rest } = rehearsal
-  return JSON.stringify({ verdict, ...rest, caveats: omissionMessages(rehearsal), risks, staleEntries })
+  const caveats = [...omissionMessages(rehearsal), ...(verdict === 'passed' ? openNotesCaveat(rehearsal) : [])]
+  return JSON.stringify({ verdict, ...rest, caveats, risks, staleEntries })
 }

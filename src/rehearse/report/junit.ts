@@ -6,10 +6,11 @@ import { escapeLine } from '../../base/terminal-text.js'
 import type { Evaluation, RatedRisk } from '../gate/evaluate.js'
 import { scenarioKind, subjectOf, versionKind } from '../gate/risks.js'
 import { workloadId } from '../inventory.js'
+import { noteSubject } from '../versions/notes/note.js'
 import { type Finding, findingsOf } from './findings.js'
 import { assumptionNotes, effectNotes, headline, staleNotes, upgradeNotes, verdictText } from './summary.js'
 import { unknownNeedNotes } from './unknown-needs.js'
-import { addOnName, versionNotes } from './versions.js'
+import { addOnName, noteLines, openNotes, versionNotes } from './versions.js'
 
 const namesMax = 20
 
@@ -39,7 +40,7 @@ export function reportJunit(evaluation: Evaluation): string {
   }).trimEnd()
 }
 
-/** An add-on that is not known to be compatible is skipped, so that it never looks like a passed test. */
+/** An add-on that is not known to be compatible and an unchecked note are skipped, so that they never look like passed tests. */
 function versionCases(rehearsal: Rehearsal, risksByKind: ReadonlyMap<string | undefined, readonly RatedRisk[]>): JunitCase[] {
   const { versions } = rehearsal
   const classname = versionKind(versions)
@@ -51,7 +52,11 @@ function versionCases(rehearsal: Rehearsal, risksByKind: ReadonlyMap<string | un
     const message = escapeLine(`${addOnName(addOn)}: ${status === 'follows' ? 'upgrade it right after the control plane' : status}`)
     return [{ classname, name, status: status === 'compatible' ? 'passed' : 'skipped', message }]
   })
-  return [...testCases(rehearsal, classname, risksByKind.get(classname)), ...ofAddOns]
+  // With --fail-on unknown, a note is among the omissions.
+  const ofNotes = openNotes(rehearsal)
+    .map((note): JunitCase => ({ classname, name: noteSubject(note), status: 'skipped', message: noteLines(note).join('\n') }))
+    .filter(({ name }) => !rehearsal.omissions.some(({ subject }) => subject === name))
+  return [...testCases(rehearsal, classname, risksByKind.get(classname)), ...ofAddOns, ...ofNotes]
 }
 
 function testCases(

@@ -6,6 +6,7 @@ import { distinctRisks, type Evaluation, omitsEverything, thresholdOf } from '..
 import { workloadId } from '../inventory.js'
 import { sentences, someOf } from '../phrases.js'
 import { coverageText } from './coverage.js'
+import { openNotesCaveat } from './versions.js'
 
 export function headline({ scenarios }: Rehearsal): string {
   const worstOf = (all: readonly { readonly outcome: Outcome }[]): Outcome | undefined =>
@@ -26,15 +27,12 @@ export function verdictText(evaluation: Evaluation): string {
   const { source, nodes, pods, scenarios } = rehearsal
   const { namespaces = [], failOn } = policy
   const hasUnknown = risks.some(({ outcome, status }) => outcome === 'unknown' && status === 'tolerated')
-  const unchecked = rehearsal.versions?.notes?.filter(({ command }) => command).length ?? 0
   const details = sentences(
     `Rehearsed ${counted(scenarios.length, 'scenario')} on a copy of ${source} (${counted(nodes, 'node')}, ${counted(pods, 'pod')}).`,
     coverageText(scenarios),
     namespaces.length > 0 && `Only the workloads in ${someOf(namespaces)} count.`,
     verdict === 'passed' && hasUnknown && 'Unknown outcomes fail only with --fail-on unknown.',
-    verdict === 'passed' &&
-      unchecked > 0 &&
-      `This does not cover ${counted(unchecked, 'unchecked upgrade note')}, which you must check yourself.`,
+    ...(verdict === 'passed' ? openNotesCaveat(rehearsal) : []),
     verdict !== 'passed' && failOn === 'never' && 'The exit code is 0 because of --fail-on never.',
   )
   return `${verdict.toUpperCase()}: ${groundsOf(evaluation)}. ${details}`

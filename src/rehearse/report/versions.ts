@@ -31,13 +31,22 @@ export function versionWarnings({ versions }: Rehearsal, namesMax: number): stri
 
 /** Returns the add-ons that have no finding, and the checks that were not possible. A command has its own line, so that it never wraps. */
 export function versionLimits(rehearsal: Rehearsal, namesMax: number): string[] {
-  return [...generalLimits(rehearsal, namesMax), ...uncheckedNotes(rehearsal).flat()]
+  return [...generalLimits(rehearsal, namesMax), ...openNotes(rehearsal).flatMap(noteLines)]
 }
 
-function uncheckedNotes({ versions }: Rehearsal): (readonly [sentence: string, command: string])[] {
-  const linesOf = ({ version, summary, command, runOn }: CheckedNote) =>
-    [`Unchecked in ${version}: ${summary}`, `Run${runOn ? ` on ${runOn}` : ''}: ${command}`] as const
-  return (versions?.notes ?? []).filter(({ command }) => command).map(linesOf)
+/** Returns the upgrade notes that the user still has to check. */
+export function openNotes({ versions }: Rehearsal): CheckedNote[] {
+  return (versions?.notes ?? []).filter(({ command }) => command)
+}
+
+/** Returns the sentence that limits a verdict of "passed", or none if the source has settled every note. */
+export function openNotesCaveat(rehearsal: Rehearsal): string[] {
+  const { length } = openNotes(rehearsal)
+  return length > 0 ? [`This does not cover ${counted(length, 'unchecked upgrade note')}, which you must check yourself.`] : []
+}
+
+export function noteLines({ version, summary, command, runOn }: CheckedNote): readonly [sentence: string, command: string] {
+  return [`Unchecked in ${version}: ${summary}`, `Run${runOn ? ` on ${runOn}` : ''}: ${command}`]
 }
 
 function generalLimits({ versions }: Rehearsal, namesMax: number): string[] {
@@ -52,7 +61,7 @@ function generalLimits({ versions }: Rehearsal, namesMax: number): string[] {
 
 /** Returns the whole section except for the incompatibilities, which are risks. */
 export function versionNotes(rehearsal: Rehearsal, namesMax: number): string[] {
-  const notes = uncheckedNotes(rehearsal).map((lines) => lines.join(' '))
+  const notes = openNotes(rehearsal).map((note) => noteLines(note).join(' '))
   return [...versionSummary(rehearsal), ...versionWarnings(rehearsal, namesMax), ...generalLimits(rehearsal, namesMax), ...notes]
 }
 

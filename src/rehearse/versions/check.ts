@@ -12,6 +12,7 @@ import { checkKubeletGates } from './kubelet-gates.js'
 import { checkLabels } from './labels.js'
 import { checkNotes } from './notes/check.js'
 import { evidenceOf } from './notes/evidence.js'
+import { noteSubject } from './notes/note.js'
 import { combined } from './result.js'
 import { checkRuntimes } from './runtimes.js'
 import { checkSettings } from './settings.js'
@@ -78,9 +79,10 @@ function omissionOf({ subject, namespace, reason, fix, isOmission }: VersionFind
   return isOmission ? [{ subject, namespace, message: `${reason} ${fix} If the upgrade is safe, accept this in the baseline.` }] : []
 }
 
-function omissionOfNote({ version, pullRequests, summary, command }: CheckedNote): Omission[] {
+function omissionOfNote(note: CheckedNote): Omission[] {
+  const { version, summary, command } = note
   const message = `The source cannot settle this upgrade note of ${version}: ${summary} Run its command, and then accept this in the baseline.`
-  return command ? [{ subject: `upgrade note ${pullRequests.join(', ')} (${version})`, message }] : []
+  return command ? [{ subject: noteSubject(note), message }] : []
 }
 
 function unknownTarget({ minor }: Target): Omission[] {

@@ -12,10 +12,11 @@ export const sharedConfigMap = { namespace: 'kube-system', name: 'kubelet-config
 export const sharedOrigin = `ConfigMap ${sharedConfigMap.namespace}/${sharedConfigMap.name}`
 
 export function kubeletSettingsOf(config: Record<string, unknown>): KubeletSettings {
-  const { failCgroupV1, cgroupDriver, featureGates } = config
+  const { failCgroupV1, eventRecordQPS, cgroupDriver, featureGates } = config
   const gates = Object.entries(isRecord(featureGates) ? featureGates : {})
   return {
     failCgroupV1: typeof failCgroupV1 === 'boolean' ? failCgroupV1 : undefined,
+    eventRecordQPS: typeof eventRecordQPS === 'number' ? eventRecordQPS : undefined,
     cgroupDriver: textOf(cgroupDriver),
     featureGates: Object.fromEntries(gates.filter((gate): gate is [string, boolean] => typeof gate[1] === 'boolean')),
     fields: Object.keys(config).filter((key) => config[key] !== null && key !== 'apiVersion' && key !== 'kind'),

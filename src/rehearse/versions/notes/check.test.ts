@@ -5,6 +5,7 @@ import { exported, fileWith } from '../../../copy/read/testdata/files.js'
 import { VersionFactFinder } from '../../../copy/read/versions/finder.js'
 import { evaluate, exitCodeOf } from '../../gate/evaluate.js'
 import { reportJson } from '../../report/json.js'
+import { reportJunit } from '../../report/junit.js'
 import { reportMarkdown } from '../../report/markdown.js'
 import { reportText } from '../../report/text.js'
 import { app } from '../../testdata/clusters.js'
@@ -65,6 +66,38 @@ test.each([
   const text = reportText(evaluation, true).replaceAll(/\s+/g, ' ')
   expect(exitCodeOf(evaluation)).toBe(code)
   expect(text).toMatch(code === 0 ? /PASSED.*does not cover 4 unchecked upgrade notes/ : /INCOMPLETE: 4 parts.*cannot settle/)
+})
+
+test.each([
+  ['interrupted', 4, 0],
+  ['unknown', 0, 4],
+])('with --fail-on %s, JUnit skips %i unchecked notes and has %i errors', async (failOn, skipped, errors) => {
+  const evaluation = evaluate((await checked('1.35', [node('v1.34.1')], { failOn })).rehearsal, { failOn })
+  expect(reportJunit(evaluation)).toContain(`errors="${errors}" skipped="${skipped}"`)
+})
+
+test('the JSON of a pass has a caveat only if notes are unchecked', async () => {
+  const jsonOf = async (version) => JSON.parse(reportJson(evaluate((await checked('1.35', [node(version)])).rehearsal)))
+  expect(await jsonOf('v1.34.1')).toMatchObject({ verdict: 'passed', caveats: [expect.stringContaining('4 unchecked upgrade notes')] })
+  expect(JSON.parse(reportJson(evaluate(rehearsalOf([])))).caveats).toEqual([])
+})
+
+test.each([
+  [configs(), notChecked],
+  [configs(running({ fields: [] })), notChecked],
+  [configs(shared({ eventRecordQPS: 5 })), notChecked],
+  [configs(running({ eventRecordQPS: 50 }), running({ node: 'b1', eventRecordQPS: 0 })), 'passed'],
+  [configs(running({ eventRecordQPS: 0 })), 'warning, kubelet (eventRecordQPS)?'],
+  [configs(running({ eventRecordQPS: 50 }), shared({ eventRecordQPS: 0 })), 'warning, kubelet (eventRecordQPS)?'],
+  [configs(shared({ eventRecordQPS: 0 })), 'warning, command, kubelet (eventRecordQPS)?'],
+])('the rate of events with %j is %s', async (facts, expected) => {
+  expect(await result(117119, '1.37', [node('v1.36.7')], facts)).toBe(expected)
+})
+
+test('the rate of events is unchecked unless every upgraded node shows it', async () => {
+  const facts = configs(running({ eventRecordQPS: 50 }))
+  expect(await result(117119, '1.37', [node('v1.36.7'), node('v1.36.7', { name: 'a2' })], facts)).toBe(notChecked)
+  expect(await result(117119, '1.37', [node('v1.36.7', { name: 'b1' })], facts)).toBe(notChecked)
 })
 
 describe('the table', () => {

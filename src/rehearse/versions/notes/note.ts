@@ -46,3 +46,8 @@ export function passed(reason: string): Outcome {
 export function notApplicable(reason: string): Outcome {
   return { status: 'not-applicable', reason }
 }
+
+/** Returns the name of a note in a baseline and in a JUnit report. */
+export function noteSubject({ pullRequests, version }: CheckedNote): string {
+  return `upgrade note ${pullRequests.join(', ')} (${version})`
+}

@@ -4,6 +4,7 @@
  * A summary and a command each fit on one line of the report. A command changes nothing.
  */
 import { checkEtcd36, checkEtcd37 } from './etcd.js'
+import { checkEventRate } from './event-rate.js'
 import { hasProviderControlPlane } from './installers.js'
 import { checkCgroups, checkNftablesKernel } from './kernels.js'
 import { checkKubeletOrder } from './kubelet-order.js'
@@ -219,7 +220,7 @@ const v37: readonly Note[] = [
     pullRequests: [117119],
     summary: "With eventRecordQPS: 0, the kubelet's events no longer have a rate limit.",
     of: 'nodes',
-    check: neverVisible,
+    check: checkEventRate,
     command: `kubectl get --raw /api/v1/nodes/NODE/proxy/configz | grep -o '"eventRecordQPS":[0-9]*'`,
   },
   {
