@@ -67,6 +67,11 @@ it('does not start with a manifest that a webhook would have seen', async () => 
   await expect(copyOf([configuration('Validating', 'secrets'), manifest])).rejects.toThrow(/Cannot apply Secret.*guard.example.com/)
 })
 
+it('applies a manifest in an existing namespace, although a webhook checks namespaces', async () => {
+  const { client } = await copyOf([configuration('Validating', 'namespaces'), { apiVersion: 'v1', kind: 'Secret', metadata: named('a') }])
+  await expect(client.resource(resources.secrets).get('default', 'a')).resolves.toMatchObject({ metadata: named('a') })
+})
+
 it.each([
   ["object.metadata.?annotations['example.com/check'].orValue('') == 'yes'", true],
   ["object.metadata.name == 'other'", false],

@@ -1,5 +1,5 @@
 /** Applies manifests on top of a copy. Copied objects have no field managers, so server-side apply could never remove one of their fields. */
-import { keyOf, type UnknownObject } from '../../api/object.js'
+import { keyOf, type KubeObject, type UnknownObject } from '../../api/object.js'
 import { builtinKind } from '../../api/registry.js'
 import { hasReason, StatusError } from '../../api/status.js'
 import type { CustomResourceDefinition } from '../../api/types/apiextensions-v1.js'
@@ -78,8 +78,14 @@ async function servedTypes(client: Client, expected: readonly string[]): Promise
 /** Also creates the default ServiceAccount, so that a pod need not wait for the controller. */
 async function ensureNamespace(client: Client, namespace: string): Promise<void> {
   const metadata = { name: namespace, annotations: { [inferredAnnotation]: 'true' } }
-  await unless('AlreadyExists', client.resource(resources.namespaces).create({ metadata }))
-  await unless('AlreadyExists', client.resource(resources.serviceAccounts).create({ metadata: { namespace, name: 'default' } }))
+  await createIfMissing(client.resource(resources.namespaces), metadata)
+  await createIfMissing(client.resource(resources.serviceAccounts), { namespace, name: 'default' })
+}
+
+/** It reads first, because admission would see the request even for an object that exists. */
+async function createIfMissing(objects: ResourceClient<KubeObject>, metadata: KubeObject['metadata']): Promise<void> {
+  const exists = await unless('NotFound', objects.get(metadata.namespace ?? '', metadata.name ?? ''))
+  if (!exists) await unless('AlreadyExists', objects.create({ metadata }))
 }
 
 /** A complete spec with a selector replaces the existing spec, so that a fix can remove a field. Any other manifest is merged. */
