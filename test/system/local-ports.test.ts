@@ -85,6 +85,33 @@ describe.skipIf(!isOnPath('kubectl'))('the ports of this machine (skipped withou
     for (const node of ['cp-1', 'worker-1']) expect(await cluster.kubectl('get', '--raw', `/api/v1/nodes/${node}/proxy/healthz`)).toBe('ok')
   })
 
+  it('are closed for the caBundles of a file, until the user trusts it or lists the port', async () => {
+    const rules = [{ operations: ['CREATE'], apiGroups: [''], apiVersions: ['v1'], resources: ['secrets'] }]
+    const clientConfig = { service: { namespace: 'default', name: 'web' }, caBundle: btoa(ca.cert) }
+    const webhooks = [{ name: 'a.example.com', clientConfig, rules, sideEffects: 'None', admissionReviewVersions: ['v1'] }]
+    await apply({
+      apiVersion: 'admissionregistration.k8s.io/v1',
+      kind: 'ValidatingWebhookConfiguration',
+      metadata: { name: 'a' },
+      webhooks,
+    })
+    const expectDenial = (text: string) =>
+      vi.waitFor(() => expect(cluster.kubectl('create', 'secret', 'generic', 'a', '--dry-run=server')).rejects.toThrow(text), soon)
+    const file = join(cluster.home, 'with-webhook.tar.gz')
+    await cluster.quorate('save', 'ports', file)
+    await cluster.quorate('delete', 'ports')
+    operator.seen.connections = 0
+    await cluster.quorate('up', 'ports', '--restore', file)
+    await expectDenial(`--allow-local-ports ${operator.port}`)
+    expect(operator.seen.connections).toBe(0)
+    await cluster.quorate('up', 'ports', `--allow-local-ports=${operator.port}`)
+    await expectDenial('denied at /')
+    await cluster.quorate('delete', 'ports')
+    await cluster.quorate('up', 'ports', '--restore', file, '--trust')
+    await expectDenial('denied at /')
+    await cluster.kubectl('delete', 'validatingwebhookconfiguration', 'a')
+  })
+
   it('are opened for a running cluster, but not for its restore', async () => {
     await cluster.quorate('up', 'ports', `--allow-local-ports=${unrelated.port}`)
     await cluster.quorate('up', 'ports')

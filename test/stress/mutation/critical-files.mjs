@@ -49,6 +49,7 @@ export const criticalPaths = {
     'src/local/saved/',
   ],
   'Admits the wrong client': [
+    'src/apiserver/admission/webhooks/uncalled.ts',
     'src/apiserver/authz/abac/abac.ts',
     'src/apiserver/authz/node/identity.ts',
     'src/apiserver/authz/node/node.ts',
@@ -60,8 +61,16 @@ export const criticalPaths = {
     'src/component-base/local-ports/guarded-dial.ts',
     'src/pki/verify/verify.ts',
   ],
-  'Prints a secret': ['src/copy/read/values.ts', 'src/doctor/redaction/replacer.ts', 'src/doctor/redaction/report.ts'],
+  'Prints a secret': [
+    'src/copy/read/values.ts',
+    'src/doctor/redaction/credential-values.ts',
+    'src/doctor/redaction/known-credentials.ts',
+    'src/doctor/redaction/named-credentials.ts',
+    'src/doctor/redaction/replacer.ts',
+    'src/doctor/redaction/report.ts',
+  ],
   'Passes an outage or a harmful fix': [
+    'src/copy/policies/removed-values.ts',
     'src/rehearse/equal-losses.ts',
     'src/rehearse/fixes/harms.ts',
     'src/rehearse/fixes/safety.ts',
