@@ -33,6 +33,11 @@ it.each([
   ["object.parameters.encrypted == 'true'", storage({ parameters: { encrypted: 'removed-1' } })],
   ["!('soft' in object.mountOptions)", storage({ mountOptions: ['removed-1'] })],
   ["object.spec.csi.volumeAttributes.a == 'b'", volume],
+  ["object.spec.flexVolume.options.a == 'b'", object('PersistentVolume', { spec: { flexVolume: { options: { a: 'removed-1' } } } })],
+  [
+    "object.status.attachmentMetadata.a == 'b'",
+    object('VolumeAttachment', { status: { attachmentMetadata: { a: 'removed-1' } } }, 'storage.k8s.io/v1'),
+  ],
 ])('%s would read a removed value', (expression, stored) => {
   expect(inStored(policy(expression), stored)).toBe(`the removed values of ${stored.kind} a`)
 })
@@ -57,6 +62,10 @@ it.each([
   [[{ operations: ['CREATE'] }], false],
 ])('the rules %j see a stored Service: %s', (rules, isSeen) => {
   expect(inStored(policy(owner, ...rules), annotated('Service')) !== undefined).toBe(isSeen)
+})
+
+it.each([undefined, {}, { matchConstraints: {} }])('a policy with the spec %j reads nothing', (spec) => {
+  expect(inStored(object('ValidatingAdmissionPolicy', { spec }), annotated('Service'))).toBeUndefined()
 })
 
 it('sees a manifest when it is created', () => {

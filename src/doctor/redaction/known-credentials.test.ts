@@ -80,6 +80,7 @@ test.each([
   ['postgres', 'with postgres failed. Then a-b', 'with # failed. Then a-b'],
   ['password', 'with password, and then', 'with #, and then'],
   ['postgres', 'login postgres:postgres', 'login postgres:#'],
+  ['x', 'x with x, with xy', 'x with #, with xy'],
   ['my-password', 'a my-password b', 'a # b'],
   ['password1', 'a password1 b', 'a # b'],
   ['true1', 'a true1 b', 'a # b'],

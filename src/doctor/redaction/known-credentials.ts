@@ -5,7 +5,7 @@
  * destroy those messages, and the gaps would reveal the password. Such a word is hidden only where the text presents it as a value.
  */
 import querystring from 'node:querystring'
-import { escapeRegExp } from '../../base/reg-exp.js'
+import { groupBy } from '../../api/lists.js'
 import { vocabulary } from '../bundle/redaction/vocabulary.js'
 import type { Span } from './spans.js'
 
@@ -23,7 +23,7 @@ const proseWord = /^(?:password|secret|token|key|user|default|system|error|faile
 const switchValue = /^(?:true|false|)$/i
 /** A shorter value occurs in unrelated text by chance. */
 const lengthMin = 4
-/** The start of a longer value identifies it, and the pattern for all values must stay small enough to compile. */
+/** The start of a longer value identifies it, also where a log has cut it. */
 const lengthMax = 256
 /** A value of this length cannot be a part of another word by chance. */
 const distinctiveLength = 8
@@ -40,7 +40,8 @@ export class KnownCredentials {
   readonly distinct: ReadonlySet<string>
   readonly #values: ReadonlySet<string>
   readonly #names: PublicWords
-  readonly #pattern: RegExp
+  /** The values by their first two characters, longest first. One pattern for thousands of values is far slower. */
+  readonly #byStart: ReadonlyMap<string, readonly string[]>
 
   /** Each of the `suspects` is hidden where a text presents it as a value, so the result does not show whether it is a credential. */
   constructor(values: readonly string[], names: PublicWords, suspects: readonly string[] = []) {
@@ -48,7 +49,7 @@ export class KnownCredentials {
     this.#values = new Set(values.map((value) => value.trim().slice(0, lengthMax)).filter((value) => !switchValue.test(value)))
     this.distinct = new Set([...this.#values].flatMap((value) => (this.#isAmbiguous(value) ? [] : escapedForms(value))))
     const longestFirst = [...new Set([...this.distinct, ...this.#values, ...suspects])].sort((a, b) => b.length - a.length)
-    this.#pattern = new RegExp(longestFirst.map(escapeRegExp).join('|') || '(?!)', 'g')
+    this.#byStart = groupBy(longestFirst, (value) => value.slice(0, 2))
   }
 
   has(value: string): boolean {
@@ -57,7 +58,7 @@ export class KnownCredentials {
 
   /** Returns the span of each word that is or contains a credential. */
   spansIn(text: string, author: Author): readonly Span[] {
-    return [...text.matchAll(this.#pattern)].flatMap(({ 0: value, index }): Span[] => {
+    return this.#occurrencesIn(text).flatMap(({ value, index }): Span[] => {
       const end = index + value.length
       const before = text.slice(Math.max(0, index - contextLength), index)
       const after = text.slice(end, end + contextLength)
@@ -79,7 +80,17 @@ export class KnownCredentials {
   }
 
   #isIn(decoded: string): boolean {
-    return this.has(decoded) || (decoded.match(this.#pattern) ?? []).some(({ length }) => length >= lengthMin)
+    return this.has(decoded) || this.#occurrencesIn(decoded).some(({ value }) => value.length >= lengthMin)
+  }
+
+  #occurrencesIn(text: string): readonly { readonly value: string; readonly index: number }[] {
+    const found = []
+    for (let index = 0; index < text.length; index++) {
+      const candidates = this.#byStart.get(text.slice(index, index + 2))
+      const value = candidates?.find((each) => text.startsWith(each, index)) ?? this.#byStart.get(text.charAt(index))?.[0]
+      if (value) found.push({ value, index })
+    }
+    return found
   }
 
   #isAmbiguous(value: string): boolean {

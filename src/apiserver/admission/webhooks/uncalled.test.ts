@@ -20,6 +20,10 @@ it.each(['admin', 'kubernetes-admin', 'system:anonymous', 'system:serviceaccount
   },
 )
 
+it.each(['system:apiserver2', 'system:nodes2', 'quorate-rehearse2', 'kubernetes-super-admin2'])('takes %s for a client', (name) => {
+  expect(needsResponses({ name }, {})).toBe(true)
+})
+
 it.each([
   [false, 'Fail', true],
   [false, 'Ignore', true],
@@ -68,5 +72,6 @@ it.each([
   ['a deletion', requestFor('apps/deployments', undefined, { template })],
   ['a status', requestFor('apps/deployments/status', { template })],
   ['a custom resource', requestFor('example.com/deployments', { template })],
+  ['a kind with a longer group', requestFor('apps.example.com/deployments', { template })],
   ['a kind with a similar name', requestFor('batch/myjobs', { template })],
 ])('%s leads to no pod', (_, request) => expect(podRequestAfter(request)).toBeUndefined())
