@@ -205,7 +205,7 @@ describe('settings without effect', () => {
 
   it('include the proxy mode iptables, whose section is still validated', async () => {
     const withBit = (masqueradeBit: number) => cluster({}) + proxy({ mode: 'iptables', iptables: { masqueradeBit } })
-    expect((await validate(withBit(13))).warnings).toEqual(matching(/^KubeProxyConfiguration: mode .*nftables/))
+    expect((await validate(withBit(13))).warnings).toEqual([])
     expect(await errorsOf(withBit(13))).toEqual([])
     expect(await errorsOf(withBit(32))).toEqual(matching(/iptables.masqueradeBit/))
   })

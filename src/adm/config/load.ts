@@ -2,6 +2,7 @@
 import { isRecord } from '../../base/record.js'
 import type { Warning } from '../../base/warning.js'
 import type { FieldError } from '../../api/status.js'
+import { withDefaultMode } from '../../proxy/config.js'
 import { defaultCluster, defaultInit, defaultJoin, defaultReset, type MachineFacts } from './defaults.js'
 import { badConfig, type Documents, fieldErrorText, readDocuments } from './documents.js'
 import type { ClusterConfiguration, InitConfiguration, JoinConfiguration, ResetConfiguration } from './types.js'
@@ -66,7 +67,7 @@ export function loadInit(source: ConfigSource, facts: MachineFacts): LoadedInit 
     ...ignoredFieldWarnings('InitConfiguration', init),
     ...ignoredFieldWarnings('ClusterConfiguration', cluster),
   ]
-  return { ...loaded, ...(kubelet ? { kubelet } : {}), ...(kubeProxy ? { kubeProxy } : {}), warnings }
+  return { ...loaded, ...(kubelet ? { kubelet } : {}), ...(kubeProxy ? { kubeProxy: withDefaultMode(kubeProxy) } : {}), warnings }
 }
 
 export function loadJoin(source: ConfigSource, facts: MachineFacts): { join: JoinConfiguration; warnings: readonly Warning[] } {
