@@ -76,6 +76,7 @@ const clusterSettings = v.strictObject({
   dnsSearch: v.exactOptional(list(text)),
   noPodNetwork: flag,
   noKubeProxy: flag,
+  kubeProxyMode: v.exactOptional(v.literal('nftables')),
   kubeProxyMetricsAddress: v.exactOptional(text),
   etcdMetricsUrls: v.exactOptional(text),
   apiAddress: v.exactOptional(address),

@@ -66,6 +66,7 @@ const settingRules = {
   compact: harmless,
   noPodNetwork: harmless,
   noKubeProxy: harmless,
+  kubeProxyMode: harmless,
   copy: harmless,
   permissive: harmless,
   faults: harmless,
