@@ -70,7 +70,7 @@ describe.each(savedAs)('files in %s', (_, save) => {
 
   it('configure kube-proxy', () => {
     const config = kubeProxyConfig(
-      configFlag(proxyFlags, save(`${proxyHead}hostnameOverride: no\nnftables: { masqueradeAll: yes }\n`)),
+      configFlag(proxyFlags, save(`${proxyHead}hostnameOverride: no\niptables: { masqueradeAll: yes }\n`)),
       deps,
     )
     expect(config).toMatchObject({ hostnameOverride: 'no', rules: { masqueradeAll: true } })

@@ -34,7 +34,9 @@ export const kubeProxyConfigShape: Shape = {
     configSyncPeriod: 'any',
     enableProfiling: 'any',
     featureGates: 'any',
-    iptables: 'any',
+    iptables: {
+      fields: { localhostNodePorts: 'any', masqueradeBit: 'any', masqueradeAll: 'boolean', syncPeriod: 'any', minSyncPeriod: 'any' },
+    },
     ipvs: 'any',
     logging: 'any',
     oomScoreAdj: 'any',

@@ -36,6 +36,19 @@ export type Document = Readonly<Record<string, unknown>>
 /** The mode selects a section of the document and the default NodePort addresses. The rules are in nftables either way. */
 const proxyModes: readonly string[] = ['iptables', 'nftables']
 
+/**
+ * Returns the mode of a document, which defaults to iptables. Releases up to 0.6.0 stored an empty string and meant nftables. Their
+ * clusters keep that mode, so that an upgrade opens NodePorts on no additional address.
+ */
+export function proxyModeOf({ mode }: Document): string {
+  return mode === '' ? 'nftables' : String(mode ?? 'iptables')
+}
+
+/** Replaces an empty mode in the configuration of a new cluster, as kubeadm does. */
+export function withDefaultMode(document: Document): Document {
+  return document.mode ? document : { ...document, mode: 'iptables' }
+}
+
 /** Upstream's defaults for both modes. A zero value in a document means the default. */
 const standard = {
   healthzBindAddress: '0.0.0.0:10256',
@@ -68,16 +81,18 @@ export function configOf(document: Document, hostnameOverride: string): KubeProx
     if (parsed === undefined || parsed < 0) throw invalid(path.join('.'), value, 'must be a non-negative duration')
     return parsed === 0 && zeroIsDefault ? (parseDurationMs(otherwise) ?? 0) : parsed
   }
-  const mode = text(['mode'], 'nftables')
+  const mode = proxyModeOf(document)
   if (!proxyModes.includes(mode))
-    throw new QuorateError('BadConfig', `cannot use proxy mode "${mode}": Quorate implements only nftables`, {
-      remedy: 'Leave the mode empty, or set it to nftables.',
+    throw new QuorateError('BadConfig', `cannot use proxy mode "${mode}": Quorate implements only iptables and nftables`, {
+      remedy: 'Remove the mode, or set it to nftables.',
     })
   const minSyncMs = ms([mode, 'minSyncPeriod'], standard.minSyncPeriod)
   const syncMs = ms([mode, 'syncPeriod'], standard.syncPeriod)
   if (minSyncMs > syncMs) throw invalid(`${mode}.syncPeriod`, text([mode, 'syncPeriod']), 'must be at least minSyncPeriod')
   const masqueradeBit = int([mode, 'masqueradeBit'], standard.masqueradeBit)
   if (masqueradeBit < 0 || masqueradeBit > 31) throw invalid(`${mode}.masqueradeBit`, masqueradeBit, 'must be within the range [0, 31]')
+  const localhostNodePorts = at('iptables', 'localhostNodePorts') ?? true
+  if (typeof localhostNodePorts !== 'boolean') throw invalid('iptables.localhostNodePorts', localhostNodePorts, 'must be true or false')
   return {
     kubeconfig: text(['clientConnection', 'kubeconfig']),
     hostnameOverride: hostnameOverride || text(['hostnameOverride']),
@@ -91,6 +106,7 @@ export function configOf(document: Document, hostnameOverride: string): KubeProx
       masqueradeAll: at(mode, 'masqueradeAll') === true,
       detectLocal: detectLocal(text(['detectLocalMode'], 'ClusterCIDR'), text, document),
       nodePortAddresses: nodePortAddresses(at('nodePortAddresses'), mode),
+      localhostNodePorts: mode === 'iptables' && localhostNodePorts,
       bindAddress: boundAddress(text(['bindAddress'], '0.0.0.0')),
     },
     conntrack: {
@@ -134,16 +150,25 @@ function interfaceName(path: string, name: string): string {
   return name
 }
 
+/** The node's primary addresses are known only later. */
+const addressKeywords: ReadonlyMap<string, readonly string[]> = new Map([
+  ['primary', ['primary']],
+  ['localhost', ['127.0.0.0/8', '::1/128']],
+  ['all', ['0.0.0.0/0', '::/0']],
+])
+
 /** In nftables mode, NodePorts default to the node's primary addresses (KEP-3866). In iptables mode, they default to all addresses. */
 function nodePortAddresses(value: unknown, mode: string): RuleConfig['nodePortAddresses'] {
   const ranges = (value ?? []) as readonly unknown[]
   if (!Array.isArray(ranges)) throw invalid('nodePortAddresses', value, 'must be a list')
-  if (ranges.length === 0 && mode === 'iptables') return ['0.0.0.0/0', '::/0']
-  if (ranges.length === 0 || (ranges.length === 1 && ranges[0] === 'primary')) return 'primary'
-  for (const range of ranges as unknown[])
-    if (typeof range !== 'string' || !parseCidr(range))
-      throw invalid('nodePortAddresses', range, 'must be a valid CIDR block, or the single value "primary"')
-  return ranges as string[]
+  const items = ranges.length > 0 ? ranges.map(String) : [mode === 'iptables' ? 'all' : 'primary']
+  if (items.length === 1 && items[0] === 'primary') return 'primary'
+  return items.flatMap((item, index) => {
+    const expanded = addressKeywords.get(item)
+    if (expanded && items.indexOf(item) < index) throw invalid('nodePortAddresses', item, 'must not be repeated')
+    if (!expanded && !parseCidr(item)) throw invalid('nodePortAddresses', item, 'must be a valid CIDR block, primary, localhost or all')
+    return expanded ?? item
+  })
 }
 
 function boundAddress(text: string): string {

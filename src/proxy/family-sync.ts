@@ -19,7 +19,7 @@ import type { ProxyHealth } from './health/proxy-health.js'
 import { dialectOf, type OptionalExpression, tableName } from './nftables/base.js'
 import { readAffinityEntries } from './nftables/affinity-entries.js'
 import { missingExpressions } from './nftables/missing-expressions.js'
-import { type RuleConfig, rulesetOptions, topologyOf } from './node-view.js'
+import { localhost, type RuleConfig, rulesetOptions, topologyOf } from './node-view.js'
 import { PendingChanges } from './pending-changes.js'
 import type { RunProgram } from './program.js'
 import type { ProxyMetrics } from './proxy-metrics.js'
@@ -207,7 +207,7 @@ export class FamilySync {
     const live = rules.takeLive()
     if (live.size === 0) return
     const startedMs = clock.monotonic()
-    const nodeIps = new Set(this.#source.node()?.status?.addresses?.map(({ address }) => address))
+    const nodeIps = new Set(this.#source.node()?.status?.addresses?.map(({ address }) => address)).add(localhost)
     try {
       metrics.conntrackDeleted.inc([family], await deleteStaleFlows(this.#source.run, family, live, nodeIps))
       metrics.conntrackSyncs.observe([family], (clock.monotonic() - startedMs) / 1000)

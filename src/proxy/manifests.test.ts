@@ -12,12 +12,10 @@ const options = {
 }
 
 describe("kube-proxy's objects", () => {
-  it("match kubeadm's except for the proxy mode", () => {
+  it("match kubeadm's", () => {
     const theirs = kubeadmFacts('addons')
     for (const ours of kubeProxyManifests(options)) {
       const expected = JSON.stringify(theirs[`${ours.kind}/${ours.metadata.name}`])
-        // kubeadm selects iptables. Quorate leaves the mode empty, because its rules are in nftables.
-        .replace('mode: iptables', String.raw`mode: \"\"`)
         // kubeadm prints this default, but does not send it to the API server.
         .replace(',"readOnly":false', '')
       expect(ours).toMatchObject(JSON.parse(expected))
@@ -25,9 +23,11 @@ describe("kube-proxy's objects", () => {
   })
 
   it('have the hash that kubeadm v1.36 computed for the same configuration', () => {
-    expect(kubeProxyManifests(options).find(({ kind }) => kind === 'ConfigMap')?.metadata.annotations).toEqual({
-      'kubeadm.kubernetes.io/component-config.hash': 'sha256:d05ac6c4c2f12134207c15c2731a0208c9be6776dd10beb7faf86a0579c1d6c1',
-    })
+    expect(kubeProxyManifests({ ...options, config: { mode: '' } }).find(({ kind }) => kind === 'ConfigMap')?.metadata.annotations).toEqual(
+      {
+        'kubeadm.kubernetes.io/component-config.hash': 'sha256:d05ac6c4c2f12134207c15c2731a0208c9be6776dd10beb7faf86a0579c1d6c1',
+      },
+    )
   })
 
   it("include the caller's configuration fields", () => {

@@ -1,4 +1,4 @@
-/** The RBAC objects, ConfigMap and DaemonSet of kube-proxy. They match kubeadm's, apart from the proxy mode. */
+/** The RBAC objects, ConfigMap and DaemonSet of kube-proxy. They match kubeadm's. */
 import { createHash } from 'node:crypto'
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { osLabel } from '../api/well-known.js'
@@ -119,7 +119,7 @@ export function kubeProxyConfiguration(clusterCIDR: string): Readonly<Record<str
     kind: 'KubeProxyConfiguration',
     logging: { flushFrequency: 0, options: { json: { infoBufferSize: '0' }, text: { infoBufferSize: '0' } }, verbosity: 0 },
     metricsBindAddress: '',
-    mode: '',
+    mode: 'iptables',
     nftables: { masqueradeAll: false, masqueradeBit: null, minSyncPeriod: '0s', syncPeriod: '0s' },
     nodePortAddresses: null,
     oomScoreAdj: null,

@@ -1,5 +1,6 @@
 /** Derives the ruleset options of one IP family from the Node and the proxy's configuration. */
-import type { IpFamily } from '../api/ip.js'
+import { contains, type IpFamily, parseCidr, parseIp } from '../api/ip.js'
+import { singleAddressCidr } from '../api/ip-families.js'
 import type { Node } from '../api/types/core-v1.js'
 import { zoneLabel } from '../api/well-known.js'
 import { addressOf, cidrOf } from './model/address.js'
@@ -18,11 +19,15 @@ export interface RuleConfig {
   readonly masqueradeBit: number
   readonly masqueradeAll: boolean
   readonly detectLocal: DetectLocal
-  /** The list can contain CIDRs of both IP families. */
+  /** The list can contain CIDRs of both IP families, and the keyword 'primary'. */
   readonly nodePortAddresses: 'primary' | readonly string[]
+  /** Whether NodePorts are served on the IPv4 loopback addresses that `nodePortAddresses` includes. */
+  readonly localhostNodePorts?: boolean
   /** The value of --bind-address. It overrides the Node's primary IP of its family, unless it is empty or unspecified. */
   readonly bindAddress: string
 }
+
+export const localhost = '127.0.0.1'
 
 export function topologyOf(name: string, node: Node | undefined): NodeTopology {
   return { name, zone: node?.metadata.labels?.[zoneLabel] ?? '' }
@@ -30,14 +35,25 @@ export function topologyOf(name: string, node: Node | undefined): NodeTopology {
 
 export function rulesetOptions(family: IpFamily, config: RuleConfig, node: Node | undefined): RulesetOptions {
   const { masqueradeBit, masqueradeAll, nodePortAddresses } = config
+  const primary = primaryIps(config, node, family)
   return {
     family,
     masqueradeBit,
     masqueradeAll,
-    nodeIps: primaryIps(config, node, family),
+    nodeIps: primary,
     localTraffic: localTraffic(family, config.detectLocal, node),
-    nodePortAddresses: nodePortAddresses === 'primary' ? 'primary' : portRanges(family, nodePortAddresses),
+    nodePortAddresses: nodePortAddresses === 'primary' ? 'primary' : portRanges(family, nodePortAddresses, primary),
+    localhostRange: family === 'IPv4' ? localhostRange(config) : undefined,
   }
+}
+
+/** Returns the loopback addresses that serve NodePorts. As upstream, a CIDR other than /0 selects only the loopback interface's address. */
+export function localhostRange({ localhostNodePorts, nodePortAddresses }: RuleConfig): string | undefined {
+  if (!localhostNodePorts || nodePortAddresses === 'primary') return undefined
+  const ranges = portRanges('IPv4', nodePortAddresses, [])
+  if (ranges.length === 0) return '127.0.0.0/8'
+  const address = parseIp(localhost)
+  return ranges.map(parseCidr).some((range) => range && address && contains(range, address)) ? localhost : undefined
 }
 
 function primaryIps({ bindAddress }: RuleConfig, node: Node | undefined, family: IpFamily): string[] {
@@ -69,8 +85,8 @@ function localTraffic(family: IpFamily, detect: DetectLocal, node: Node | undefi
 }
 
 /** Returns an empty list, which allows every address, if a range is /0. A family without any range gets no NodePorts. */
-function portRanges(family: IpFamily, ranges: readonly string[]): readonly string[] {
-  const own = ranges.flatMap((range) => cidrOf(family, range) ?? [])
+function portRanges(family: IpFamily, ranges: readonly string[], primary: readonly string[]): readonly string[] {
+  const own = ranges.flatMap((range) => (range === 'primary' ? primary.map(singleAddressCidr) : (cidrOf(family, range) ?? [])))
   if (own.some((range) => range.endsWith('/0'))) return []
   return own.length > 0 ? own : [family === 'IPv4' ? '0.0.0.0/32' : '::/128']
 }

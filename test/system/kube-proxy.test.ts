@@ -38,6 +38,7 @@ describe.skipIf(why !== undefined)(`kube-proxy on a host (skipped: ${why ?? 'no'
     host.must(['kubectl', '--kubeconfig=/etc/admin.conf', ...args], stdin === undefined ? {} : { stdin })
   const page = async (url: string) => (await host.exec(['busybox', 'wget', '-qO-', url])).stdout
   const tables = () => host.must(['nft', 'list', 'tables'])
+  const routeLocalnet = async () => (await host.must(['cat', '/proc/sys/net/ipv4/conf/all/route_localnet'])).trim()
 
   beforeAll(async () => {
     fabric = await openFabric({ binds: [packageDir] })
@@ -84,6 +85,7 @@ describe.skipIf(why !== undefined)(`kube-proxy on a host (skipped: ${why ?? 'no'
     const ip = await kubectl(['get', 'service', 'web', '-o', 'jsonpath={.spec.clusterIP}'])
     expect(await page(`http://${ip}/hello`)).toBe('hello')
     expect(await fabric.must(['busybox', 'wget', '-qO-', `http://${host.ip}:30080/hello`])).toBe('hello')
+    expect(await page('http://127.0.0.1:30080/hello')).toBe('hello')
     // Reach the API server through the kubernetes Service.
     const version = "require('https').get({host: '10.96.0.1', rejectUnauthorized: false, path: '/version'}, (r) => r.pipe(process.stdout))"
     expect(await host.must([process.execPath, '-e', version])).toMatch(/gitVersion|Unauthorized|forbidden/)
@@ -100,8 +102,10 @@ describe.skipIf(why !== undefined)(`kube-proxy on a host (skipped: ${why ?? 'no'
     await proxy.stop()
     expect(await tables()).toContain('table ip kube-proxy')
     expect(await fabric.must(['busybox', 'wget', '-qO-', `http://${host.ip}:30080/hello`])).toBe('hello')
+    expect(await routeLocalnet()).toBe('1')
     await host.must(quorate('kube-proxy', '--cleanup'))
     expect(await tables()).not.toContain('kube-proxy')
+    expect(await routeLocalnet()).toBe('0')
     await host.must(quorate('kube-proxy', '--cleanup'))
   })
 })

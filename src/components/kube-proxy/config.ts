@@ -37,7 +37,7 @@ function readDocument(file: string, { resolvePath, logger, configureLogging }: H
 /** Converts the flags to the equivalent KubeProxyConfiguration. */
 function documentOfFlags(flags: Flags): Document {
   const duration = (flag: string) => flags.string(flag) || '0s'
-  const mode = flags.string('proxy-mode')
+  const mode = flags.string('proxy-mode') || 'iptables'
   return {
     apiVersion,
     kind: 'KubeProxyConfiguration',
@@ -53,6 +53,7 @@ function documentOfFlags(flags: Flags): Document {
     nodePortAddresses: flags.list('nodeport-addresses'),
     // Upstream uses the iptables flags for the settings that all modes share.
     [mode === 'iptables' ? mode : 'nftables']: {
+      ...(mode === 'iptables' ? { localhostNodePorts: flags.bool('iptables-localhost-nodeports') } : {}),
       masqueradeAll: flags.bool('masquerade-all'),
       masqueradeBit: flags.int('iptables-masquerade-bit'),
       minSyncPeriod: duration('iptables-min-sync-period'),

@@ -23,6 +23,7 @@ export const table: DocumentedFlags = {
     'pod-interface-name-prefix',
     'nodeport-addresses',
     'masquerade-all',
+    'iptables-localhost-nodeports',
     'iptables-masquerade-bit',
     'iptables-min-sync-period',
     'iptables-sync-period',

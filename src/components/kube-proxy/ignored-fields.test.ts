@@ -1,12 +1,11 @@
 import { expect, it } from 'vitest'
-import { changesResult } from '../../component-base/ignored/ignored-settings.js'
+import { unusedInKubernetes } from '../../component-base/ignored/ignored-settings.js'
 import { ignoredProxyFields } from './ignored-fields.js'
 
 it.each([
-  [true, true],
-  [false, false],
-  [null, false],
-])('with localhostNodePorts %s, the iptables mode changes a result: %s', (localhostNodePorts, expected) => {
-  const ignored = ignoredProxyFields({ mode: 'iptables', iptables: { localhostNodePorts } })
-  expect(ignored.some(({ impact }) => impact === changesResult)).toBe(expected)
+  ['iptables', []],
+  [undefined, []],
+  ['nftables', [unusedInKubernetes]],
+])('in the mode %s, localhostNodePorts has the impacts %j', (mode, expected) => {
+  expect(ignoredProxyFields({ mode, iptables: { localhostNodePorts: true } }).map(({ impact }) => impact)).toEqual(expected)
 })

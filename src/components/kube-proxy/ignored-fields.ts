@@ -1,8 +1,6 @@
 /** Finds the fields of a KubeProxyConfiguration that have no effect. */
-import type { WarningReason } from '../../base/warning.js'
 import { ignoredConfiguredGates } from '../../component-base/features/feature-gates.js'
 import {
-  changesResult,
   type FieldRule,
   type IgnoredSetting,
   ignoredFields,
@@ -15,14 +13,9 @@ import {
   tuning,
   unusedInKubernetes,
 } from '../../component-base/ignored/ignored-settings.js'
-import type { Document } from '../../proxy/config.js'
+import { type Document, proxyModeOf } from '../../proxy/config.js'
 
 const otherMode = (...accepted: unknown[]): FieldRule => ({ ...otherProxyMode, accepted })
-
-/** kubeadm writes the mode iptables by default, so it does not show that anything needs NodePorts on localhost. */
-const exceptOnLocalhost: WarningReason = {
-  changesNoResult: 'Services get the same routes, except on localhost, where a connection fails with an error of its own',
-}
 
 /** kubeadm writes a zero value for every field that it leaves to kube-proxy, so zero values are accepted like the defaults. */
 const rules: Readonly<Record<string, FieldRule>> = {
@@ -35,11 +28,6 @@ const rules: Readonly<Record<string, FieldRule>> = {
   portRange: { reason: 'no proxy mode uses it', impact: unusedInKubernetes },
   showHiddenMetricsForVersion: noHiddenMetrics,
   windowsRunAsService: { reason: 'kube-proxy runs only on Linux', impact: unusedInKubernetes, accepted: [false] },
-  'iptables.localhostNodePorts': {
-    reason: 'kube-proxy does not serve NodePorts on localhost',
-    impact: changesResult,
-    accepted: [false],
-  },
   'ipvs.excludeCIDRs': otherMode(),
   'ipvs.minSyncPeriod': otherMode('0s'),
   'ipvs.scheduler': otherMode(),
@@ -65,14 +53,11 @@ function unusedSection(name: 'iptables' | 'nftables'): Record<string, FieldRule>
   }
 }
 
-const iptablesMode: FieldRule = {
-  reason:
-    'kube-proxy routes Services with nftables instead of iptables, and serves no NodePorts on localhost. List its rules with `nft list table ip kube-proxy`',
-  impact: exceptOnLocalhost,
-}
-
 export function ignoredProxyFields(document: Document): IgnoredSetting[] {
-  const modeRules = document.mode === 'iptables' ? { mode: iptablesMode, ...unusedSection('nftables') } : unusedSection('iptables')
+  const modeRules =
+    proxyModeOf(document) === 'iptables'
+      ? unusedSection('nftables')
+      : { ...unusedSection('iptables'), 'iptables.localhostNodePorts': otherMode(false) }
   return [
     ...ignoredFields(document, { ...modeRules, ...rules }),
     ...ignoredConfiguredGates(document.featureGates, { component: 'kube-proxy' }),

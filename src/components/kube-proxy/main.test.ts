@@ -8,6 +8,7 @@ import { silentLogger } from '../../base/logger.js'
 import { seededRandom } from '../../base/random.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { kubeProxyManifests } from '../../proxy/manifests.js'
+import { rulesetOptions } from '../../proxy/node-view.js'
 import definitions from '../../component-base/flags/data/kube-proxy.json' with { type: 'json' }
 import { type FlagDefinition, parseFlags } from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
@@ -41,16 +42,16 @@ describe('quorate kube-proxy', () => {
 
   it('applies the logging section of its file, and logs the fields without effect', () => {
     const seen: unknown[] = []
-    write({ logging: { format: 'json', verbosity: 4 }, iptables: { masqueradeAll: true }, featureGates: { KMSv1: true } })
+    write({ logging: { format: 'json', verbosity: 4 }, nftables: { masqueradeAll: true }, featureGates: { KMSv1: true } })
     kubeProxyConfig(parseFlags(proxyFlags, ['--config=/config.conf']), {
       ...deps,
       configureLogging: (settings) => seen.push(settings),
       logger: { ...silentLogger, warn: (_, fields) => seen.push(fields?.setting), error: (_, fields) => seen.push(fields?.setting) },
     })
-    expect(seen).toEqual([{ format: 'json', verbosity: 4 }, 'iptables.masqueradeAll', 'featureGates.KMSv1'])
+    expect(seen).toEqual([{ format: 'json', verbosity: 4 }, 'nftables.masqueradeAll', 'featureGates.KMSv1'])
   })
 
-  it("has upstream's nftables defaults, both with flags and with an empty file", () => {
+  it("has upstream's defaults, both with flags and with an empty file", () => {
     const standard = {
       kubeconfig: '',
       hostnameOverride: '',
@@ -63,7 +64,8 @@ describe('quorate kube-proxy', () => {
         masqueradeBit: 14,
         masqueradeAll: false,
         detectLocal: { mode: 'ClusterCIDR', ranges: [] },
-        nodePortAddresses: 'primary',
+        nodePortAddresses: ['0.0.0.0/0', '::/0'],
+        localhostNodePorts: true,
         bindAddress: '0.0.0.0',
       },
       conntrack: {
@@ -96,24 +98,54 @@ describe('quorate kube-proxy', () => {
     })
     return { ...loaded, warnings }
   }
-  const modeWarning = expect.stringMatching(/^mode: .*nft list table ip kube-proxy/)
 
-  it('accepts the file that the real kubeadm writes, and warns only that the rules are in nftables', () => {
+  it('accepts the file that the real kubeadm writes, without a warning', () => {
     writeFileSync(join(dir, 'config.conf'), JSON.parse(/"config.conf":(".*?[^\\]")/.exec(JSON.stringify(kubeadmAddons))![1]!))
-    expect(withWarnings('--config=/config.conf')).toMatchObject({ document: { mode: 'iptables' }, warnings: [modeWarning] })
+    expect(withWarnings('--config=/config.conf')).toMatchObject({ document: { mode: 'iptables' }, warnings: [] })
   })
 
   it('in iptables mode, reads the iptables settings and serves NodePorts on all addresses', () => {
     const expected = { syncMs: 9_000, rules: { masqueradeAll: true, nodePortAddresses: ['0.0.0.0/0', '::/0'] } }
     expect(withWarnings('--proxy-mode=iptables', '--masquerade-all', '--iptables-sync-period=9s')).toMatchObject({
       ...expected,
-      warnings: [modeWarning],
+      warnings: [],
     })
     write({ mode: 'iptables', iptables: { masqueradeAll: true, syncPeriod: '9s' }, nftables: { syncPeriod: '5s' } })
     expect(withWarnings('--config=/config.conf')).toMatchObject({
       ...expected,
-      warnings: [modeWarning, expect.stringMatching(/^nftables.syncPeriod/)],
+      warnings: [expect.stringMatching(/^nftables.syncPeriod/)],
     })
+  })
+
+  it.each([
+    [{}, '127.0.0.0/8'],
+    [{ iptables: { localhostNodePorts: true } }, '127.0.0.0/8'],
+    [{ iptables: { localhostNodePorts: false } }, undefined],
+    [{ nodePortAddresses: ['all', '10.0.0.0/8'] }, '127.0.0.0/8'],
+    [{ nodePortAddresses: ['primary', 'localhost'] }, '127.0.0.1'],
+    [{ nodePortAddresses: ['10.0.0.0/8', '127.0.0.1/32'] }, '127.0.0.1'],
+    [{ nodePortAddresses: ['10.0.0.0/8', '::1/128'] }, undefined],
+    [{ nodePortAddresses: ['primary'] }, undefined],
+    [{ mode: 'nftables', nodePortAddresses: ['all'] }, undefined],
+  ])('with %j, serves NodePorts on the loopback addresses %s', (document, expected) => {
+    const { rules } = ofFile(document)
+    expect(rulesetOptions('IPv4', rules, undefined).localhostRange).toBe(expected)
+    expect(rulesetOptions('IPv6', rules, undefined).localhostRange).toBeUndefined()
+  })
+
+  it('takes --iptables-localhost-nodeports', () => {
+    expect(withWarnings('--iptables-localhost-nodeports=false').rules.localhostNodePorts).toBe(false)
+  })
+
+  it('keeps the primary addresses and the nftables section for the ConfigMap of an earlier release', () => {
+    const { rules } = ofFile({ mode: '', nftables: { masqueradeAll: true } })
+    expect(rules).toMatchObject({ nodePortAddresses: 'primary', localhostNodePorts: false, masqueradeAll: true })
+  })
+
+  it("combines the node's primary address with CIDRs", () => {
+    const node = { metadata: {}, status: { addresses: [{ type: 'InternalIP', address: '192.0.2.1' }] } }
+    const { rules } = ofFile({ nodePortAddresses: ['primary', '10.0.0.0/8'] })
+    expect(rulesetOptions('IPv4', rules, node).nodePortAddresses).toEqual(['192.0.2.1/32', '10.0.0.0/8'])
   })
 
   it('prefers the file to all flags except --hostname-override, as upstream does', () => {
@@ -145,12 +177,16 @@ describe('quorate kube-proxy', () => {
   it('reports an invalid configuration with the field path', () => {
     const expectLoading = (document: object) => expect(() => ofFile(document))
     expectLoading({ clusterCIDR: '10.244.0.0' }).toThrow('KubeProxyConfiguration.clusterCIDR: Invalid value: "10.244.0.0"')
-    expectLoading({ mode: 'ipvs' }).toThrow('cannot use proxy mode "ipvs": Quorate implements only nftables')
-    expectLoading({ nodePortAddresses: ['primary', '10.0.0.0/8'] }).toThrow('KubeProxyConfiguration.nodePortAddresses')
+    expectLoading({ mode: 'ipvs' }).toThrow('cannot use proxy mode "ipvs": Quorate implements only iptables and nftables')
+    expectLoading({ nodePortAddresses: ['primary', 'primary'] }).toThrow('must not be repeated')
+    expectLoading({ nodePortAddresses: ['eth0'] }).toThrow('KubeProxyConfiguration.nodePortAddresses')
+    expectLoading({ iptables: { localhostNodePorts: 1 } }).toThrow('KubeProxyConfiguration.iptables.localhostNodePorts')
     expectLoading({ detectLocalMode: 'BridgeInterface' }).toThrow('KubeProxyConfiguration.detectLocal.bridgeInterface')
     expectLoading({ detectLocalMode: 'BridgeInterface', detectLocal: { bridgeInterface: 'x" accept' } }).toThrow('bridgeInterface')
-    expectLoading({ nftables: { minSyncPeriod: '1m', syncPeriod: '30s' } }).toThrow('KubeProxyConfiguration.nftables.syncPeriod')
-    expectLoading({ nftables: { masqueradeBit: 32 } }).toThrow('KubeProxyConfiguration.nftables.masqueradeBit')
+    expectLoading({ mode: 'nftables', nftables: { minSyncPeriod: '1m', syncPeriod: '30s' } }).toThrow(
+      'KubeProxyConfiguration.nftables.syncPeriod',
+    )
+    expectLoading({ mode: 'nftables', nftables: { masqueradeBit: 32 } }).toThrow('KubeProxyConfiguration.nftables.masqueradeBit')
     expectLoading({ healthzBindAddress: 'localhost' }).toThrow('KubeProxyConfiguration.healthzBindAddress')
     expectLoading({ bindAddress: 'eth0' }).toThrow('KubeProxyConfiguration.bindAddress')
     expectLoading({ kind: 'KubeletConfiguration' }).toThrow('must have kind KubeProxyConfiguration')

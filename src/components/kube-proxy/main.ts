@@ -17,7 +17,7 @@ import { FlagError, parseFlags } from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../component-base/components/component.js'
 import { healthPages, metricPages, type Pages, servePlain } from '../../proxy/pages.js'
-import type { KubeProxyConfig } from '../../proxy/config.js'
+import { type KubeProxyConfig, proxyModeOf } from '../../proxy/config.js'
 import { connectAccess } from '../../client/kubeconfig/connect.js'
 import { componentAccess, isInCluster } from '../../client/kubeconfig/in-cluster.js'
 import { requestMetrics } from '../../client/client-metrics.js'
@@ -117,7 +117,12 @@ async function startProxy(config: KubeProxyConfig, deps: HostedDeps, features: F
     await proxier.stop()
     throw error
   }
-  logger.info('Proxying Services', { mode: 'nftables', node: nodeName, families: families.join(',') })
+  logger.info('Proxying Services', {
+    mode: proxyModeOf(config.document),
+    node: nodeName,
+    families: families.join(','),
+    listRules: 'nft list table ip kube-proxy',
+  })
   return {
     // Leave the rules in place, so that traffic keeps flowing while the proxy restarts.
     async stop() {

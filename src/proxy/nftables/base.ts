@@ -22,6 +22,8 @@ export interface TableOptions {
   readonly localTraffic: LocalTraffic
   /** The CIDRs in which NodePorts accept traffic. 'primary' selects the addresses in the nodeport-ips set. */
   readonly nodePortAddresses: 'primary' | readonly string[]
+  /** The IPv4 loopback addresses on which the node's own processes reach NodePorts, if there are any. */
+  readonly localhostRange?: string | undefined
   readonly missingExpressions?: readonly OptionalExpression[]
 }
 
@@ -70,6 +72,18 @@ export function destinationOf({ ip }: Dialect): string {
 
 export const nodePort = 'meta l4proto . th dport'
 
+export const loopbackGuardName = 'loopback-guard'
+
+/**
+ * Drops the packets with a loopback address that the kernel accepts from other hosts and from pods because of route_localnet. The chain
+ * runs before NAT, when no reply has such an address yet.
+ */
+export const loopbackGuard: string = chain(
+  loopbackGuardName,
+  'type filter hook prerouting priority -300',
+  ...['daddr', 'saddr'].map((field) => `ip ${field} ${keywords.IPv4.loopback} iifname != "lo" drop`),
+)
+
 /** Commands that replace the table by one without Services. */
 export function baseTable(options: TableOptions): string {
   const dialect = dialectOf(options.family, options.missingExpressions)
@@ -84,6 +98,7 @@ export function baseTable(options: TableOptions): string {
     ...targets(options, dialect),
     ...services(options, dialect),
     ...filters(dialect),
+    ...(options.localhostRange ? [loopbackGuard] : []),
     '}',
     '',
   ].join('\n')
@@ -142,6 +157,8 @@ function services(options: TableOptions, dialect: Dialect): string[] {
     ports === 'primary'
       ? `${ip} daddr @nodeport-ips`
       : `${dialect.toNode} ${ip} daddr != ${dialect.loopback}${ports.length > 0 ? ` ${ip} daddr { ${ports.join(', ')} }` : ''}`
+  const onLocalhost = (map: string): string[] =>
+    options.localhostRange ? [`ip daddr ${options.localhostRange} ${nodePort} vmap @${map}`] : []
   return [
     ...split('external-local-ips', destination, '-ips', options, dialect),
     ...split('external-local-nodeports', nodePort, '-nodeports', options, dialect),
@@ -151,9 +168,9 @@ function services(options: TableOptions, dialect: Dialect): string[] {
       `${destination} vmap @service-ips`,
       `${here} ${nodePort} vmap @service-nodeports`,
     ),
-    chain('nodeport-endpoints-check', `${here} ${nodePort} vmap @no-endpoint-nodeports`),
+    chain('nodeport-endpoints-check', `${here} ${nodePort} vmap @no-endpoint-nodeports`, ...onLocalhost('no-endpoint-nodeports')),
     chain('nat-prerouting', 'type nat hook prerouting priority -100', 'jump services'),
-    chain('nat-output', 'type nat hook output priority -100', 'jump services'),
+    chain('nat-output', 'type nat hook output priority -100', 'jump services', ...onLocalhost('service-nodeports')),
     chain('nat-postrouting', 'type nat hook postrouting priority 100', 'jump masquerading'),
   ]
 }

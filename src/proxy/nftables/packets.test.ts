@@ -1,10 +1,10 @@
 /** Tests the rules with real packets. Each test applies a transaction in a node's network namespace and sends traffic. */
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import type { Service } from '../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../api/types/discovery-v1.js'
 import type { IpFamily } from '../../api/ip.js'
 import { proxiedService } from '../model/frontend.js'
-import { runBy } from '../program.js'
+import { runBy, type RunProgram, runProgram } from '../program.js'
 import { loadBalancer, service, slice, terminating } from '../testdata/objects.js'
 import { missingForPackets, TestNetwork } from '../testdata/network.js'
 import type { OptionalExpression } from './base.js'
@@ -118,6 +118,50 @@ describe.skipIf(why !== '').each(kernels)(`packets through the rules of a $kerne
     expect(await outside().tcp('10.244.0.1', 30_080)).toBe('ECONNREFUSED')
     expect(await outside().tcp('10.244.2.2', 30_080)).toBe('ECONNREFUSED')
     expect(await outside().tcp('10.244.2.1', 30_080)).toBe('b 10.244.1.1')
+  })
+
+  describe('with NodePorts on localhost', () => {
+    const spec = { type: 'NodePort' as const, port: { nodePort: 30_080 } }
+    const fromNode = () => network.agent('node').tcp('127.0.0.1', 30_080)
+    const routeLocalnet = (run: RunProgram, value: number) => run('sysctl', ['-qw', `net.ipv4.conf.all.route_localnet=${value}`])
+    beforeEach(async () => {
+      // The CIDRs overlap, as they can with the keyword primary.
+      const addresses = { nodePortAddresses: ['192.0.2.1/32', '192.0.2.0/24', '127.0.0.0/8'], localhostRange: '127.0.0.1' }
+      four = new Ruleset({ ...nodeOptions, ...addresses, family: 'IPv4', localTraffic: { ranges: [] }, nodeIps: ['192.0.2.1'] })
+      await apply(four.replacement())
+      await routeLocalnet(network.onNode, 1)
+      return () => routeLocalnet(network.onNode, 0)
+    })
+
+    it.each([{}, { externalTrafficPolicy: 'Local' as const }, { sessionAffinity: 'ClientIP' as const }])(
+      'reach an endpoint from the node with %j',
+      async (more) => {
+        await put(service('s', { ...spec, ...more }), slice('s', [b]))
+        expect(await fromNode()).toBe('b 10.244.1.1')
+        expect(await network.agent('node').tcp('127.0.0.2', 30_080)).toBe('ECONNREFUSED')
+        await put(service('s', { ...spec, ...more }))
+        expect(await fromNode()).toBe('ECONNREFUSED')
+      },
+    )
+
+    it('reach an endpoint over UDP', async () => {
+      await put(service('s', { ...spec, port: { protocol: 'UDP', nodePort: 30_080 } }), slice('s', [b], { protocol: 'UDP' }))
+      expect(await network.agent('node').udp('127.0.0.1', 30_080)).toBe('b 10.244.1.1')
+    })
+
+    it("do not reach the node's loopback addresses from another host", async () => {
+      await put(service('s', spec), slice('s', [b]))
+      await network.agent('node').serve(9000)
+      // Without its own loopback network, the other host sends such packets to the node.
+      const onOutside = runProgram({ prefix: ['ip', 'netns', 'exec', network.namespace('outside')] })
+      await routeLocalnet(onOutside, 1)
+      await onOutside('ip', ['addr', 'del', '127.0.0.1/8', 'dev', 'lo'])
+      onTestFinished(async () => void (await onOutside('ip', ['addr', 'add', '127.0.0.1/8', 'dev', 'lo'])))
+      for (const port of [9000, 30_080]) expect(await outside().tcp('127.0.0.1', port, { timeoutMs: 300 })).toBe('timeout')
+      expect(await network.agent('node').tcp('127.0.0.1', 9000)).toBe('node 127.0.0.1')
+      await network.onNode('nft', ['flush', 'chain', 'ip', 'kube-proxy', 'loopback-guard'])
+      expect(await outside().tcp('127.0.0.1', 9000)).toBe('node 192.0.2.2')
+    })
   })
 
   it('keep their source under externalTrafficPolicy Local, and are dropped without a local endpoint', async () => {

@@ -70,7 +70,6 @@ describeLab('the commands of courses', ['--control-planes=1', '--workers=1'], (l
   })
 
   it('kube-proxy routes a new Service in iptables mode', async () => {
-    await run(`kubectl get cm kube-proxy -n kube-system -o yaml | sed 's/mode: ""/mode: iptables/' | kubectl replace -f -`)
     await run('kubectl delete pod -n kube-system -l k8s-app=kube-proxy')
     await startPod('web')
     await run('kubectl expose pod web --type=NodePort --port=80')

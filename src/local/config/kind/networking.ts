@@ -7,7 +7,6 @@ import type { Subnets } from '../layout/subnets.js'
 import type { KindNetworking } from './config-file.js'
 import { onPrograms } from './impacts.js'
 import type { PatchField } from './patches.js'
-import { reviewProxyMode } from './proxy-fields.js'
 import type { Review } from './review.js'
 import { kindSubnets } from './subnets.js'
 
@@ -54,7 +53,6 @@ function kubeProxyOf({ kubeProxyMode: mode }: KindNetworking, review: Review): P
   if (mode === 'none' && review.capabilities.kubeadm) return { noKubeProxy: true }
   const reason = 'this runtime always provides Services. To replace kube-proxy, use a lab (--driver docker)'
   if (mode === 'none') review.ignore(field, reason, onPrograms(review))
-  else reviewProxyMode(field, mode, review)
   return {}
 }
 

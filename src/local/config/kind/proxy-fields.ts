@@ -18,21 +18,22 @@ const harmlessFields = new Map<string, Impact>([
   ['logging', debugging],
 ])
 
-type ProxySettings = Pick<ClusterSettings, 'kubeProxyMetricsAddress'>
+type ProxySettings = Pick<ClusterSettings, 'kubeProxyMetricsAddress' | 'kubeProxyMode'>
 
 /** `fields` are those of the KubeProxyConfiguration patches. */
 export function proxySettings(fields: readonly PatchField[], { kubeProxyMode }: KindNetworking, review: Review): ProxySettings {
   let settings: ProxySettings = {}
+  let mode: Pick<PatchField, 'field' | 'value'> = { field: 'networking.kubeProxyMode', value: kubeProxyMode }
   for (const { path, value, field } of fields) {
     const { errors, unknown } = shaped(kubeProxyConfigShape, { [path]: value })
     if (kubeProxyMode === 'none') review.ignore(field, 'kind writes no KubeProxyConfiguration with kubeProxyMode none', asInKind)
     else if (errors[0]) review.reject(field, errors[0].detail ?? 'is not valid')
     else if (unknown.some((each) => each.path === path)) review.ignore(field, 'kube-proxy has no such field', unknownToKubeadm)
-    else if (path === 'mode') reviewProxyMode(field, value, review)
+    else if (path === 'mode') mode = { field, value }
     else if (path === 'metricsBindAddress') settings = metricsSettings(value, field, review)
     else review.ignore(field, "Quorate does not patch kube-proxy's configuration", impactOf(path, value, review))
   }
-  return settings
+  return kubeProxyMode === 'none' ? settings : { ...settings, ...modeSettings(mode, review) }
 }
 
 function metricsSettings(value: unknown, field: string, review: Review): ProxySettings {
@@ -56,16 +57,11 @@ function keepsConnections([key, value]: [string, unknown]): boolean {
   return key === 'maxPerCore' || key === 'min' || !value || value === '0s'
 }
 
-/** Reports a mode of kube-proxy that the cluster does not use. */
-export function reviewProxyMode(field: string, mode: unknown, review: Review): void {
-  const actual = review.capabilities.kubeadm && review.isUpstream('kube-proxy') ? 'iptables' : 'nftables'
-  if (!mode || mode === actual) return
-  const reason = `kube-proxy always uses ${actual}`
-  // The iptables mode serves NodePorts on addresses where the nftables mode rejects the connection.
-  if (mode === 'ipvs' || mode === 'nftables') review.ignore(field, reason, onPrograms(review))
-  else if (mode === 'iptables')
-    review.ignore(field, `${reason}, and serves no NodePorts on localhost`, {
-      changesNoResult: "it names kind's default, so the cluster is the same as that of a file without it",
-    })
-  else review.reject(field, 'must be iptables, nftables or ipvs')
+function modeSettings({ field, value }: Pick<PatchField, 'field' | 'value'>, review: Review): ProxySettings {
+  if (!value || value === 'iptables') return {}
+  if (value !== 'nftables' && value !== 'ipvs') review.reject(field, 'must be iptables, nftables or ipvs')
+  else if (!review.capabilities.containers) review.ignore(field, 'this runtime has no kube-proxy', onPrograms(review))
+  else if (value === 'ipvs') review.ignore(field, 'the modes of kube-proxy are iptables and nftables', onPrograms(review))
+  else return { kubeProxyMode: value }
+  return {}
 }

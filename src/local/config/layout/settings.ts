@@ -26,6 +26,8 @@ export interface ClusterSettings {
   readonly noPodNetwork?: true
   /** Whether a lab has no kube-proxy, because the user installs a replacement. */
   readonly noKubeProxy?: true
+  /** The mode of kube-proxy, unless it is the default, iptables. */
+  readonly kubeProxyMode?: 'nftables'
   /** IP:PORT on which kube-proxy serves its metrics in a lab. */
   readonly kubeProxyMetricsAddress?: string
   /** The value of --listen-metrics-urls for a lab's stacked etcd. */

@@ -48,7 +48,7 @@ export function initDocuments(
     extraArgs: extras[component].args,
     extraVolumes: extras[component].volumes,
   })
-  const { etcdMetricsUrls: etcdUrls, kubeProxyMetricsAddress: metricsBindAddress } = settings ?? {}
+  const { etcdMetricsUrls: etcdUrls, kubeProxyMetricsAddress: metricsBindAddress, kubeProxyMode: mode } = settings ?? {}
   const cluster = {
     apiVersion: kubeadmApi,
     kind: 'ClusterConfiguration',
@@ -71,7 +71,7 @@ export function initDocuments(
     { ...(base as object), ...cluster },
     merged(state.containers ? withoutDiskEviction : kubeletConfiguration, settings?.kubelet ?? {}),
     ...documents,
-    ...(kubeProxy || metricsBindAddress ? [{ ...kubeProxyConfiguration, ...kubeProxy, metricsBindAddress }] : []),
+    ...(kubeProxy || metricsBindAddress || mode ? [{ ...kubeProxyConfiguration, ...kubeProxy, metricsBindAddress, mode }] : []),
   ]
 }
 

@@ -22,9 +22,6 @@ export const quorateSoftware: HostSoftware = { commands: quorateCommands, system
 
 const disabledNetwork = { apiVersion: 'quorate.dev/v1alpha1', kind: 'NetworkConfiguration', disabled: true }
 
-/** An engine may publish ports to any address of a node, such as one in a second network. Upstream's iptables mode serves them all. */
-const nodePortsOnAllAddresses = { nodePortAddresses: ['0.0.0.0/0', '::/0'] }
-
 /** Returns the unit that courses enable before `init` or `join`, which override it with their own in /etc. */
 function packagedKubeletUnit(): ImageFile {
   const content = unitText({ ...kubeletSpec, dropIn: undefined }, { node: borrowed.node, entry: '/usr/local/bin/quorate' })
@@ -51,7 +48,6 @@ export function quorateDistribution(lab: DistributionLab): Distribution {
     kubeadmSettings: () => ({
       componentArgs: addOnArgs(loadBalancerCidr('hosts', lab.state.portBlock)),
       clusterFields: clusterFields(lab.state),
-      ...(lab.state.containers ? { kubeProxy: nodePortsOnAllAddresses } : {}),
       documents: lab.state.settings?.noPodNetwork ? [disabledNetwork] : [],
     }),
     init: (_host, runInit) => runInit([`--virtual-ip=${virtualIpOf(lab.state)}`]),
