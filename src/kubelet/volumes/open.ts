@@ -52,7 +52,7 @@ export function openPodResources(options: PodResourcesOptions): VolumeManager {
   const objects = new ObjectWatch({ client, clock, random, logger, onChange: (uids) => volumes.objectsChanged(uids) })
   const tokens = new TokenManager({ client, clock, random })
   const withMounter = mounter ? { mounter } : {}
-  const csi = options.csi ? [csiVolume({ client, tokens, rootDir, onWarning: options.onWarning, ...options.csi })] : []
+  const csi = options.csi ? [csiVolume({ client, tokens, rootDir, ...options.csi })] : []
   const { recursiveReadOnly, onWarning, onInUse, changed } = options
   const volumes: VolumeManager = new VolumeManager({
     client,

@@ -4,7 +4,6 @@ import { dirname, join } from 'node:path'
 import { Buffer } from 'node:buffer'
 import type { CSIPersistentVolumeSource, Pod, Secret } from '../../../api/types/core-v1.js'
 import type { CSIDriver as CsiDriverObject, VolumeAttachment } from '../../../api/types/storage-v1.js'
-import { allContainers } from '../../../api/pods/containers.js'
 import { ignoreNotFound } from '../../../api/status.js'
 import { messageOf } from '../../../base/errors.js'
 import { writeFileAtomically } from '../../../base/node/files.js'
@@ -21,6 +20,7 @@ import { specName, type VolumeReady, type VolumeRequest, type VolumeSpec, type V
 import { type CsiDriver, mayStillRun } from './driver.js'
 import { type AccessMode, accessModes, nodeCapabilities, type VolumeCapability } from './messages.js'
 import type { CsiDrivers } from './registration.js'
+import { mountContext } from './selinux-context.js'
 
 /**
  * Mounts CSI volumes. The control plane attaches a volume if its driver requires that. The kubelet then stages it once and publishes it to
@@ -34,8 +34,6 @@ export interface CsiVolumeOptions {
   readonly drivers: Pick<CsiDrivers, 'driver' | 'spec' | 'update'>
   /** True if SELinux is enabled on the host. */
   readonly hasSeLinux?: boolean
-  /** Records a Warning event for a pod. */
-  readonly onWarning?: ((pod: Pod, reason: string, message: string) => void) | undefined
   /** Returns whether the Node's status lists the volume as in use, which prevents its detachment. Defaults to true. */
   isReported?(volume: string): boolean
 }
@@ -47,6 +45,8 @@ interface VolumeData {
   readonly nodeName: string
   readonly volumeLifecycleMode: 'Persistent' | 'Ephemeral'
   readonly block: boolean
+  /** It is absent if the volume is mounted without an SELinux context. */
+  readonly seLinuxMountContext?: string
 }
 
 interface Volume {
@@ -100,16 +100,13 @@ async function setUp(options: CsiVolumeOptions, turns: Turns, request: VolumeReq
     volumeContext: { ...source.volumeAttributes, ...podInfo(volume, pod), ...(tokensAreSecret ? {} : tokens) },
   }
   await turns.take(keyOf(data), async () => {
+    if (options.hasSeLinux && !request.isRemount) await assertSameContext(options.rootDir, data)
     if (!request.isRemount) await (staging === '' ? writeData(directory, data) : stage(options, volume, directory, common))
     await driver.publish(publishing)
   })
-  if (options.hasSeLinux && !request.isRemount && expectsContextMount(volume, request)) {
-    const message = `Volume "${specName(spec)}" is relabeled recursively, because this kubelet cannot mount with an SELinux context. Set seLinuxChangePolicy to Recursive to accept that.`
-    options.onWarning?.(pod, 'SELinuxMountUnsupported', message)
-  }
   if (request.fsGroup && !spec.block && !readOnly && !capability.mount?.group && ownedByGroup(volume, spec))
     await setOwnership(targetPath, { fsGroup: request.fsGroup.id, policy: request.fsGroup.policy, readOnly })
-  return { path: targetPath, readOnly, selinuxRelabel: !spec.block }
+  return { path: targetPath, readOnly, selinuxRelabel: !spec.block && !data.seLinuxMountContext }
 }
 
 /** Calls NodeExpandVolume, if the driver supports it. */
@@ -122,7 +119,8 @@ async function expand(options: CsiVolumeOptions, request: VolumeRequest, bytes: 
   await driver.expand({ volumeId: data.volumeHandle, ...place, capability, secrets, bytes })
 }
 
-async function volumeOf(options: CsiVolumeOptions, { pod, spec, fsGroup }: VolumeRequest): Promise<Volume> {
+async function volumeOf(options: CsiVolumeOptions, request: VolumeRequest): Promise<Volume> {
+  const { pod, spec, fsGroup } = request
   const uid = pod.metadata.uid ?? ''
   const inline = spec.volume.csi
   const source: CSIPersistentVolumeSource | undefined =
@@ -138,7 +136,9 @@ async function volumeOf(options: CsiVolumeOptions, { pod, spec, fsGroup }: Volum
   const unsupported = lifecycleModeProblem(mode, source.driver, object)
   if (unsupported) throw new Error(unsupported)
   const group = fsGroup && capabilities.has(nodeCapabilities.mountGroup) ? { group: String(fsGroup.id) } : {}
-  const mount = { fsType: source.fsType ?? '', flags: spec.persistent?.spec?.mountOptions ?? [], ...group }
+  const context = options.hasSeLinux && object?.spec?.seLinuxMount ? await seLinuxContext(request) : ''
+  const flags = [...(spec.persistent?.spec?.mountOptions ?? []), ...(context ? [`context="${context}"`] : [])]
+  const mount = { fsType: source.fsType ?? '', flags, ...group }
   return {
     driver,
     object,
@@ -152,6 +152,7 @@ async function volumeOf(options: CsiVolumeOptions, { pod, spec, fsGroup }: Volum
       nodeName: options.nodeName,
       volumeLifecycleMode: mode,
       block: spec.block,
+      ...(context ? { seLinuxMountContext: context } : {}),
     },
   }
 }
@@ -266,11 +267,21 @@ function ownedByGroup({ object, source }: Volume, { persistent }: VolumeSpec): b
   return single && Boolean(source.fsType)
 }
 
-/** Whether upstream would mount the volume with `-o context` instead of relabeling its files (KEP-1710). */
-function expectsContextMount({ object }: Volume, { pod, spec }: VolumeRequest): boolean {
-  const context = pod.spec?.securityContext
-  if (!object?.spec?.seLinuxMount || !spec.persistent || spec.block || context?.seLinuxChangePolicy === 'Recursive') return false
-  return [context, ...allContainers(pod.spec).map(({ securityContext }) => securityContext)].some((each) => each?.seLinuxOptions?.level)
+/** A volume that is already mounted for the pod keeps its context, even if an earlier release mounted it without one. */
+async function seLinuxContext(request: VolumeRequest): Promise<string> {
+  const { pod, spec } = request
+  if (!spec.persistent || spec.block) return ''
+  const mounted = await readData(placeOf(request))
+  return mounted ? (mounted.seLinuxMountContext ?? '') : mountContext(pod, spec.name)
+}
+
+/** A file system has only one context, so a pod with another label waits until the others have unmounted it. */
+async function assertSameContext(rootDir: string, data: VolumeData): Promise<void> {
+  for await (const { data: other } of volumesOnDisk(rootDir))
+    if (keyOf(other) === keyOf(data) && other.seLinuxMountContext !== data.seLinuxMountContext)
+      throw new Error(
+        `conflicting SELinux labels of volume ${data.specVolID}: another pod on this node has mounted it with a different label`,
+      )
 }
 
 /** Returns the volume's name in the Node's status. */

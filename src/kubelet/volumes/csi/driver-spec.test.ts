@@ -1,6 +1,6 @@
 /** Tests how the fields of a CSIDriver object affect mounts, with a fake driver on a socket. */
 import { createHash } from 'node:crypto'
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
@@ -36,7 +36,6 @@ let root: string
 let driver: FakeCsiDriver
 let drivers: CsiDrivers
 let volumes: VolumeManager
-let warnings: string[]
 
 beforeEach(async () => {
   clock = new VirtualClock()
@@ -53,7 +52,6 @@ beforeEach(async () => {
   await driver.listen()
   const connect = (socketPath: string) => new GrpcClient({ socketPath, clock: realClock() })
   drivers = new CsiDrivers({ ...deps, csiNode: new CsiNode(api.client, 'n1'), connect })
-  warnings = []
   volumes = openPodResources({
     ...deps,
     rootDir: root,
@@ -61,7 +59,6 @@ beforeEach(async () => {
     mounter: 'none',
     node: { allocatable: () => ({}), hostIps: () => [] },
     csi: { nodeName: 'n1', drivers, hasSeLinux: true },
-    onWarning: (_pod, reason) => warnings.push(reason),
   })
   await drivers.take({ name, endpoint: join(root, 'csi.sock'), versions: ['1.0.0'] })
 })
@@ -96,11 +93,11 @@ async function bindClaim(): Promise<void> {
   })
 }
 
-function createPod(spec: Partial<PodSpec>): Promise<Pod> {
+function createPod(spec: Partial<PodSpec>, podName = 'web'): Promise<Pod> {
   const containers = [{ name: 'main', image: 'app', volumeMounts: [{ name: 'data', mountPath: '/data' }] }]
   return api.client
     .resource<Pod>(resources.pods)
-    .create({ metadata: { name: 'web', namespace: 'default' }, spec: { automountServiceAccountToken: false, containers, ...spec } })
+    .create({ metadata: { name: podName, namespace: 'default' }, spec: { automountServiceAccountToken: false, containers, ...spec } })
 }
 
 const callsOf = (method: string) => driver.calls.filter((call) => call.method === method)
@@ -168,14 +165,50 @@ it('an inline volume needs a CSIDriver object that allows it', async () => {
   await expect(volumes.setUp(await createPod({ volumes: [inline] }))).rejects.toThrow('(no CSIDriver object)')
 })
 
+const labeled = (level: string, seLinuxChangePolicy = 'MountOption'): Partial<PodSpec> => ({
+  volumes: [claimed],
+  securityContext: { seLinuxChangePolicy, seLinuxOptions: { level } },
+})
+const hasContext = (method: string): boolean =>
+  [...(callsOf(method)[0]?.fields.values() ?? [])].join().includes('context="system_u:object_r:container_file_t:s0:c1,c2"')
+
 it.each([
-  ['MountOption', ['SELinuxMountUnsupported']],
-  ['Recursive', []],
-])('with seLinuxMount and the policy %s, the pod gets the warnings %j', async (seLinuxChangePolicy, expected) => {
+  [true, 'MountOption', true],
+  [true, 'Recursive', false],
+  [false, 'MountOption', false],
+])('with seLinuxMount %s and the policy %s, the volume is mounted with a context: %s', async (seLinuxMount, policy, expected) => {
+  await install({ seLinuxMount })
+  await bindClaim()
+  const pod = await createPod(labeled('s0:c1,c2', policy))
+  await volumes.setUp(pod)
+  expect([hasContext('NodeStageVolume'), hasContext('NodePublishVolume')]).toEqual([expected, expected])
+})
+
+it('shares a volume only among pods with the same SELinux label', async () => {
   await install({ seLinuxMount: true })
   await bindClaim()
-  await volumes.setUp(
-    await createPod({ volumes: [claimed], securityContext: { seLinuxChangePolicy, seLinuxOptions: { level: 's0:c1,c2' } } }),
-  )
-  expect(warnings).toEqual(expected)
+  await volumes.setUp(await createPod(labeled('s0:c1,c2')))
+  await volumes.setUp(await createPod(labeled('s0:c1,c2'), 'same'))
+  await expect(volumes.setUp(await createPod(labeled('s0:c3,c4'), 'other'))).rejects.toThrow('conflicting SELinux labels of volume pv')
+  await expect(volumes.setUp(await createPod(labeled('s0:c1,c2', 'Recursive'), 'relabeling'))).rejects.toThrow('conflicting')
+  expect(callsOf('NodePublishVolume')).toHaveLength(2)
+})
+
+it('keeps a volume that an earlier release mounted without a context', async () => {
+  await install({ seLinuxMount: true })
+  await bindClaim()
+  const pod = await createPod(labeled('s0:c1,c2'))
+  const directory = join(root, 'pods', pod.metadata.uid ?? '', 'volumes/kubernetes.io~csi/pv')
+  const data = {
+    driverName: name,
+    volumeHandle: 'handle',
+    specVolID: 'pv',
+    nodeName: 'n1',
+    volumeLifecycleMode: 'Persistent',
+    block: false,
+  }
+  await mkdir(directory, { recursive: true })
+  await writeFile(join(directory, 'vol_data.json'), JSON.stringify(data))
+  await volumes.setUp(pod)
+  expect([callsOf('NodePublishVolume').length, hasContext('NodePublishVolume')]).toEqual([1, false])
 })
