@@ -146,6 +146,21 @@ describe('the host-path provisioner', () => {
     expect([volume.spec?.accessModes, hostnameOf(volume)]).toEqual([[mode], 'host-1'])
   })
 
+  it('rejects ReadWriteMany if pods can run on a second real node', async () => {
+    await run.client.resource<Node>(resources.nodes).create({ metadata: { name: 'n2' } })
+    await run.settled()
+    await claims().create(claim('ReadWriteMany', 'n1'))
+    expect(await failure()).toContain('access mode ReadWriteMany is not supported, because each node has its own directory')
+  })
+
+  it('lets every simulated node use a ReadWriteMany volume', async () => {
+    const body = { metadata: { annotations: { 'kwok.x-k8s.io/node': 'fake' } } }
+    await run.client.resource<Node>(resources.nodes).patch('', 'n1', { type: 'merge', body })
+    await run.settled()
+    await claims().create(claim('ReadWriteMany', 'n1'))
+    expect((await provisioned()).spec?.nodeAffinity).toBeUndefined()
+  })
+
   describe('in a copy of a cluster', () => {
     const copied = (provisioner: string): StorageClass => ({
       metadata: { name: 'copied', annotations: { [standInAnnotation]: 'true' } },

@@ -2,8 +2,8 @@
  * Provisions PVs from node directories, like the local-path provisioner. Once the scheduler selects a node for a PVC, a helper pod creates
  * the directory, and the PV gets node affinity. The Delete reclaim policy removes the data. Capacity is not enforced.
  *
- * With Immediate binding, the provisioner chooses the node. Without helper pods, the kubelet creates the directory. The affinity also keeps
- * all pods of a ReadWriteMany PVC on the node that has its data. Only a PV under a path that the user has declared shared gets none.
+ * With Immediate binding, the provisioner chooses the node. Without helper pods, the kubelet creates the directory. A PV gets no
+ * affinity under a path that the user has declared shared, or for a ReadWriteMany PVC among nodes that are all simulated.
  */
 import { isReady } from '../../api/conditions.js'
 import { keyOf } from '../../api/object.js'
@@ -17,6 +17,7 @@ import type { Controller, View, Watch } from '../controller.js'
 import { classOf } from '../persistent-volume-binder/binding.js'
 import { chooseNode, preferredNodes } from './choose-node.js'
 import { configuredParent, LocalPathConfigError, localPathConfigMap, type VolumeParent } from './local-path-config.js'
+import { multiNodeReach } from './multi-node-reach.js'
 import {
   validateClaim,
   creatorOf,
@@ -127,6 +128,11 @@ async function provision(key: string, view: View, options: HostPathOptions): Pro
   const mode = multiNodeMode(claim)
   if (mode && !parent.isShared && followsLocalPathConfig(storageClass, view, options))
     return recordFailure(`access mode ${mode} needs sharedFileSystemPath in ConfigMap ${keyOf({ metadata: localPathConfigMap })}`)
+  const reach = mode && !parent.isShared ? multiNodeReach(storageClass, nodes.list()) : undefined
+  if (reach === 'unsupported')
+    return recordFailure(
+      `access mode ${mode} is not supported, because each node has its own directory. Use ReadWriteOnce, or declare a shared file system`,
+    )
   const path = directoryOf(claim, parent.path)
   const outcome = await runHelper({ task: 'create', volume: volumeName(claim), path, node, options }, view, () =>
     view.events.event(about, 'Normal', 'Provisioning', `External provisioner is provisioning volume for claim "${keyOf(claim)}"`),
@@ -139,13 +145,15 @@ async function provision(key: string, view: View, options: HostPathOptions): Pro
   const volume = volumeFor(
     claim,
     { ...storageClass, provisioner: creatorOf(storageClass, options) },
-    parent.isShared ? undefined : node,
+    parent.isShared || reach === 'allNodes' ? undefined : node,
     path,
   )
   if (parent.isShared) volume.metadata.annotations = { ...volume.metadata.annotations, [sharedAnnotation]: 'true' }
   try {
     await view.client.resource<PersistentVolume>(resources.persistentVolumes).create(volume)
     view.events.event(about, 'Normal', 'ProvisioningSucceeded', `Successfully provisioned volume ${volumeName(claim)}`)
+    if (reach === 'oneNode')
+      view.events.event(about, 'Warning', 'VolumeOnOneNode', `Despite ${mode}, only pods on node ${nodeName} can use the volume`)
   } catch (error) {
     if (!hasReason(error, 'AlreadyExists')) throw error
   }
