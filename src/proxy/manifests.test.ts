@@ -14,12 +14,17 @@ const options = {
 describe("kube-proxy's objects", () => {
   it("match kubeadm's", () => {
     const theirs = kubeadmFacts('addons')
-    for (const ours of kubeProxyManifests(options)) {
+    for (const ours of kubeProxyManifests({ ...options, toleratesGates: true })) {
       const expected = JSON.stringify(theirs[`${ours.kind}/${ours.metadata.name}`])
         // kubeadm prints this default, but does not send it to the API server.
         .replace(',"readOnly":false', '')
       expect(ours).toMatchObject(JSON.parse(expected))
     }
+  })
+
+  it('make kube-proxy check its feature gates by default', () => {
+    const env = kubeProxyManifests(options)[5].spec?.template.spec?.containers[0]?.env
+    expect(env).toContainEqual({ name: 'QUORATE_CHECK_FEATURE_GATES', value: 'true' })
   })
 
   it('have the hash that kubeadm v1.36 computed for the same configuration', () => {

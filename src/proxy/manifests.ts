@@ -1,4 +1,4 @@
-/** The RBAC objects, ConfigMap and DaemonSet of kube-proxy. They match kubeadm's. */
+/** The RBAC objects, ConfigMap and DaemonSet of kube-proxy. They match kubeadm's, apart from one environment variable. */
 import { createHash } from 'node:crypto'
 import { writeYaml } from '../api/codec/yaml/write-yaml.js'
 import { osLabel } from '../api/well-known.js'
@@ -15,7 +15,12 @@ export interface KubeProxyManifestOptions {
   readonly clusterCidr: string
   /** KubeProxyConfiguration fields that override kubeadm's defaults. */
   readonly config?: Readonly<Record<string, unknown>>
+  /** Lets kube-proxy start although `config` has invalid feature gates. */
+  readonly toleratesGates?: boolean
 }
+
+/** The environment variable with which kube-proxy's pod exits for an invalid feature gate. */
+export const checkGatesVariable = 'QUORATE_CHECK_FEATURE_GATES'
 
 const name = 'kube-proxy'
 const namespace = 'kube-system'
@@ -52,7 +57,7 @@ export function kubeProxyManifests(options: KubeProxyManifestOptions): KubeProxy
       subjects: [{ apiGroup: rbac, kind: 'Group', name: bootstrappers }],
     },
     configMap(options),
-    daemonSet(options.image),
+    daemonSet(options),
   ]
 }
 
@@ -129,7 +134,7 @@ export function kubeProxyConfiguration(clusterCIDR: string): Readonly<Record<str
   }
 }
 
-function daemonSet(image: string): DaemonSet {
+function daemonSet({ image, toleratesGates }: KubeProxyManifestOptions): DaemonSet {
   return {
     apiVersion: 'apps/v1',
     kind: 'DaemonSet',
@@ -153,7 +158,10 @@ function daemonSet(image: string): DaemonSet {
               imagePullPolicy: 'IfNotPresent',
               resources: {},
               command: ['/usr/local/bin/kube-proxy', `--config=${configDir}/config.conf`, '--hostname-override=$(NODE_NAME)'],
-              env: [{ name: 'NODE_NAME', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }],
+              env: [
+                { name: 'NODE_NAME', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } },
+                ...(toleratesGates ? [] : [{ name: checkGatesVariable, value: 'true' }]),
+              ],
               securityContext: { privileged: true },
               volumeMounts: [
                 { name, mountPath: configDir },

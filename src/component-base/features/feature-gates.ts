@@ -131,6 +131,12 @@ export function ignoredConfiguredGates(configured: unknown, options: GateOptions
   return configuredGates(configured).flatMap((gate) => ignoredGate(gate, options))
 }
 
+/** Returns the entries of a file's `featureGates` field that Kubernetes itself rejects. */
+export function invalidConfiguredGates(configured: unknown, component: string): IgnoredSetting[] {
+  const switched = [...featureGates.keys()]
+  return ignoredConfiguredGates(configured, { component, switched })
+}
+
 interface GateSetting {
   readonly setting: string
   readonly name: string

@@ -8,6 +8,7 @@ import { configOf, type Document, type KubeProxyConfig } from '../../proxy/confi
 import { parseFlagPath } from '../../component-base/flags/flag-files.js'
 import { isRecord } from '../../base/record.js'
 import { logTolerated } from '../../component-base/ignored/ignored-settings.js'
+import { checkGates } from './gate-check.js'
 import { ignoredProxyFields } from './ignored-fields.js'
 
 const apiVersion = 'kubeproxy.config.k8s.io/v1alpha1'
@@ -15,7 +16,7 @@ const apiVersion = 'kubeproxy.config.k8s.io/v1alpha1'
 export function kubeProxyConfig(flags: Flags, deps: HostedDeps): KubeProxyConfig {
   const file = flags.string('config')
   const document = file === '' ? documentOfFlags(flags) : readDocument(file, deps)
-  // An upgrade keeps the ConfigMap, and an exit for a gate that an earlier release accepted would stop the Services of every node.
+  checkGates(document, deps)
   logTolerated(deps.logger, ignoredProxyFields(document))
   return configOf(document, flags.string('hostname-override'))
 }

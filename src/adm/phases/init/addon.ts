@@ -1,6 +1,7 @@
 import type { JsonValue, KubeObject, UnknownObject } from '../../../api/object.js'
 import { mergePatch } from '../../../api/patch/merge-patch.js'
 import { dnsManifests } from '../../../dns/manifests.js'
+import { invalidConfiguredGates } from '../../../component-base/features/feature-gates.js'
 import { kubeProxyManifests } from '../../../proxy/manifests.js'
 import { networkManifests, networkName } from '../../../network/manifests.js'
 import { nativeImage, nativeTag } from '../../../manifests/images.js'
@@ -85,6 +86,8 @@ export function kubeProxyObjects(context: InitContext): readonly KubeObject[] {
     server,
     clusterCidr: context.cluster.networking.podSubnet ?? '',
     config: context.kubeProxy ?? {},
+    // The user has ignored the preflight check that reports such gates.
+    toleratesGates: invalidConfiguredGates(context.kubeProxy?.featureGates, 'kube-proxy').length > 0,
   })
   return objects.map((object) =>
     object.kind === 'DaemonSet' ? patched(context, 'kubeproxydaemonset', withServer(object, server)) : object,

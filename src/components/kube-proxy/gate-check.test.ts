@@ -1,0 +1,37 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { silentLogger } from '../../base/logger.js'
+import { seededRandom } from '../../base/random.js'
+import { VirtualClock } from '../../base/virtual-clock.js'
+import type { HostedDeps } from '../../client/hosted.js'
+import { checkGates } from './gate-check.js'
+
+const deps: HostedDeps = { clock: new VirtualClock(), random: seededRandom(1), logger: silentLogger, resolvePath: (path) => path }
+const checking =
+  (featureGates: unknown, more: Partial<HostedDeps> = {}) =>
+  () =>
+    checkGates({ featureGates }, { ...deps, ...more })
+const removed = { IPv6DualStack: true }
+
+beforeEach(() => void vi.stubEnv('KUBERNETES_SERVICE_HOST', ''))
+afterEach(() => void vi.unstubAllEnvs())
+
+it.each([
+  [removed, 'has no such feature gate'],
+  [{ NFTablesProxyMode: false }, 'locked to true'],
+  [{ WatchList: 'yes' }, 'must be true or false'],
+  [['WatchList'], 'must map the names'],
+])('rejects %j', (gates, message) => expect(checking(gates)).toThrow(message))
+
+it.each([undefined, { NFTablesProxyMode: true, EventedPLEG: true, WatchList: false }])('starts with %j, as Kubernetes does', (gates) => {
+  expect(checking(gates)).not.toThrow()
+})
+
+it('starts on a compact node', () => {
+  expect(checking(removed, { output: () => true })).not.toThrow()
+})
+
+it("checks a pod's gates only if its manifest asks for that", () => {
+  const env = { KUBERNETES_SERVICE_HOST: '10.96.0.1', KUBERNETES_SERVICE_PORT: '443' }
+  expect(checking(removed, { env })).not.toThrow()
+  expect(checking(removed, { env: { ...env, QUORATE_CHECK_FEATURE_GATES: 'true' } })).toThrow('IPv6DualStack')
+})
