@@ -10,6 +10,7 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Taint } from '../../api/types/core-v1.js'
 import { isRecord } from '../../base/record.js'
 import { FlagError, type FlagDefinition, type Flags } from '../../component-base/flags/flags.js'
+import { type Violation, violationsOf } from '../../kubelet/configuration/constraints.js'
 import type { Field } from '../../kubelet/configuration/fields.js'
 import { flagPaths, type KubeletConfiguration, kubeletFields } from '../../kubelet/configuration/kubelet-fields.js'
 import { type Document, isStringField, merged, readFields, withPath } from '../../kubelet/configuration/read.js'
@@ -24,6 +25,8 @@ export interface ReadConfiguration {
   readonly document: Document
   /** The fields that the files set. */
   readonly given: Document
+  /** The rules of Kubernetes that the configuration breaks, but with which the kubelet can run. */
+  readonly violations: readonly Violation[]
 }
 
 const apiVersion = 'kubelet.config.k8s.io/v1beta1'
@@ -44,22 +47,28 @@ export function readKubeletConfiguration({ flags, definitions, resolvePath }: Re
   for (const dropIn of directory === '' ? [] : dropIns(resolvePath(directory)))
     document = merged(document, readDocument('config-dir', dropIn))
   const given = file === '' ? {} : document
-  const { configuration, errors, ...read } = withFlagValues(document, flags, definitions)
+  const { configuration, errors, violations, ...read } = readWithFlags(document, flags, definitions)
   if (errors.length > 0) throw new QuorateError('BadConfiguration', `failed to validate kubelet configuration, error: ${list(errors)}`)
-  return { configuration, document: { apiVersion, kind, ...read.document }, given }
+  return { configuration, document: { apiVersion, kind, ...read.document }, given, violations }
+}
+
+/** Returns all reasons why the kubelet of Kubernetes rejects a document with these flags. Throws as `readWithFlags` does. */
+export function configurationErrors(base: Document, flags: Flags, definitions: readonly FlagDefinition[]): string[] {
+  const { errors, violations } = readWithFlags(base, flags, definitions)
+  return [...errors, ...violations.map(({ field, rule }) => `invalid configuration: ${field} ${rule}`)]
 }
 
 /** Applies the flags and the defaults to a document, and validates the result. Throws FlagError for a flag value that it cannot parse. */
-export function withFlagValues(
+function readWithFlags(
   base: Document,
   flags: Flags,
   definitions: readonly FlagDefinition[],
-): { configuration: KubeletConfiguration; document: Document; errors: readonly string[] } {
+): Omit<ReadConfiguration, 'given'> & { errors: readonly string[] } {
   const document = withFlags(base, flags, definitions)
   const read = readFields(kubeletFields, withDefaultEvictions(document))
   const configuration = read.values as unknown as KubeletConfiguration
   const errors = [...read.errors, ...(read.errors.length === 0 ? validateKubeletConfiguration(configuration) : [])]
-  return { configuration, document: read.document, errors }
+  return { configuration, document: read.document, errors, violations: violationsOf(configuration, document) }
 }
 
 /** Applies the flags to a document. As upstream, a flag replaces a whole map, except that of the feature gates. */
@@ -72,7 +81,7 @@ export function withFlags(base: Document, flags: Flags, definitions: readonly Fl
   )
 }
 
-/** Returns a document with one field for each given flag that stands for a field. Throws as `withFlagValues` does. */
+/** Returns a document with one field for each given flag that stands for a field. Throws as `readWithFlags` does. */
 export function flagDocuments(flags: Flags, definitions: readonly FlagDefinition[]): { flag: string; document: Document }[] {
   return [...fieldsOfFlags(definitions)]
     .filter(([flag]) => flags.has(flag))

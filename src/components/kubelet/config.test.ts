@@ -68,6 +68,12 @@ test('rejects unknown fields and invalid values with their paths', () => {
   expect(() => read('evictionSoft: {memory.available: 1Gi}\n')).toThrow('grace period must be specified for the soft eviction threshold')
 })
 
+test('reports a value that only Kubernetes cannot run with as a setting that changes a result', () => {
+  expect(read('serializeImagePulls: true\nmaxParallelImagePulls: 2\n').ignored).toContainEqual(
+    expect.objectContaining({ setting: 'the value of maxParallelImagePulls', impact: 'changesResult' }),
+  )
+})
+
 test('drop-ins override the file in name order, and flags override both (KEP-3983)', () => {
   const directory = join(dir, 'conf.d')
   mkdirSync(directory)

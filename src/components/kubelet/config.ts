@@ -10,6 +10,7 @@ import { statusPeriodMs } from '../../kubelet/configuration/status-period.js'
 import type { GivenReservations } from '../../kubelet/nodes/simulated-resources.js'
 import type { IgnoredSetting } from '../../component-base/ignored/ignored-settings.js'
 import type { HostConditions } from './host-conditions.js'
+import { invalidSetting } from './settings-guard.js'
 import { ignoredKubeletFields, ignoredKubeletFlags } from './ignored-fields.js'
 
 export interface KubeletConfig {
@@ -81,7 +82,7 @@ export function readKubeletConfig(flags: Flags, { resolvePath, configureLogging 
         : undefined,
     configuration,
     document: read.document,
-    ignored: [...ignoredKubeletFields(read.given), ...ignoredKubeletFlags(flags)],
+    ignored: [...ignoredKubeletFields(read.given), ...ignoredKubeletFlags(flags), ...read.violations.map(invalidSetting)],
     hostConditions: {
       protectKernelDefaults: configuration.protectKernelDefaults,
       failCgroupV1: configuration.failCgroupV1 && (flags.has('fail-cgroupv1') || read.given.failCgroupV1 === true),

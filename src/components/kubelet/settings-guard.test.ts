@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { silentLogger } from '../../base/logger.js'
 import { changesResult, type IgnoredSetting, noProfiler } from '../../component-base/ignored/ignored-settings.js'
-import { settingsGuard } from './settings-guard.js'
+import { invalidSetting, settingsGuard } from './settings-guard.js'
 
 let rootDir: string
 beforeEach(() => {
@@ -30,4 +30,18 @@ it.each(['pods', 'kubelet.crt'])('tolerates only the settings that a node had un
   start(serious('cpuManagerPolicy'))
   expect(() => start(serious('cpuManagerPolicy'))).not.toThrow()
   expect(() => start(serious('cpuManagerPolicy'), serious('tracing'))).toThrow('kubelet: tracing is not honored')
+})
+
+const invalid = (field: string): IgnoredSetting => invalidSetting({ field, rule: 'must not be negative' })
+
+it('rejects an invalid value on a new node', () => {
+  for (let starts = 0; starts < 2; starts++)
+    expect(() => start(invalid('eventBurst'))).toThrow('the value of eventBurst is not honored: it must not be negative.')
+})
+
+it('tolerates the invalid values that a node had when its record had no version', () => {
+  writeFileSync(join(rootDir, 'tolerated-settings'), 'cpuManagerPolicy\n')
+  expect(() => start(invalid('eventBurst'), serious('tracing'))).toThrow(/kubelet: tracing is not honored[^.]*\.$/)
+  expect(() => start(serious('cpuManagerPolicy'), invalid('eventBurst'))).not.toThrow()
+  expect(() => start(invalid('registryBurst'))).toThrow('registryBurst')
 })

@@ -8,6 +8,16 @@ import { messageOf, QuorateError } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import { readIfPresent, writeFileAtomically } from '../../base/node/files.js'
 import { changesResult, type IgnoredSetting, ignoredText, logTolerated } from '../../component-base/ignored/ignored-settings.js'
+import type { Violation } from '../../kubelet/configuration/constraints.js'
+
+/** The first line of the record. A record without it is from a kubelet that did not report invalid values. */
+const versionLine = '# version 2'
+const invalidPrefix = 'the value of '
+
+/** Describes a field with which the kubelet of Kubernetes does not start. */
+export function invalidSetting({ field, rule }: Violation): IgnoredSetting {
+  return { setting: `${invalidPrefix}${field}`, reason: `it ${rule}`, impact: changesResult }
+}
 
 /** Logs the settings, or throws BadConfiguration. */
 export type SettingsGuard = (ignored: readonly IgnoredSetting[]) => void
@@ -24,9 +34,10 @@ export function settingsGuard({ rootDir, certDir, logger }: GuardOptions): Setti
   const recorded = readIfPresent(file)
   const isFromEarlierRelease = recorded === undefined && [join(rootDir, 'pods'), join(certDir, 'kubelet.crt')].some(existsSync)
   const tolerated = new Set(recorded?.split('\n').filter(Boolean))
+  const lacksInvalidValues = recorded !== undefined && !tolerated.delete(versionLine)
   const record = (): void => {
     try {
-      writeFileAtomically(file, [...tolerated].map((setting) => `${setting}\n`).join(''))
+      writeFileAtomically(file, [versionLine, ...tolerated].map((setting) => `${setting}\n`).join(''))
     } catch (error) {
       logger.debug('Cannot record the tolerated settings', { path: file, error: messageOf(error) })
     }
@@ -34,8 +45,8 @@ export function settingsGuard({ rootDir, certDir, logger }: GuardOptions): Setti
   if (recorded === undefined && !isFromEarlierRelease) record()
   return (ignored) => {
     const serious = ignored.filter(({ impact }) => impact === changesResult)
-    if (isFromEarlierRelease) {
-      for (const { setting } of serious) tolerated.add(setting)
+    if (isFromEarlierRelease || lacksInvalidValues) {
+      for (const { setting } of serious) if (isFromEarlierRelease || setting.startsWith(invalidPrefix)) tolerated.add(setting)
       record()
     }
     const rejected = serious.filter(({ setting }) => !tolerated.has(setting))

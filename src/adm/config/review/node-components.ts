@@ -1,7 +1,7 @@
 /** Checks the settings of the components that run on every node: the kubelet and kube-proxy. */
 import { shaped } from '../../../api/codec/config-shape.js'
 import { ignoredProxyFields } from '../../../components/kube-proxy/ignored-fields.js'
-import { withFlagValues } from '../../../components/kubelet/config-sources.js'
+import { configurationErrors } from '../../../components/kubelet/config-sources.js'
 import { ignoredKubeletFields } from '../../../components/kubelet/ignored-fields.js'
 import type { Document } from '../../../kubelet/configuration/read.js'
 import { checkCommandLine, rejections, rejectionText } from '../../../component-base/components/check-args.js'
@@ -44,7 +44,7 @@ export async function reviewKubelet({ configuration, patches, argv, where }: Kub
   for (const field of ['tlsCertFile', 'tlsPrivateKeyFile'])
     if (document[field]) findings.unchecked.add(`${place}: the file that ${field} names was not checked.`)
   try {
-    findings.add(place, { errors: withFlagValues(document, flags, definitions).errors })
+    findings.add(place, { errors: configurationErrors(document, flags, definitions) })
   } catch (error) {
     findings.add(where, { errors: [rejectionText(error)] })
   }

@@ -74,7 +74,7 @@ async function reviewTogether(component: string, args: readonly PatchedArg[], re
   for (const arg of args) {
     const { name, value, field } = arg
     const found = [...needRuntime, ...ignored].find(({ setting }) => setting === `--${name}` || setting === `--${name}=${value}`)
-    if (found) review.ignore(field, found.reason, (name === 'feature-gates' && gateImpact(value)) || found.impact)
+    if (found) review.ignore(field, found.reason, (name === 'feature-gates' && gateImpact(value, review)) || found.impact)
     else review.applied.add(field)
     if (found?.impact === changesResult) unusable.push(arg)
     if (exception && name === 'allow-privileged') review.ignore(`${field} (for the add-ons)`, exception.reason, exception.impact)
@@ -103,7 +103,7 @@ export async function obstacleOf(component: string, arg: Arg, review: Review): P
   // Other flags may be valid only together, such as those of OIDC, so only their syntax is checked alone.
   const reason = lists.has(name) || !flags.has(name) ? errors[0] : undefined
   if (reason === undefined) return undefined
-  const ofGate = name === 'feature-gates' && gateImpact(value)
+  const ofGate = name === 'feature-gates' && gateImpact(value, review)
   if (ofGate) return { reason: 'Kubernetes has removed this gate, and always behaves as its value asks', impact: ofGate }
   if (removedTuning.has(name)) return { reason: `Quorate's ${component} does not need this flag`, impact: tuning }
   return { reason, impact: changesResult }

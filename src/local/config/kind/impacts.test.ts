@@ -39,6 +39,8 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
   error: [
     ['sim', { featureGates: { PodLevelResources: false } }],
     ['sim', { featureGates: { Typo: true } }],
+    ['sim', { featureGates: { EphemeralContainers: true } }],
+    ['sim', kubelet({ featureGates: { EphemeralContainers: true } })],
     ['sim', { featureGates: { EphemeralContainers: false } }],
     ['sim', { networking: { disableDefaultCNI: true } }],
     ['sim', { networking: { apiServerAddress: '0.0.0.0' } }],
@@ -113,7 +115,6 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['sim', unnamedVolume('/etc/localtime')],
     ['sim', etcdDirectory('/tmp/etcd')],
     ['sim', mounted('worker', { containerPath: '/data' })],
-    ['sim', { featureGates: { EphemeralContainers: true } }],
     ['sim', { networking: { kubeProxyMode: 'none', dnsSearch: [] } }],
     ['sim', { networking: { kubeProxyMode: 'ipvs' } }],
     ['sim', port({})],
@@ -125,14 +126,12 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['sim', volume('/a/audit.log')],
     ['sim', patched('Unknown', { a: 1 })],
     ['sim', kubelet({ shutdownGracePeriod: '0s', cgroupDriver: 'systemd', typo: 1, protectKernelDefaults: true })],
-    ['sim', kubelet({ evictionHard: { 'nodefs.available': '0%' }, featureGates: { EphemeralContainers: true } })],
     ['sim', workerFlags({ v: '4', 'cgroup-driver': 'systemd', 'pod-max-pids': '9', 'anonymous-auth': 'false' })],
     ['sim', etcdFlags({ 'auto-compaction-retention': '1h', 'auto-compaction-mode': 'periodic' })],
     ['sim', workerFlags({ 'read-only-port': '0', 'rotate-server-certificates': 'false', 'registry-qps': '0' })],
     ['sim', cluster({ apiServer: { extraArgs: { 'endpoint-reconciler-type': 'master-count' } } })],
     ['hosts', proxy({ conntrack: { maxPerCore: 1, tcpEstablishedTimeout: '0s' } })],
     ['process', kubelet({ podPidsLimit: 9 })],
-    ['hosts', { networking: { kubeProxyMode: 'iptables' } }],
     ['hosts', proxy({ iptables: { minSyncPeriod: '5s' } })],
     ['hosts', { ...proxy({ mode: 'ipvs' }), networking: { kubeProxyMode: 'none' } }],
   ],
@@ -146,6 +145,8 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['sim', init({ skipPhases: ['preflight'] })],
     ['sim', cluster({ kubernetesVersion: '1.37' })],
     ['cri', registry('config_path = "/etc/containerd/certs.d"')],
+    ['sim', kubelet({ evictionHard: { 'nodefs.available': '0%' } })],
+    ['hosts', { networking: { kubeProxyMode: 'iptables' } }],
     ['hosts', proxy({ mode: 'nftables', metricsBindAddress: '' })],
     ['hosts', proxy({ metricsBindAddress: '0.0.0.0' })],
     ['hosts', etcdFlags({ 'listen-metrics-urls': 'http://0.0.0.0:2381' })],
@@ -174,7 +175,7 @@ it.each([
 
 it.each([
   [etcdFlags({ 'listen-metrics-urls': 'http://0.0.0.0:2381' }), undefined, { hasExternalEtcd: true }],
-  [{ networking: { kubeProxyMode: 'nftables' } }, 'v1.34.3', {}],
+  [{ networking: { kubeProxyMode: 'ipvs' } }, 'v1.34.3', {}],
 ])('cannot honor %j in a lab with the release %s and %j', async (config, release, options) => {
   const { ignored } = await planKindCluster(config, 'hosts', 'f.yaml', release, options)
   expect(ignored.map(({ impact }) => impact)).toEqual([changesResult])
@@ -208,4 +209,14 @@ it("keeps the settings that a lab's kubelets cannot honor away from them", async
   expect(fields.layout.settings?.kubelet).toEqual({ eventRecordQPS: 0, featureGates: { WatchList: true } })
   const flags = await planKindCluster(workerFlags({ 'logging-format': 'xml', 'max-pods': '9' }), 'hosts', 'f.yaml')
   expect(flags.layout.workers).toEqual([{ kubeletArgs: [{ name: 'max-pods', value: '9' }] }])
+})
+
+it.each<[KindConfig, string | undefined]>([
+  [{}, undefined],
+  [{ networking: { kubeProxyMode: 'nftables' } }, 'nftables'],
+  [proxy({ mode: 'nftables' }), 'nftables'],
+  [{ ...proxy({ mode: 'iptables' }), networking: { kubeProxyMode: 'nftables' } }, undefined],
+])('takes the mode of kube-proxy from %j', async (config, expected) => {
+  for (const runtime of ['hosts', 'cri'] as const)
+    expect((await planKindCluster(config, runtime, 'f.yaml')).layout.settings?.kubeProxyMode).toBe(expected)
 })

@@ -1,8 +1,6 @@
 /** Converts the KubeletConfiguration patches of a kind configuration, which apply to all kubelets. */
 import { isRecord } from '../../../base/record.js'
-import { checkArgs } from '../../../component-base/components/check-args.js'
 import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
-import { withFlagValues } from '../../../components/kubelet/config-sources.js'
 import { ignoredKubeletFields } from '../../../components/kubelet/ignored-fields.js'
 import { kubeletFields } from '../../../kubelet/configuration/kubelet-fields.js'
 import { readFields } from '../../../kubelet/configuration/read.js'
@@ -19,12 +17,12 @@ import type { Review } from './review.js'
 const reservedFields = new Set(['address', 'port', 'staticPodPath', 'cgroupsPerQOS'])
 
 /** `given` has the fields of the KubeletConfiguration patches. */
-export async function kubeletSettings(
+export function kubeletSettings(
   config: KindConfig,
   given: readonly PatchField[],
   dnsDomain: string,
   review: Review,
-): Promise<Pick<ClusterSettings, 'kubelet'>> {
+): Pick<ClusterSettings, 'kubelet'> {
   const fields = given.flatMap((each) => {
     const { path, value, field } = each
     const impact = plumbingImpact(path, value, review)
@@ -39,13 +37,11 @@ export async function kubeletSettings(
     const [error] = readFields(kubeletFields, { [path]: value }).errors
     if (error !== undefined) return review.ignore(field, error, Object.hasOwn(kubeletFields, path) ? changesResult : unknownToKubeadm)
     reviewKubeletField({ path, value, field }, review)
+    // The field has no effect, and is valid only with kind's cgroupRoot.
+    if (path === 'systemCgroups' && !review.exists) return []
     return review.capabilities.hosts ? forHosts(path, value) : [[path, value] as const]
   })
-  if (entries.length === 0) return {}
-  const kubelet = Object.fromEntries(entries)
-  const { flags, definitions } = await checkArgs('kubelet', [])
-  for (const error of withFlagValues(kubelet, flags, definitions).errors) review.reject('the KubeletConfiguration patches', error)
-  return { kubelet }
+  return entries.length > 0 ? { kubelet: Object.fromEntries(entries) } : {}
 }
 
 /** Returns whether kind's kubelets have this value of a reserved field anyway. */
@@ -78,7 +74,8 @@ function reviewKubeletField({ path, value, field }: Omit<PatchField, 'kind'>, re
   const needsContainers = withoutContainers(path, value, review)
   for (const { setting, reason, impact } of ignored) {
     const gate = setting.slice('featureGates.'.length)
-    const actual = path === 'featureGates' && isRecord(value) ? gateImpact(`${gate}=${String(value[gate])}`) : needsContainers?.impact
+    const actual =
+      path === 'featureGates' && isRecord(value) ? gateImpact(`${gate}=${String(value[gate])}`, review) : needsContainers?.impact
     review.ignore(`${field}${setting.slice(path.length)}`, reason, actual ?? impact)
   }
   if (ignored.length > 0) return

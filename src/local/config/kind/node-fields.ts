@@ -39,6 +39,7 @@ export async function nodeSettings({ node, field, patches, isSimulated }: NodeEn
   if (flagged.length > 0) taints = [...(taints ?? []), ...flagged]
   const labels = labelsOf(node, field, named('node-labels'), review)
   const others = args.filter(({ name }) => name !== 'node-labels' && name !== 'register-with-taints')
+  review.kubeletArgs.set(field, others)
   const mounts = (node.extraMounts ?? []).flatMap((mount, index) => {
     const place = `${field}.extraMounts[${index}]`
     return isSimulated ? reviewSimulatedMount(mount, place, review) : mountOf(mount, place, review)

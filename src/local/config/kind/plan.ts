@@ -1,6 +1,7 @@
 /** Turns a kind configuration into the options of `up`. Every field is honored, reported as ignored, or rejected. */
 import { kubernetesVersion } from '../../../api/version.js'
 import { checkArgs } from '../../../component-base/components/check-args.js'
+import { imageVersion, minorOf } from '../../upstream/version.js'
 import { dnsDomainOf, kubeletArgsOf, type Layout } from '../layout/settings.js'
 import { controlPlanesMax } from '../quorum.js'
 import { controlPlaneSettings } from './cluster-fields.js'
@@ -11,10 +12,11 @@ import { asInKind } from './impacts.js'
 import { jsonPatchFields } from './json-patches.js'
 import { kubeadmVersionFor } from './kubeadm-documents.js'
 import { kubeletSettings } from './kubelet-fields.js'
+import { validateKubelets } from './kubelet-validation.js'
 import { reviewLabMounts } from './lab-mounts.js'
 import { networkingOf, withPatchedSubnets } from './networking.js'
 import { nodeSettings } from './node-fields.js'
-import { firstImage, kubeadmVersionOfImage, unmetPins } from './node-image.js'
+import { firstImage, unmetPins } from './node-image.js'
 import { mergedFields, type PatchField, patchFields } from './patches.js'
 import { reviewAuditLog, reviewProcessMounts } from './process-mounts.js'
 import { proxySettings } from './proxy-fields.js'
@@ -51,9 +53,10 @@ export async function planKindCluster(
   upstreamVersion?: string,
   options?: ReviewOptions,
 ): Promise<KindPlan> {
-  const pinned = options?.kubeadmVersion ?? kubeadmVersionOfImage(firstImage(config))
-  const kubeadmVersion = pinned ?? kubeadmVersionFor(upstreamVersion ?? kubernetesVersion)
-  const review = new Review(runtime, upstreamVersion, { ...options, kubeadmVersion, isPinned: pinned !== undefined })
+  // A file was written for the version of its image, even if the cluster runs another one.
+  const pinned = imageVersion(options?.image ?? '') ?? imageVersion(firstImage(config) ?? '')
+  const kubeadmVersion = options?.kubeadmVersion ?? kubeadmVersionFor(pinned ?? upstreamVersion ?? kubernetesVersion)
+  const review = new Review(runtime, upstreamVersion, { ...options, kubeadmVersion, pinnedMinor: pinned ? minorOf(pinned) : undefined })
   const containerd = containerdSettings(config, review)
   const { controlPlanes, workers, clusterPatches } = await readNodes(config, review)
   const ofKind = (kind: string): PatchField[] =>
@@ -72,8 +75,9 @@ export async function planKindCluster(
     ...proxy,
     ...containerd,
     ...controlPlane,
-    ...(await kubeletSettings(config, ofKind('KubeletConfiguration'), dnsDomainOf(controlPlane), review)),
+    ...kubeletSettings(config, ofKind('KubeletConfiguration'), dnsDomainOf(controlPlane), review),
   }
+  await validateKubelets(ofKind('KubeletConfiguration'), review)
   if (runtime === 'sim' && workers.length > 0) reviewWorkerFields(ofKind('KubeletConfiguration'), review)
   if (runtime === 'sim' && review.errors.length === 0) reviewWorkerResources(settings, workers, review)
   if (!review.isUpstream('kube-apiserver')) await reviewComponentFiles(settings, controlPlanes[0]?.settings ?? {}, review)

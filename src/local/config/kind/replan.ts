@@ -13,10 +13,10 @@ const patchedSettings = ['components', 'certSans', 'kubelet'] as const
  * version that yields the stored settings. If none does, the provider rejects the plan as a changed file.
  */
 export async function replanKindCluster(planBy: (options: ReviewOptions) => Promise<KindPlan>, stored: StoredLayout): Promise<KindPlan> {
-  const current = planBy({})
+  const current = planBy({ exists: true })
   if (await matches(current, stored)) return current
   for (const kubeadmVersion of kubeadmVersions) {
-    const forImage = planBy({ kubeadmVersion })
+    const forImage = planBy({ exists: true, kubeadmVersion })
     if (await matches(forImage, stored)) return forImage
   }
   return current

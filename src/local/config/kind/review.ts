@@ -2,6 +2,7 @@ import type { InputBudget } from '../../../base/input-budget.js'
 import { inputBudget } from '../../../base/node/heap.js'
 import type { Explanation, Impact } from '../../../component-base/ignored/ignored-settings.js'
 import { type Capabilities, type Runtime, capabilitiesOf } from '../../capabilities.js'
+import type { Arg } from '../layout/settings.js'
 import type { KubeadmVersion } from './kubeadm-documents.js'
 
 /** A field of a kind configuration, a flag or a variable that has no effect on the cluster. */
@@ -13,8 +14,12 @@ export interface IgnoredField extends Explanation {
 export interface ReviewOptions {
   /** Defaults to the version for the file's node image, or else for the Kubernetes version that the cluster runs. */
   readonly kubeadmVersion?: KubeadmVersion | undefined
-  /** Whether a node image has decided that version. */
-  readonly isPinned?: boolean
+  /** The node image of --image, which replaces those of the file. */
+  readonly image?: string | undefined
+  /** The minor version of Kubernetes in the tag of the node image. */
+  readonly pinnedMinor?: number | undefined
+  /** Whether the cluster exists, and must start again with the file that created it. */
+  readonly exists?: boolean
   readonly hasEngine?: boolean
   /** The flag or variable that has overruled the versions in the file. */
   readonly versionChosenWith?: string | undefined
@@ -34,8 +39,10 @@ export class Review {
   readonly upstreamVersion: string | undefined
   /** The version of kubeadm's API that patches must have, if they name one. */
   readonly kubeadmVersion: KubeadmVersion
-  /** Whether a node image has decided that version. Otherwise, the file may be written for a kind that still uses v1beta3. */
-  readonly isPinned: boolean
+  /** The minor version of Kubernetes in the tag of the node image. */
+  readonly pinnedMinor: number | undefined
+  /** Whether the cluster exists, and must start again with the file that created it. */
+  readonly exists: boolean
   /** Whether the nodes are containers of Docker or Podman, which then publishes their ports and binds their mounts. */
   readonly hasEngine: boolean
   readonly hasExternalEtcd: boolean
@@ -45,19 +52,22 @@ export class Review {
   readonly ignored: IgnoredField[] = []
   /** The flags, feature gates, APIs and kubelet fields that a component acts on. */
   readonly applied = new Set<string>()
+  /** The kubelet flags of each node, by its place in the file. */
+  readonly kubeletArgs = new Map<string, readonly Arg[]>()
   /** The sources of mounts that must be created before the nodes start. */
   readonly missingDirectories = new Set<string>()
 
   constructor(
     runtime: Runtime,
     upstreamVersion?: string,
-    { kubeadmVersion = 'v1beta4', isPinned = false, hasEngine = false, hasExternalEtcd = false }: ReviewOptions = {},
+    { kubeadmVersion = 'v1beta4', pinnedMinor, exists = false, hasEngine = false, hasExternalEtcd = false }: ReviewOptions = {},
   ) {
     this.runtime = runtime
     this.capabilities = capabilitiesOf[runtime]
     this.upstreamVersion = upstreamVersion
     this.kubeadmVersion = kubeadmVersion
-    this.isPinned = isPinned
+    this.pinnedMinor = pinnedMinor
+    this.exists = exists
     this.hasEngine = hasEngine
     this.hasExternalEtcd = hasExternalEtcd
   }

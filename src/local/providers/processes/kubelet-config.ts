@@ -28,7 +28,7 @@ const defaults = (settings: ClusterSettings | undefined): Document => ({
 /** Returns the KubeletConfiguration of a control plane node as YAML. */
 export function kubeletConfigText(settings: ClusterSettings | undefined, ports?: ControlPlanePorts): string {
   return writeYaml({
-    ...common(settings, { rotateCertificates: true }),
+    ...common(settings, { rotateCertificates: true, imageGCHighThresholdPercent: sharedDiskSettings.imageGCHighThresholdPercent }),
     ...(ports ? { address: '127.0.0.1', port: ports.kubelet, healthzBindAddress: '127.0.0.1', healthzPort: ports.kubeletHealthz } : {}),
     ...(settings?.copy?.hasNodes ? { registerNode: false } : {}),
     staticPodPath: '/etc/kubernetes/manifests',
