@@ -120,6 +120,7 @@ export interface ApiServerOptions {
   readonly eventTtlSeconds?: number
   /** Is set if the store is etcd, which limits the size of objects itself. Other stores get etcd's default limit. */
   readonly storeLimitsSize?: boolean | undefined
+  readonly isRaisedForJson?: Store['isRaisedForJson']
   /** If false, validation rejects privileged containers. Defaults to true. */
   readonly allowPrivileged?: boolean
   /** The reported version, such as "v1.36.0+quorate.0.1.0". */
@@ -229,6 +230,7 @@ export class ApiServer {
       admission,
       leaseFor: sharedLeases(store, clock),
       storeLimitsSize: options.storeLimitsSize,
+      isRaisedForJson: options.isRaisedForJson,
     })
     const virtual = virtualResources(deps, authentication, authorizer)
     const watchSecondsMin = limits.minRequestTimeoutSeconds ?? 1800

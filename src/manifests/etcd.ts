@@ -21,6 +21,8 @@ export interface EtcdMemberOptions {
   readonly pki: string
   readonly dataDir: string
   readonly version: EtcdVersion
+  /** Whether Quorate's API servers are the clients. They store JSON, and enforce the size limit of Kubernetes themselves. */
+  readonly storesJson?: boolean
   readonly extra?: ComponentExtras
 }
 
@@ -55,6 +57,9 @@ export function etcdVersionOf(output: string, program: string, advice: string): 
  */
 export const hostClusterToken = 'quorate'
 
+/** The --max-request-bytes that admits the largest JSON of an object, 8 MiB, with its key and encryption. */
+export const jsonRequestBytes = 8_400_000
+
 export function etcdFlags(options: EtcdMemberOptions): Record<string, string> {
   const { name, clientUrl, peerUrl, localClientUrls = [], initialCluster, pki, dataDir, version, initialClusterState } = options
   return {
@@ -74,6 +79,7 @@ export function etcdFlags(options: EtcdMemberOptions): Record<string, string> {
     'listen-metrics-urls': `http://127.0.0.1:${options.metricsPort}`,
     'listen-peer-urls': peerUrl,
     ...(version.minor === 4 ? { logger: 'zap' } : {}),
+    ...(options.storesJson ? { 'max-request-bytes': String(jsonRequestBytes) } : {}),
     name,
     'peer-cert-file': `${pki}/peer.crt`,
     'peer-client-cert-auth': 'true',

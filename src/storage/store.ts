@@ -28,6 +28,8 @@ export interface Store {
   isStale?(key: string): Promise<boolean>
   /** Is set if `commit` rejects a value above the store's own size limit, with the error code RequestTooLarge. */
   readonly limitsSize?: boolean | undefined
+  /** Returns whether that limit was raised only to make room for JSON, so that the API server must enforce the default. */
+  readonly isRaisedForJson?: (() => Promise<boolean>) | undefined
   /** Returns the current revision, using a linearizable read. */
   revision(): Promise<number>
   /** Requests a progress batch on every open watch, like etcd's WatchProgressRequest. It does not wait for the batches. */

@@ -5,7 +5,7 @@ import { kindCodec } from '../../api/scheme.js'
 import { alreadyExists, generatedNameTaken } from '../../api/status.js'
 import type { AdmissionRequest } from '../admission/admission.js'
 import { dropDuplicateOwners, dropNewVersion, dropSystemMetadata, generatedName, prepareNewMetadata } from './metadata.js'
-import { droppingManagersIfTooLarge, encodeWithinLimit } from './object-size.js'
+import { droppingManagersIfTooLarge, encodeForEtcd, encodeWithinLimit } from './object-size.js'
 import { assertNotAbandoned, hasUnknownOutcome, readBack, readObject, written } from './persistence.js'
 import { objectKey, type ServedResource } from './resource.js'
 import { asStored, defaultAgain } from './storage-form.js'
@@ -117,7 +117,8 @@ async function commitNew({ deps, request, generateName }: Creation, object: Unkn
     const name = object.metadata.name ?? ''
     const key = stored.prefix + objectKey(info, object.metadata.namespace ?? '', name)
     const trip = stored.webhook && (await stored.webhook.roundTrip(object))
-    const value = encodeWithinLimit(deps, request, trip?.stored ?? object)
+    const kept = trip?.stored ?? object
+    const value = deps.storeLimitsSize ? await encodeForEtcd(deps, request, kept) : encodeWithinLimit(deps, request, kept)
     assertNotAbandoned(request)
     const result = await stored.store.commit({ key, expect: 'absent', value, lease })
     if (result.ok) return written(request, { object, value, created: true, ...readBack(trip) }, result.revision)

@@ -78,6 +78,22 @@ describe('a write', () => {
     await expect(applying).rejects.toMatchObject({ code: 500, status: { message: fromEtcd } })
   })
 
+  it.each([
+    [true, 500],
+    [false, undefined],
+  ])("above 1.5 MiB, if etcd's limit only makes room for JSON (%s), fails with %s", async (isRaised, code) => {
+    const client = await start({ storeLimitsSize: true, isRaisedForJson: async () => isRaised })
+    const templates = client.resource<PodTemplate>({ group: '', version: 'v1', resource: 'podtemplates' })
+    const templateOf = (arg: string) => ({ spec: { containers: [{ name: 'c', image: 'c', args: [arg] }] } })
+    const template = templateOf('x'.repeat(1.75 * mib))
+    await templates.create({ metadata: { name: 'small', namespace: 'default' }, template: templateOf('x') })
+    const writes = await Promise.allSettled([
+      templates.create({ metadata: { name: 'large', namespace: 'default' }, template }),
+      templates.patch('default', 'small', { type: 'merge', body: { template } }),
+    ])
+    expect(writes.map((write) => (write.status === 'rejected' ? write.reason.code : undefined))).toEqual([code, code])
+  })
+
   it("reports etcd's own rejection as Kubernetes does", async () => {
     const faulty = new FaultyStore(openMemoryStore({ clock: realClock() }))
     const maps = (await start({ store: faulty.store, storeLimitsSize: true })).resource<ConfigMap>(resources.configMaps)

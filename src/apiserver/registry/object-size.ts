@@ -1,8 +1,8 @@
 /**
  * The size limits of an object. Defaults, admission and repeated patches can make an object far larger than a request body.
  *
- * Kubernetes has no limit of its own, but etcd rejects a request above 1.5 MiB by default. Other stores get that limit here, measured in
- * the encoding that Kubernetes would store.
+ * Kubernetes has no limit of its own, but etcd rejects a request above 1.5 MiB by default. Other stores, and the etcd that
+ * Quorate starts with room for JSON, get that limit here, measured in the encoding that Kubernetes would store.
  */
 import { stringifyJson } from '../../api/codec/exact-json.js'
 import { withGoEscapes } from '../../api/codec/go-escapes.js'
@@ -54,6 +54,21 @@ export function encodeWithinLimit(
   if (exceeds(jsonBytesMax, value.length, () => (old ? encodeForStore(old).length : 0)))
     throw tooLarge(`the object would be ${value.length} bytes with its defaults and managedFields, and the limit is ${jsonBytesMax}`)
   return value
+}
+
+/** Works as `encodeWithinLimit` does. Only for an object above the default limit does it query whether the user has raised etcd's. */
+export async function encodeForEtcd(
+  deps: Pick<ObjectStoreDeps, 'storeLimitsSize' | 'isRaisedForJson'>,
+  request: Pick<WriteRequest, 'dryRun'>,
+  object: UnknownObject,
+  old?: UnknownObject,
+): Promise<Uint8Array> {
+  try {
+    return encodeWithinLimit({}, request, object, old)
+  } catch (error) {
+    if (await deps.isRaisedForJson?.()) throw error
+    return encodeWithinLimit(deps, request, object, old)
+  }
 }
 
 /** Runs `write`. As upstream, if the object is too large and the request is not an apply, it tries again without managedFields. */

@@ -9,7 +9,7 @@ import { invalid } from '../../api/status.js'
 import type { AdmissionRequest } from '../admission/admission.js'
 import { isReadyForRemoval } from './delete.js'
 import { assertVersion, dropDuplicateOwners, isAsRead, keepSystemMetadata, nextGeneration } from './metadata.js'
-import { droppingManagersIfTooLarge, encodeWithinLimit } from './object-size.js'
+import { droppingManagersIfTooLarge, encodeForEtcd, encodeWithinLimit } from './object-size.js'
 import { commit, failCleanup, hasUnknownOutcome, type Progress, readBack, written } from './persistence.js'
 import { objectKey } from './resource.js'
 import { ignoresMetadata, keepMetadata } from './status-writes.js'
@@ -152,7 +152,9 @@ async function commitUpdate({ deps, request, object, old, progress }: Update): P
     encodeWithinLimit(deps, request, trip?.stored ?? kept, old)
     return { object: trip?.read ?? kept, revision: expect, written: false }
   }
-  const value = gone ? undefined : encodeWithinLimit(deps, request, trip?.stored ?? kept, old)
+  const next = trip?.stored ?? kept
+  let value: Uint8Array | undefined
+  if (!gone) value = deps.storeLimitsSize ? await encodeForEtcd(deps, request, next, old) : encodeWithinLimit(deps, request, next, old)
   const result = await commit(request, value ? { key, expect, value } : { key, expect }, progress)
   if (!result.ok) return 'conflict'
   if (gone) await stored.strategy.afterDelete?.(object, strategyContext(deps, request)).catch(failCleanup)

@@ -21,6 +21,8 @@ export interface ObjectStoreDeps {
   readonly queues: WriteQueues
   /** Is set for etcd, whose --max-request-bytes decides how large an object can be. */
   readonly storeLimitsSize?: boolean | undefined
+  /** Returns whether that flag only makes room for JSON, in which case its default still applies. */
+  readonly isRaisedForJson?: (() => Promise<boolean>) | undefined
 }
 
 export interface WriteRequest {

@@ -141,6 +141,7 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
     ...serverOptions(flags, deps, { store, metrics, isEnabled, ends, authorizers, ip, port, clientCas }),
     fence,
     storeLimitsSize: plainStore.limitsSize,
+    isRaisedForJson: plainStore.isRaisedForJson,
     componentProbes: componentProbes(storeAddress, (name, healthPort) => probeComponent(name, healthPort, deps.hostedHealth)),
     flags: flags.printed(),
     ...testFeatures.serverOptions(),

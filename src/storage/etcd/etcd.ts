@@ -29,6 +29,7 @@ import type { Fence } from './fence/fence.js'
 import { afterKey, keyBytes, rangeEnd } from './keys.js'
 import type { Message } from '../../base/proto-messages.js'
 import { scaled } from '../../base/timeout-scale.js'
+import { isRaisedForJson } from './raised-limit.js'
 import * as rpc from './rpc.js'
 import { UnansweredWrites } from './unanswered-writes.js'
 import { WatchLanes } from './watch-lanes.js'
@@ -68,6 +69,7 @@ type Header = { readonly header?: { readonly revision: number; readonly raftTerm
 
 class EtcdStore implements Store {
   readonly limitsSize = true
+  readonly isRaisedForJson: () => Promise<boolean>
   readonly #clock: Clock
   readonly #endpoints: Endpoints
   readonly #lanes: WatchLanes
@@ -80,6 +82,7 @@ class EtcdStore implements Store {
 
   constructor(options: EtcdOptions) {
     this.#clock = options.clock
+    this.isRaisedForJson = () => isRaisedForJson(options.endpoints, { tls: options.tls, timeoutMs: scaled(writeTimeoutMs) })
     this.#endpoints = new Endpoints({ ...options, leavesSlowMember: true })
     this.#unanswered = new UnansweredWrites({
       clock: options.clock,

@@ -24,6 +24,7 @@ export function underPrefix(store: Store, { from, to }: { from: string; to: stri
     },
     watch,
     limitsSize: store.limitsSize,
+    isRaisedForJson: store.isRaisedForJson,
     revision: () => store.revision(),
     requestProgress: () => store.requestProgress(),
     compact: (revision) => store.compact(revision),

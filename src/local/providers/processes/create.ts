@@ -184,7 +184,7 @@ function writeEtcdManifests({ state, paths }: ProcessCluster, version: EtcdVersi
   }
 }
 
-export function etcdManifest({ controlPlanes }: ClusterState, { name, ports }: ControlPlane, version: EtcdVersion): string {
+export function etcdManifest({ controlPlanes, settings }: ClusterState, { name, ports }: ControlPlane, version: EtcdVersion): string {
   return manifestText(
     etcdPod({
       name,
@@ -195,6 +195,7 @@ export function etcdManifest({ controlPlanes }: ClusterState, { name, ports }: C
       pki: '/etc/kubernetes/pki/etcd',
       dataDir: '/var/lib/etcd',
       version,
+      storesJson: !settings?.upstream,
     }),
   )
 }

@@ -106,6 +106,7 @@ function etcdMemberSpec(context: LocalContext, { state, paths }: ProcessCluster,
     pki: join(paths.node(name), 'etc/kubernetes/pki/etcd'),
     dataDir: join(paths.store, name),
     version: state.etcdVersion as EtcdVersion,
+    storesJson: !state.settings?.upstream,
   })
   return nodeCommand(context, name, [], ['etcd-host', ...Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`)])
 }
