@@ -51,7 +51,7 @@ const configuration: Record<string, string[]> = {
     'TLS versions before 1.2 are errors, and so is `enforceNodeAllocatable` for anything but pods. `failSwapOn` and `failCgroupV1` are false unless you set them.',
   ],
   'kube-proxy': [
-    '`--config` names a KubeProxyConfiguration (`kubeproxy.config.k8s.io/v1alpha1`). The file replaces all configuration flags except `--hostname-override` and the logging flags. Unknown fields get a warning, and so do the fields of other proxy modes, rate limits, profiling, `configSyncPeriod` and `oomScoreAdj`. For a feature gate in the file that it cannot honor, kube-proxy logs an error and keeps routing.',
+    '`--config` names a KubeProxyConfiguration (`kubeproxy.config.k8s.io/v1alpha1`). The file replaces all configuration flags except `--hostname-override` and the logging flags. Unknown fields get a warning, and so do the fields of other proxy modes, rate limits, profiling, `configSyncPeriod` and `oomScoreAdj`. kube-proxy exits for a feature gate that Kubernetes rejects, and logs an error for any other that it cannot honor.',
   ],
   coredns: ['`--conf` names a Corefile. See [Cluster DNS](dns.md) for the supported plugins.'],
   fleet: [

@@ -1,5 +1,6 @@
 /** Decides which additional flags of a kind configuration a component gets. */
 import { isIP } from 'node:net'
+import { removedGates } from '../../../api/removals/removals.js'
 import { checkArgs } from '../../../component-base/components/check-args.js'
 import { privilegedAddOns } from '../../../component-base/ignored/ignored-flags.js'
 import { changesResult, type Explanation, tuning } from '../../../component-base/ignored/ignored-settings.js'
@@ -105,6 +106,8 @@ export async function obstacleOf(component: string, arg: Arg, review: Review): P
   if (reason === undefined) return undefined
   const ofGate = name === 'feature-gates' && gateImpact(value, review)
   if (ofGate) return { reason: 'Kubernetes has removed this gate, and always behaves as its value asks', impact: ofGate }
+  const removedIn = name === 'feature-gates' && removedGates.get(value.replace(/=.*/s, ''))
+  if (removedIn) return { reason: `Kubernetes removed this gate in v1.${removedIn}, and does not start with it`, impact: changesResult }
   if (removedTuning.has(name)) return { reason: `Quorate's ${component} does not need this flag`, impact: tuning }
   return { reason, impact: changesResult }
 }

@@ -220,3 +220,10 @@ it.each<[KindConfig, string | undefined]>([
   for (const runtime of ['hosts', 'cri'] as const)
     expect((await planKindCluster(config, runtime, 'f.yaml')).layout.settings?.kubeProxyMode).toBe(expected)
 })
+
+it('names the version that removed a gate, which only an older image may pin', async () => {
+  const reasonWith = async (image?: string) =>
+    (await planKindCluster({ featureGates: { EphemeralContainers: true } }, 'sim', 'f.yaml', undefined, { image })).ignored[0]?.reason
+  expect(await reasonWith()).toContain('removed this gate in v1.27')
+  expect(await reasonWith('kindest/node:v1.26.3')).toContain('always behaves as its value asks')
+})

@@ -70,3 +70,11 @@ it('has the metrics addresses of etcd and kube-proxy only if the lab does', () =
   expect(cluster).toMatchObject({ etcd: { local: { extraArgs: [{ name: 'listen-metrics-urls', value: 'http://0.0.0.0:2381' }] } } })
   expect(proxy).toMatchObject({ kind: 'KubeProxyConfiguration', metricsBindAddress: '0.0.0.0:10249' })
 })
+
+it("gives the distribution's flags only to stacked etcd", () => {
+  const etcdArgs = [{ name: 'max-request-bytes', value: '1' }]
+  const etcdWith = (store: string) =>
+    initDocuments({ portBlock: 20_000, store } as LabState, { etcdArgs, documents: [] }, { addresses: ['10.89.0.11'] })[1]
+  expect(etcdWith('stacked')).toHaveProperty('etcd', { local: { extraArgs: etcdArgs } })
+  expect(etcdWith('external')).not.toHaveProperty('etcd')
+})

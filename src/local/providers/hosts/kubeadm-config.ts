@@ -4,7 +4,7 @@ import { ipFamilyOf } from '../../../api/ip-families.js'
 import type { JsonValue } from '../../../api/object.js'
 import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
 import { type ComponentArgs, componentExtras } from '../../config/layout/components.js'
-import { kubeletArgsOf, type NodeSettings } from '../../config/layout/settings.js'
+import { type Arg, kubeletArgsOf, type NodeSettings } from '../../config/layout/settings.js'
 import { sharedDiskSettings } from '../../config/shared-disk.js'
 import { labSubnets } from './addresses.js'
 import { apiNames } from './drivers/containers/internal-api.js'
@@ -30,6 +30,8 @@ export interface KubeadmSettings {
   readonly clusterFields?: object
   /** Additional addresses of the API servers. */
   readonly certSans?: readonly string[]
+  /** Additional flags of stacked etcd. */
+  readonly etcdArgs?: readonly Arg[]
   /** Fields of the KubeProxyConfiguration. */
   readonly kubeProxy?: object
   readonly documents: readonly object[]
@@ -38,7 +40,7 @@ export interface KubeadmSettings {
 /** Returns the documents for `init`. `base` is the ClusterConfiguration that points to an external etcd. */
 export function initDocuments(
   state: LabState,
-  { componentArgs = {}, clusterFields, certSans = [], kubeProxy, documents }: KubeadmSettings,
+  { componentArgs = {}, clusterFields, certSans = [], etcdArgs = [], kubeProxy, documents }: KubeadmSettings,
   node: LabNode,
   base: JsonValue = {},
 ): object[] {
@@ -49,6 +51,10 @@ export function initDocuments(
     extraVolumes: extras[component].volumes,
   })
   const { etcdMetricsUrls: etcdUrls, kubeProxyMetricsAddress: metricsBindAddress, kubeProxyMode: mode } = settings ?? {}
+  const extraArgs = [
+    ...(state.store === 'external' ? [] : etcdArgs),
+    ...(etcdUrls ? [{ name: 'listen-metrics-urls', value: etcdUrls }] : []),
+  ]
   const cluster = {
     apiVersion: kubeadmApi,
     kind: 'ClusterConfiguration',
@@ -57,7 +63,7 @@ export function initDocuments(
     apiServer: { ...section('kube-apiserver'), certSANs: certSansOf(state, certSans) },
     controllerManager: section('kube-controller-manager'),
     scheduler: section('kube-scheduler'),
-    ...(etcdUrls ? { etcd: { local: { extraArgs: [{ name: 'listen-metrics-urls', value: etcdUrls }] } } } : {}),
+    ...(extraArgs.length > 0 ? { etcd: { local: { extraArgs } } } : {}),
     ...(settings?.noKubeProxy ? { proxy: { disabled: true } } : {}),
   }
   return [

@@ -5,6 +5,7 @@ import { kubeletSpec } from '../../../adm/service/kubelet-service.js'
 import { unitText } from '../../../adm/service/systemd.js'
 import { defaultStorageClass } from '../../../controllers/host-path-provisioner/manifests.js'
 import { inTreeProvisionerName } from '../../../controllers/host-path-provisioner/objects.js'
+import { jsonRequestBytes } from '../../../manifests/etcd.js'
 import { nativeImage } from '../../../manifests/images.js'
 import { addOnArgs, loadBalancerCidr } from '../../config/layout/components.js'
 import { type ImageFile, tar } from '../../images/tar.js'
@@ -48,6 +49,7 @@ export function quorateDistribution(lab: DistributionLab): Distribution {
     kubeadmSettings: () => ({
       componentArgs: addOnArgs(loadBalancerCidr('hosts', lab.state.portBlock)),
       clusterFields: clusterFields(lab.state),
+      etcdArgs: lab.state.replacesKind ? [{ name: 'max-request-bytes', value: String(jsonRequestBytes) }] : [],
       documents: lab.state.settings?.noPodNetwork ? [disabledNetwork] : [],
     }),
     init: (_host, runInit) => runInit([`--virtual-ip=${virtualIpOf(lab.state)}`]),
