@@ -145,7 +145,7 @@ const proxy: readonly FaultCase[] = [
     fault: proxyConfig('kubeconfig.conf', ':6443', ':6444'),
     cause: /names the server https:.*:6444/,
   },
-  { name: 'an invalid proxy mode', fault: proxyConfig('config.conf', 'mode: ""', 'mode: userspace'), cause: /mode "userspace"/ },
+  { name: 'an invalid proxy mode', fault: proxyConfig('config.conf', 'mode: iptables', 'mode: userspace'), cause: /mode "userspace"/ },
   { name: 'an invalid clusterCIDR', fault: proxyConfig('config.conf', '10.244.0.0/16', '10.244.0.0'), cause: /clusterCIDR "10.244.0.0"/ },
   {
     name: 'kube-proxy without RBAC',

@@ -53,12 +53,12 @@ test.each<[string, Scenario]>([
   ['an import in the Corefile', edit('loadbalance', 'import /etc/coredns/custom/*.override')],
   ['forwarding to another local port', edit('forward . /etc/resolv.conf', 'forward . 127.0.0.1:5301')],
   ['an unrecorded name of the API server', edit('server: https://192.0.2.1:6443', 'server: https://api.internal:443')],
-  ['mode ipvs in upstream kube-proxy', edit('\\nmode: \\"\\"', '\\nmode: ipvs')],
+  ['mode ipvs in upstream kube-proxy', edit('\\nmode: iptables', '\\nmode: ipvs')],
   [
-    "mode iptables in Quorate's kube-proxy",
+    "mode nftables in Quorate's kube-proxy",
     {
       edits: [
-        ['\\nmode: \\"\\"', '\\nmode: iptables'],
+        ['\\nmode: iptables', '\\nmode: nftables'],
         ['registry.k8s.io/kube-proxy', 'quorate/kube-proxy'],
       ],
     },
@@ -125,7 +125,7 @@ test.each<[RegExp, Scenario]>([
   ],
   [/clientConnection.kubeconfig .* is \/var\/lib\/kube-proxy\/admin.conf/, edit('kube-proxy/kubeconfig.conf', 'kube-proxy/admin.conf')],
   [/config.conf .* is invalid/, edit('portRange: ', 'portRange: [')],
-  [/mode "userspace"/, edit('\\nmode: \\"\\"', '\\nmode: userspace')],
+  [/mode "userspace"/, edit('\\nmode: iptables', '\\nmode: userspace')],
   [/clusterCIDR "10.244.0.0" .* not a valid CIDR/, edit('10.244.0.0/16', '10.244.0.0')],
   [/clusterCIDR 10.9.0.0\/16 .* contains no pod/, edit('10.244.0.0/16', '10.9.0.0/16')],
   [/names the server https:\/\/192.0.2.1:6444/, edit(/(server: https:\/\/192.0.2.1):6443/, '$1:6444')],
@@ -203,7 +203,7 @@ test.each<Scenario>([
       ['.:53 {', '.:53 { # hunter2 '],
     ],
   },
-  edit('\\nmode: \\"\\"', '\\nmode: userspace # hunter2'),
+  edit('\\nmode: iptables', '\\nmode: userspace # hunter2'),
   { ...edit('/config.conf"', '/proxy.yaml","--token=hunter2"'), crashes: { 'kube-proxy': 'no such file' } },
 ])('a repair prints only the words that it changes: %j', async (scenario) => {
   const { causes } = await diagnosis(scenario)

@@ -83,8 +83,8 @@ async function proxyMistake(cluster: Snapshot, addon: Addon, lines: readonly str
       return {
         cause: `mode "${document.mode}" of ${fileText(file)} is not a mode that this kube-proxy supports`,
         evidence: [`image ${addon.container.image} supports ${modes.join(', ')}`],
-        remedy: 'Leave the mode empty to use the default, and restart kube-proxy.',
-        commands: rewriteCommands(addon, file, withField(file, 'mode', '')),
+        remedy: 'Set the mode to iptables, which is the default, and restart kube-proxy.',
+        commands: rewriteCommands(addon, file, withField(file, 'mode', 'iptables')),
       }
     // Apply the other rules of Quorate's kube-proxy only to that program. An invalid range has its own finding.
     if (isQuorateImage(addon) && rangesOf(document).every(Boolean)) configOf(document, '')
