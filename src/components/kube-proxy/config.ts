@@ -16,7 +16,7 @@ const apiVersion = 'kubeproxy.config.k8s.io/v1alpha1'
 export function kubeProxyConfig(flags: Flags, deps: HostedDeps): KubeProxyConfig {
   const file = flags.string('config')
   const document = file === '' ? documentOfFlags(flags) : readDocument(file, deps)
-  checkGates(document, deps)
+  checkGates(document, file, deps)
   logTolerated(deps.logger, ignoredProxyFields(document))
   return configOf(document, flags.string('hostname-override'))
 }

@@ -9,14 +9,14 @@ const deps: HostedDeps = { clock: new VirtualClock(), random: seededRandom(1), l
 const checking =
   (featureGates: unknown, more: Partial<HostedDeps> = {}) =>
   () =>
-    checkGates({ featureGates }, { ...deps, ...more })
+    checkGates({ featureGates }, '/var/lib/kube-proxy/config.conf', { ...deps, ...more })
 const removed = { IPv6DualStack: true }
 
 beforeEach(() => void vi.stubEnv('KUBERNETES_SERVICE_HOST', ''))
 afterEach(() => void vi.unstubAllEnvs())
 
 it.each([
-  [removed, 'has no such feature gate'],
+  [removed, "Kubernetes' own kube-proxy"],
   [{ NFTablesProxyMode: false }, 'locked to true'],
   [{ WatchList: 'yes' }, 'must be true or false'],
   [['WatchList'], 'must map the names'],
@@ -27,7 +27,7 @@ it.each([undefined, { NFTablesProxyMode: true, EventedPLEG: true, WatchList: fal
 })
 
 it('starts on a compact node', () => {
-  expect(checking(removed, { output: () => true })).not.toThrow()
+  expect(() => checkGates({ featureGates: removed }, '/var/lib/quorate/kube-proxy/config.conf', deps)).not.toThrow()
 })
 
 it("checks a pod's gates only if its manifest asks for that", () => {

@@ -6,13 +6,16 @@ import type { HostedDeps } from '../../client/hosted.js'
 import { isInCluster } from '../../client/kubeconfig/in-cluster.js'
 import { invalidConfiguredGates } from '../../component-base/features/feature-gates.js'
 import { logIgnored } from '../../component-base/ignored/ignored-settings.js'
+import { hostedAddonDirectory } from '../../manifests/host-paths.js'
 import type { Document } from '../../proxy/config.js'
 import { checkGatesVariable } from '../../proxy/manifests.js'
 
-/** Throws QuorateError BadConfig. */
-export function checkGates({ featureGates }: Document, deps: HostedDeps): void {
-  // Only a hosted component has this function. A compact node hosts kube-proxy, with its own copy of the ConfigMap.
-  if (deps.output) return
+const component = 'kube-proxy'
+
+/** Throws QuorateError BadConfig. `file` is the value of --config. */
+export function checkGates({ featureGates }: Document, file: string, deps: HostedDeps): void {
+  // A compact node has a copy of the ConfigMap, which only init, join and upgrade write after their own check.
+  if (file.startsWith(`${hostedAddonDirectory(component)}/`)) return
   if (isInCluster(deps) && (deps.env ?? process.env)[checkGatesVariable] !== 'true') return
-  logIgnored(deps.logger, invalidConfiguredGates(featureGates, 'kube-proxy'))
+  logIgnored(deps.logger, invalidConfiguredGates(featureGates, component))
 }

@@ -193,6 +193,10 @@ describe('quorate kube-proxy', () => {
     expect(() => config('--config=/absent.conf')).toThrow(join(dir, 'absent.conf'))
   })
 
+  it('exits for a feature gate that Kubernetes does not have', () => {
+    expect(() => ofFile({ featureGates: { IPv6DualStack: true } })).toThrow('has no such feature gate')
+  })
+
   it('fails with the path of a missing kubeconfig', async () => {
     write({ clientConnection: { kubeconfig: '/absent/kubeconfig.conf' } })
     const component = kubeProxy.start(['--config=/config.conf'], deps)
