@@ -38,6 +38,11 @@ it.each([
   for (const runtime of ['sim', 'hosts'] as const) expect((await errorsOf(config, runtime))[0]).toMatch(expected)
 })
 
+it('validates the other flags if one cannot be parsed', async () => {
+  const config = file({ imageGCHighThresholdPercent: 85 }, { nonsense: '1', 'eviction-soft': 'none', ...low })
+  expect((await errorsOf(config))[0]).toContain('must be less than')
+})
+
 it('reports an error of the fields only once', async () => {
   expect(await errorsOf(file({ hairpinMode: 'veth' }))).toHaveLength(2)
 })
