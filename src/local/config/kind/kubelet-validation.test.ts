@@ -57,3 +57,7 @@ it("leaves an existing cluster and upstream's kubelet alone", async () => {
   expect(await errorsOf(config, 'sim', undefined, { exists: true })).toEqual([])
   expect(await errorsOf(config, 'hosts', 'v1.36.1')).toEqual([])
 })
+
+it("validates the simulated kubelets of a cluster with upstream's control plane", async () => {
+  expect((await errorsOf(file({ hairpinMode: 'veth' }), 'sim', 'v1.36.1'))[0]).toContain('hairpinMode')
+})
