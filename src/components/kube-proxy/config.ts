@@ -8,6 +8,7 @@ import { configOf, type Document, type KubeProxyConfig } from '../../proxy/confi
 import { parseFlagPath } from '../../component-base/flags/flag-files.js'
 import { isRecord } from '../../base/record.js'
 import { logTolerated } from '../../component-base/ignored/ignored-settings.js'
+import { checkGates } from './gate-check.js'
 import { ignoredProxyFields } from './ignored-fields.js'
 
 const apiVersion = 'kubeproxy.config.k8s.io/v1alpha1'
@@ -15,7 +16,7 @@ const apiVersion = 'kubeproxy.config.k8s.io/v1alpha1'
 export function kubeProxyConfig(flags: Flags, deps: HostedDeps): KubeProxyConfig {
   const file = flags.string('config')
   const document = file === '' ? documentOfFlags(flags) : readDocument(file, deps)
-  // An upgrade keeps the ConfigMap, and an exit for a gate that an earlier release accepted would stop the Services of every node.
+  checkGates(document, file, deps)
   logTolerated(deps.logger, ignoredProxyFields(document))
   return configOf(document, flags.string('hostname-override'))
 }
@@ -37,7 +38,7 @@ function readDocument(file: string, { resolvePath, logger, configureLogging }: H
 /** Converts the flags to the equivalent KubeProxyConfiguration. */
 function documentOfFlags(flags: Flags): Document {
   const duration = (flag: string) => flags.string(flag) || '0s'
-  const mode = flags.string('proxy-mode')
+  const mode = flags.string('proxy-mode') || 'iptables'
   return {
     apiVersion,
     kind: 'KubeProxyConfiguration',
@@ -53,6 +54,7 @@ function documentOfFlags(flags: Flags): Document {
     nodePortAddresses: flags.list('nodeport-addresses'),
     // Upstream uses the iptables flags for the settings that all modes share.
     [mode === 'iptables' ? mode : 'nftables']: {
+      ...(mode === 'iptables' ? { localhostNodePorts: flags.bool('iptables-localhost-nodeports') } : {}),
       masqueradeAll: flags.bool('masquerade-all'),
       masqueradeBit: flags.int('iptables-masquerade-bit'),
       minSyncPeriod: duration('iptables-min-sync-period'),

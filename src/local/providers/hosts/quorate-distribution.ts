@@ -5,6 +5,7 @@ import { kubeletSpec } from '../../../adm/service/kubelet-service.js'
 import { unitText } from '../../../adm/service/systemd.js'
 import { defaultStorageClass } from '../../../controllers/host-path-provisioner/manifests.js'
 import { inTreeProvisionerName } from '../../../controllers/host-path-provisioner/objects.js'
+import { jsonRequestBytes } from '../../../manifests/etcd.js'
 import { nativeImage } from '../../../manifests/images.js'
 import { addOnArgs, loadBalancerCidr } from '../../config/layout/components.js'
 import { type ImageFile, tar } from '../../images/tar.js'
@@ -21,9 +22,6 @@ import { componentCommand } from './tools/shell.js'
 export const quorateSoftware: HostSoftware = { commands: quorateCommands, systemdCgroups: false }
 
 const disabledNetwork = { apiVersion: 'quorate.dev/v1alpha1', kind: 'NetworkConfiguration', disabled: true }
-
-/** An engine may publish ports to any address of a node, such as one in a second network. Upstream's iptables mode serves them all. */
-const nodePortsOnAllAddresses = { nodePortAddresses: ['0.0.0.0/0', '::/0'] }
 
 /** Returns the unit that courses enable before `init` or `join`, which override it with their own in /etc. */
 function packagedKubeletUnit(): ImageFile {
@@ -51,7 +49,7 @@ export function quorateDistribution(lab: DistributionLab): Distribution {
     kubeadmSettings: () => ({
       componentArgs: addOnArgs(loadBalancerCidr('hosts', lab.state.portBlock)),
       clusterFields: clusterFields(lab.state),
-      ...(lab.state.containers ? { kubeProxy: nodePortsOnAllAddresses } : {}),
+      etcdArgs: lab.state.replacesKind ? [{ name: 'max-request-bytes', value: String(jsonRequestBytes) }] : [],
       documents: lab.state.settings?.noPodNetwork ? [disabledNetwork] : [],
     }),
     init: (_host, runInit) => runInit([`--virtual-ip=${virtualIpOf(lab.state)}`]),
