@@ -4,7 +4,7 @@ import { dnsServiceIp } from '../../../dns/manifests.js'
 import { type Document, merged } from '../../../kubelet/configuration/read.js'
 import { type ClusterSettings, dnsDomainOf } from '../../config/layout/settings.js'
 import { subnetsOf } from '../../config/node-addresses.js'
-import { sharedDiskSettings } from '../../config/shared-disk.js'
+import { sharedDiskSettings } from '../../../adm/kubelet/shared-disk.js'
 import type { ControlPlanePorts } from '../../home/port-allotment.js'
 
 /** The user's fields are merged into the defaults, so that one field of `authentication` does not remove the client CA. */

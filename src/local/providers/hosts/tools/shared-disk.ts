@@ -2,9 +2,9 @@
  * Gives the lab's disk thresholds to a kubelet that the user configures with `init` or `join`. With the default ones, a machine whose
  * disk is 85% full has tainted nodes, which delete images that no registry has. Flags would override the user's own settings.
  */
+import { sharedDiskLines } from '../../../../adm/kubelet/shared-disk.js'
 import { kubeletConfigPath } from '../../../../adm/service/kubelet-service.js'
 import { shellWord } from '../../../../base/shell-word.js'
-import { sharedDiskSettings } from '../../../config/shared-disk.js'
 import type { ImageFile } from '../../../images/tar.js'
 import { scriptFile } from '../software/files.js'
 
@@ -13,9 +13,9 @@ const scriptPath = '/usr/local/sbin/quorate-lab-disk'
 /** Appends the settings that the file in its argument lacks. It skips a file that is not YAML in block style, as kubeadm writes it. */
 export const sharedDiskScript = String.raw`file=$1
 grep -qs '^kind: KubeletConfiguration' "$file" || exit 0
-add() { grep -q "^$1:" "$file" || printf '\n# The lab added this, because its hosts share one disk.\n%s: %s\n' "$1" "$2" >> "$file"; }
-${Object.entries(sharedDiskSettings)
-  .map(([name, value]) => `add ${name} ${shellWord(JSON.stringify(value))}`)
+add() { grep -q "^$1:" "$file" || printf '\n%s\n' "$2" >> "$file"; }
+${Object.entries(sharedDiskLines)
+  .map(([name, lines]) => `add ${name} ${shellWord(lines)}`)
   .join('\n')}`
 
 /** The paths are relative to the host's root. */
