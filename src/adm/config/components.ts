@@ -13,6 +13,7 @@ import { type NodeFiles, nodeFiles } from '../machine/node-files.js'
 import { imageOf } from '../manifests/manifests.js'
 import { type PatchSet, readPatches } from '../patches/patches.js'
 import { withHostSettings } from '../phases/init/kubelet.js'
+import { type PhaseChoice, runsPhase } from '../phases/phase.js'
 import { hasSystemd } from '../service/choose.js'
 import { defaultCluster, defaultInit, defaultJoin, type MachineFacts } from './defaults.js'
 import { readDocuments } from './documents.js'
@@ -32,10 +33,7 @@ export interface ComponentSettings extends ControlPlaneSettings {
 }
 
 /** Which components a command sets up. */
-export interface Scope {
-  /** The only phase that runs. Default: all phases. */
-  readonly phase?: string | undefined
-  readonly skipPhases: readonly string[]
+export interface Scope extends PhaseChoice {
   /** Set if the configuration may be for another host, so that this host's address says nothing. */
   readonly isForAnyHost?: boolean
 }
@@ -47,10 +45,7 @@ export async function reviewComponents(
   findings = new Findings(),
 ): Promise<Findings> {
   const { init, cluster, kubelet, kubeProxy, patches, files } = settings
-  const runs = (path: string) => {
-    const covers = (parent: string) => `${path}/`.startsWith(`${parent}/`)
-    return phase === undefined ? !skipPhases.some(covers) : covers(phase)
-  }
+  const runs = (path: string): boolean => runsPhase(path, { phase, skipPhases })
   for (const component of controlPlaneComponents)
     if (runs(`control-plane/${component.replace(/^kube-/, '')}`)) await reviewControlPlane(component, settings, findings)
   if (runs('control-plane/apiserver')) {

@@ -73,7 +73,7 @@ export function pinnedEtcd(cluster: ClusterConfiguration): IgnoredSetting[] {
   return ignoredFields(cluster, { 'etcd.local.imageTag': { reason: hostEtcd, impact: changesResult } })
 }
 
-/** Returns a warning for each document in a file of `join` or `upgrade` that the command takes from the cluster instead. */
+/** Returns a warning for each document in a file of `join` that the command takes from the cluster instead. */
 export function clusterDocumentWarnings({ kubeadm, kubelet, kubeProxy }: Documents): Warning[] {
   const stored = [
     ['ClusterConfiguration', 'kubeadm-config', kubeadm.ClusterConfiguration],

@@ -1,9 +1,10 @@
 /**
- * Records the static pods that Quorate generated on this node, and their configuration. An upgrade compares them with the node's files to
- * tell a hand edit from a changed configuration. Releases up to 0.6.0 wrote no records.
+ * Records the static pods and the kubelet configuration that Quorate generated on this node, and the cluster's configuration. An upgrade
+ * compares them with the node's files to tell a hand edit from a changed configuration. Releases up to 0.6.0 wrote no records.
  */
 import { QuorateError } from '../../base/errors.js'
 import { isRecord } from '../../base/record.js'
+import type { Document } from '../../kubelet/configuration/read.js'
 import type { StaticPod } from '../../manifests/static-pod.js'
 import type { ClusterConfiguration } from '../config/types.js'
 import { stateDirectory } from '../endpoint/manifests.js'
@@ -11,6 +12,7 @@ import type { NodeFiles } from '../machine/node-files.js'
 
 export const appliedDirectory = `${stateDirectory}/applied`
 const configurationPath = `${appliedDirectory}/configuration.json`
+export const appliedKubeletPath = `${appliedDirectory}/kubelet-configuration.json`
 const formatVersion = 1
 
 export interface AppliedPod {
@@ -18,6 +20,15 @@ export interface AppliedPod {
   readonly generated: StaticPod
   /** The same pod after the latest --patches for it. */
   readonly patched?: StaticPod | undefined
+}
+
+export interface AppliedKubelet {
+  /** The cluster's KubeletConfiguration. */
+  readonly shared: Document
+  /** The same configuration with this host's settings. */
+  readonly generated: Document
+  /** The same configuration after the latest --patches for it. */
+  readonly patched?: Document | undefined
 }
 
 export function appliedPodPath(name: string): string {
@@ -30,6 +41,14 @@ export function recordPod(files: NodeFiles, { generated, patched }: AppliedPod):
 
 export function recordedPod(files: NodeFiles, name: string): AppliedPod | undefined {
   return read<AppliedPod>(files, appliedPodPath(name))
+}
+
+export function recordKubelet(files: NodeFiles, { shared, generated, patched }: AppliedKubelet): void {
+  files.write(appliedKubeletPath, JSON.stringify({ formatVersion, shared, generated, patched }))
+}
+
+export function recordedKubelet(files: NodeFiles): AppliedKubelet | undefined {
+  return read<AppliedKubelet>(files, appliedKubeletPath)
 }
 
 export function recordConfiguration(files: NodeFiles, cluster: ClusterConfiguration): void {

@@ -17,6 +17,10 @@ import { hostedIfCompact } from '../compact/node.js'
 
 export const manifestDirectory = '/etc/kubernetes/manifests'
 
+export function manifestPath(name: string): string {
+  return `${manifestDirectory}/${name}.yaml`
+}
+
 const etcdPorts = { client: 2379, peer: 2380, metrics: 2381 }
 
 /** kubeadm's list of the directories in which hosts store trusted CAs. Each is mounted if it exists. */
@@ -117,7 +121,7 @@ function url(host: string, port: number): string {
 export function writePod(files: NodeFiles, generated: StaticPod, patched: StaticPod = generated): void {
   const { name } = generated.metadata
   if (isNewPod(files, name)) recordPod(files, { generated, ...(patched === generated ? {} : { patched }) })
-  files.write(`${manifestDirectory}/${name}.yaml`, manifestText(patched))
+  files.write(manifestPath(name), manifestText(patched))
 }
 
 /**
@@ -125,7 +129,7 @@ export function writePod(files: NodeFiles, generated: StaticPod, patched: Static
  * an upgrade must take them for edits.
  */
 export function isNewPod(files: NodeFiles, name: string): boolean {
-  return !files.exists(appliedPodPath(name)) && !files.exists(`${manifestDirectory}/${name}.yaml`)
+  return !files.exists(appliedPodPath(name)) && !files.exists(manifestPath(name))
 }
 
 function etcdAccess({ etcd, certificatesDir: pki }: ClusterConfiguration) {

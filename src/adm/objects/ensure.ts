@@ -1,6 +1,6 @@
 /** Creates or updates objects, so that phases can be run more than once. */
 import type { GroupVersionResource, KubeObject } from '../../api/object.js'
-import { hasReason } from '../../api/status.js'
+import { hasReason, ignoreNotFound } from '../../api/status.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 
@@ -25,6 +25,11 @@ export async function ensureObjects(client: Client, objects: readonly KubeObject
   const ensureAll = (some: readonly KubeObject[]) => Promise.all(some.map((object) => ensureObject(client, object)))
   await ensureAll(objects.filter(({ kind }) => !workloads.includes(kind)))
   await ensureAll(objects.filter(({ kind }) => workloads.includes(kind)))
+}
+
+/** Returns the cluster's object that has this object's kind and name, or undefined if there is none. */
+export function findObject(client: Client, { kind = '', metadata }: KubeObject): Promise<KubeObject | undefined> {
+  return ignoreNotFound(client.resource(plurals[kind] as GroupVersionResource).get(metadata.namespace ?? '', metadata.name ?? ''))
 }
 
 async function ensureObject(client: Client, object: KubeObject): Promise<void> {

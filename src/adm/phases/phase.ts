@@ -81,3 +81,15 @@ function unknownPhase<C extends PhaseContext>(path: string, phases: readonly Pha
     remedy: `Specify one of these phases: ${phasePaths(phases).join(', ')}.`,
   })
 }
+
+export interface PhaseChoice {
+  /** The only phase that runs. Default: all phases. */
+  readonly phase?: string | undefined
+  readonly skipPhases: readonly string[]
+}
+
+/** Returns whether the phase at `path`, such as "addon/coredns", runs. */
+export function runsPhase(path: string, { phase, skipPhases }: PhaseChoice): boolean {
+  const covers = (parent: string): boolean => `${path}/`.startsWith(`${parent}/`)
+  return phase === undefined ? !skipPhases.some(covers) : covers(phase)
+}

@@ -17,6 +17,7 @@ import { type PlannedNode, planUpgrade } from './plan.js'
 import { markConfigured, markNodes } from './progress.js'
 import { local } from './testdata/node.js'
 
+const node = { name: 'cp-1', criSocket: 'unix:///run/containerd/containerd.sock', endpoint: local }
 const plain = defaultCluster({})
 const named = defaultCluster({ apiServer: { certSANs: ['api.example'] } })
 let api: TestApiServer
@@ -34,7 +35,7 @@ async function join(name: string): Promise<void> {
 }
 
 async function read(request: Partial<ChangeRequest> = {}): Promise<NodeChange> {
-  return readChange({ client: api.client, files, local, changesCluster: true, plan: await planUpgrade(api.client, gitVersion), ...request })
+  return readChange({ client: api.client, files, node, changesCluster: true, plan: await planUpgrade(api.client, gitVersion), ...request })
 }
 
 /** Marks the nodes as the upgrade of this node does. */
@@ -76,15 +77,15 @@ it('lists the workers for a first endpoint, and no node after that change was wi
   await markNodes(async () => api.client, change.plan, change)
   expect(pendingIn(await read())).toEqual([])
   await store(change.cluster)
-  expect(pendingIn(await read({ local: undefined }))).toEqual(['cp-1', 'worker-1'])
+  expect(pendingIn(await read({ node: undefined }))).toEqual(['cp-1', 'worker-1'])
   await finish('worker-1')
-  expect(pendingIn(await read({ local: undefined }))).toEqual(['cp-1'])
+  expect(pendingIn(await read({ node: undefined }))).toEqual(['cp-1'])
 })
 
 it('leaves a new file and a first endpoint to upgrade apply', async () => {
   await expect(read({ changesCluster: false, ...file(plain) })).resolves.toMatchObject({ rejectedChanges: [] })
-  for (const each of [local, undefined])
-    await expect(read({ changesCluster: false, local: each, ...file(named) })).rejects.toThrow('only "upgrade apply"')
+  for (const each of [node, undefined])
+    await expect(read({ changesCluster: false, node: each, ...file(named) })).rejects.toThrow('only "upgrade apply"')
   await store(defaultCluster({ controlPlaneEndpoint: 'lb:6443' }))
   await expect(read({ changesCluster: false })).rejects.toThrow('add a control plane endpoint')
 })
@@ -99,10 +100,17 @@ it.each([
 
 it('rejects another address of the node and a later version, but accepts the file of init', async () => {
   const errorsFor = async (advertiseAddress: string, kubernetesVersion: string) =>
-    (await read({ given: { source: 'file', cluster: defaultCluster({ kubernetesVersion }), localAPIEndpoint: { advertiseAddress } } }))
-      .rejectedChanges
+    (
+      await read({
+        given: {
+          source: 'file',
+          cluster: defaultCluster({ kubernetesVersion }),
+          nodes: [{ kind: 'InitConfiguration', isControlPlane: true, localAPIEndpoint: { advertiseAddress } }],
+        },
+      })
+    ).rejectedChanges
   expect(await errorsFor('192.0.2.1', 'v1.36.0')).toEqual([])
-  expect(await errorsFor('192.0.2.9', 'v1.99.0')).toEqual([expect.stringContaining('advertiseAddress'), expect.stringContaining('v1.99.0')])
+  expect(await errorsFor('192.0.2.9', 'v1.99.0')).toEqual([expect.stringContaining('v1.99.0'), expect.stringContaining('advertiseAddress')])
 })
 
 it('gives a node without a record the configuration that --config has replaced', async () => {

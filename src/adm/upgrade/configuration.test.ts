@@ -21,7 +21,7 @@ it('reads a ClusterConfiguration and an EndpointConfiguration without an Upgrade
 
   const { configuration } = readUpgradeSettings(text, 'cluster.yaml', 'apply', warn)
 
-  expect(configuration).toEqual({
+  expect(configuration).toMatchObject({
     source: 'cluster.yaml',
     cluster: expect.objectContaining({ clusterName: 'shop' }),
     endpoint: { virtualIP: '192.0.2.5' },

@@ -1,20 +1,27 @@
 /** Reads the --config file of `upgrade`: an UpgradeConfiguration with timeouts and flags, and a changed configuration of the cluster. */
 import { isRecord } from '../../base/record.js'
 import { type Warning, warning } from '../../base/warning.js'
+import type { Document } from '../../kubelet/configuration/read.js'
+import { withSkippedAddons } from '../config/addons.js'
 import { defaultCluster } from '../config/defaults.js'
-import { badConfig, type Documents, readDocuments } from '../config/documents.js'
-import { clusterDocumentWarnings, ignoredFieldWarnings } from '../config/ignored-fields.js'
-import { networkKind } from '../config/network.js'
-import type { ApiEndpoint, ClusterConfiguration, Timeouts } from '../config/types.js'
+import { badConfig, type Documents, fieldErrorText, readDocuments } from '../config/documents.js'
+import { ignoredFieldWarnings } from '../config/ignored-fields.js'
+import { type NetworkConfiguration, networkKind, validateNetwork } from '../config/network.js'
+import type { ClusterConfiguration, InitConfiguration, JoinConfiguration, Timeouts } from '../config/types.js'
 import type { EndpointConfiguration } from '../endpoint/configuration.js'
+import type { NodeDocument } from './node-document.js'
 
-/** The documents that replace the cluster's own. */
+/** The documents that describe the cluster and its nodes. The file of `init` is a valid source. */
 export interface GivenConfiguration {
   readonly source: string
-  readonly cluster?: ClusterConfiguration
-  readonly endpoint?: EndpointConfiguration
-  /** The address in an InitConfiguration, which cannot change. */
-  readonly localAPIEndpoint?: Partial<ApiEndpoint>
+  readonly cluster?: ClusterConfiguration | undefined
+  readonly endpoint?: EndpointConfiguration | undefined
+  readonly kubelet?: Document | undefined
+  readonly kubeProxy?: Document | undefined
+  readonly network?: NetworkConfiguration | undefined
+  readonly nodes?: readonly NodeDocument[]
+  /** The phases that the InitConfiguration skips. */
+  readonly skippedPhases?: readonly string[]
 }
 
 export interface UpgradeSettings {
@@ -40,19 +47,20 @@ export function readUpgradeSettings(
   warn: (line: Warning) => void,
 ): UpgradeSettings {
   const documents = readDocuments(text, source)
-  const { UpgradeConfiguration, ClusterConfiguration: cluster, ...others } = documents.kubeadm
-  const hasConfiguration = cluster !== undefined || documents.endpoint !== undefined
-  if (!UpgradeConfiguration && !hasConfiguration)
-    throw badConfig(source, ['no UpgradeConfiguration, ClusterConfiguration or EndpointConfiguration document found'])
+  const { UpgradeConfiguration, ResetConfiguration, ...described } = documents.kubeadm
+  const { kubelet, kubeProxy, endpoint, network } = documents
+  const hasConfiguration = [...Object.values(described), kubelet, kubeProxy, endpoint, network].some(Boolean)
+  if (!UpgradeConfiguration && !hasConfiguration) throw badConfig(source, ['no UpgradeConfiguration or configuration of the cluster found'])
+  const errors = validateNetwork(network ?? {})
+  if (errors.length > 0)
+    throw badConfig(
+      source,
+      errors.map((error) => `${networkKind}: ${fieldErrorText(error)}`),
+    )
   const document = UpgradeConfiguration ?? {}
-  const unused = [...Object.keys(others), ...(documents.network ? [networkKind] : [])]
-  for (const line of [
-    ...documents.warnings,
-    ...ignoredFieldWarnings('UpgradeConfiguration', document),
-    ...clusterDocumentWarnings({ ...documents, kubeadm: others }),
-    ...unused.map((kind) => warning(`the file's ${kind} has no effect on an upgrade`, { sameAs: 'kubeadm' })),
-  ])
-    warn(line)
+  for (const line of [...documents.warnings, ...ignoredFieldWarnings('UpgradeConfiguration', document)]) warn(line)
+  if (ResetConfiguration)
+    warn(warning("the file's ResetConfiguration has no effect on an upgrade", { changesNoResult: 'the document is for another command' }))
   const { timeouts } = document
   const { forceUpgrade, patches, ...given } = isRecord(document[verb]) ? document[verb] : {}
   return {
@@ -64,13 +72,15 @@ export function readUpgradeSettings(
   }
 }
 
-function givenConfiguration({ kubeadm, endpoint }: Documents, source: string): GivenConfiguration {
+function givenConfiguration({ kubeadm, endpoint, kubelet, kubeProxy, network }: Documents, source: string): GivenConfiguration {
   const { apiVersion: _apiVersion, kind: _kind, ...endpointFields } = endpoint ?? {}
-  const localAPIEndpoint = kubeadm.InitConfiguration?.localAPIEndpoint
-  return {
-    source,
-    ...(kubeadm.ClusterConfiguration ? { cluster: defaultCluster(kubeadm.ClusterConfiguration) } : {}),
-    ...(endpoint ? { endpoint: endpointFields } : {}),
-    ...(isRecord(localAPIEndpoint) ? { localAPIEndpoint } : {}),
-  }
+  const init: Partial<InitConfiguration> | undefined = kubeadm.InitConfiguration
+  const join: Partial<JoinConfiguration> | undefined = kubeadm.JoinConfiguration
+  const skippedPhases = init?.skipPhases ?? []
+  const nodes: NodeDocument[] = []
+  if (init) nodes.push({ ...init, kind: 'InitConfiguration', isControlPlane: true })
+  if (join) nodes.push({ ...join, ...join.controlPlane, kind: 'JoinConfiguration', isControlPlane: join.controlPlane !== undefined })
+  const cluster =
+    kubeadm.ClusterConfiguration && withSkippedAddons({ cluster: defaultCluster(kubeadm.ClusterConfiguration), skippedPhases })
+  return { source, cluster, endpoint: endpoint && endpointFields, kubelet, kubeProxy, network, nodes, skippedPhases }
 }

@@ -1,13 +1,14 @@
 import { expect, it } from 'vitest'
 import type { StaticPod } from '../../manifests/static-pod.js'
-import { manifestDiff } from './diff.js'
+import { unifiedDiff } from './diff.js'
 
 const podWith = (container: object): StaticPod => ({ metadata: { name: 'etcd' }, spec: { containers: [container] } })
-const diff = (before: object, after: object): string => manifestDiff({ path: '/etcd.yaml', current: podWith(before), pod: podWith(after) })
+const diff = (before: object, after: object): string =>
+  unifiedDiff({ path: '/etcd.yaml', current: podWith(before), merged: podWith(after) })
 
 it('has the format of diff -u, and is empty for equal pods', () => {
   expect(diff({ image: 'old' }, { image: 'new' })).toMatch(
-    /^--- \/etcd.yaml\n\+\+\+ new manifest\n@@ .*-  - image: old\n\+  - image: new\n$/s,
+    /^--- \/etcd.yaml\n\+\+\+ after the upgrade\n@@ .*-  - image: old\n\+  - image: new\n$/s,
   )
   expect(diff({ image: 'old' }, { image: 'old' })).toBe('')
 })

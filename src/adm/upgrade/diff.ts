@@ -1,14 +1,14 @@
-/** Shows the difference between two static pods without their comments and without the values that may be secret. */
+/** Shows the difference between two pods, workloads or configurations without their comments and without the values that may be secret. */
 import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff'
 import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { isRecord } from '../../base/record.js'
-import type { StaticPod } from '../../manifests/static-pod.js'
-import { flagsOf } from './merge.js'
+import { commandWords } from './merge.js'
 
-export interface PodDifference {
+export interface Difference {
+  /** A file, or an object such as "Deployment kube-system/coredns". */
   readonly path: string
-  readonly current: StaticPod | undefined
-  readonly pod: StaticPod
+  readonly current: object | undefined
+  readonly merged: object
 }
 
 type Hide = (value: string) => string
@@ -18,18 +18,22 @@ const secretName = /passw|secret|token|credential|key/i
 const harmlessValue = /^(\/[\w./-]*|true|false|(\d{1,4}[hms]?){1,3})$/
 const urlSecrets = /(?<=:\/\/)[^/\s]+(?=@)|(?<=:\/\/[^\s?]*\?)\S+/g
 
-/** Returns a unified diff, or an empty string if the pods are equal. */
-export function manifestDiff({ path, current, pod }: PodDifference): string {
+/** Returns a unified diff, or an empty string if both versions are equal. */
+export function unifiedDiff({ path, current, merged }: Difference): string {
   // Equal values get the same number, so that a changed secret still shows as a change.
   const hidden: string[] = []
   const hide: Hide = (value) => `<hidden ${hidden.indexOf(value) + 1 || hidden.push(value)}>`
-  const textOf = (each: StaticPod | undefined): string => (each ? writeYaml(withoutSecrets(each, '', hide), { sortKeys: true }) : '')
-  const [before, after] = [textOf(current), textOf(pod)]
+  const textOf = (each: object | undefined): string => (each ? writeYaml(withoutSecrets(each, '', hide), { sortKeys: true }) : '')
+  const [before, after] = [textOf(current), textOf(merged)]
   if (before === after) return ''
-  return createTwoFilesPatch(path, 'new manifest', before, after, undefined, undefined, { context: 3, headerOptions: FILE_HEADERS_ONLY })
+  return createTwoFilesPatch(path, 'after the upgrade', before, after, undefined, undefined, {
+    context: 3,
+    headerOptions: FILE_HEADERS_ONLY,
+  })
 }
 
 function withoutSecrets(value: unknown, field: string, hide: Hide): unknown {
+  if (field === 'staticPodURLHeader') return hide(JSON.stringify(value))
   if (Array.isArray(value))
     return field === 'command' || field === 'args'
       ? shownWords(value.map(String), field === 'command', hide)
@@ -42,7 +46,7 @@ function withoutSecrets(value: unknown, field: string, hide: Hide): unknown {
 
 /** A word that is no flag may be a script, so only the executable is shown. */
 function shownWords(words: readonly string[], hasExecutable: boolean, hide: Hide): string[] {
-  return [...flagsOf(words).values()].flat().map((word, at) => {
+  return commandWords(words).map((word, at) => {
     const [, name, value] = /^(--[\w.-]+|-v)=(.*)$/s.exec(word) ?? []
     if (name !== undefined && value !== undefined) return `${name}=${shownValue(name, value, hide)}`
     return /^(--[\w.-]+|-\w)$/.test(word) || (at === 0 && hasExecutable) ? word : hide(word)

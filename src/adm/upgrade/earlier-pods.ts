@@ -10,7 +10,7 @@ import type { StaticPod } from '../../manifests/static-pod.js'
 import { defaultCluster } from '../config/defaults.js'
 import type { ClusterConfiguration } from '../config/types.js'
 import type { NodeFiles } from '../machine/node-files.js'
-import { containerOf, readPod } from './pod-file.js'
+import { containerOf, readPod } from '../manifests/pod-file.js'
 
 /** The values that earlier releases generated and this one does not. */
 const earlierValues: readonly (readonly [pod: string, setting: string, value: unknown])[] = [

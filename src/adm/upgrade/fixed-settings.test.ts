@@ -4,7 +4,7 @@ import { type LeafSpec, leaves } from '../certs/specs.js'
 import type { EndpointConfiguration } from '../endpoint/configuration.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { fixedSettingErrors } from './fixed-settings.js'
-import { manifestPath } from './pod-file.js'
+import { manifestPath } from '../manifests/manifests.js'
 import { changesOf, clusterWith, edit, endpoint as ownEndpoint, nodeOf, ownerWith } from './testdata/node.js'
 
 const podSubnet = '10.244.0.0/16'

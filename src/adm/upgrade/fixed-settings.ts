@@ -2,6 +2,7 @@
  * Finds the changes of a configuration that a running cluster cannot take. The node's files show the values in use, so a configuration
  * that only catches up with a migration by hand is accepted.
  */
+import { QuorateError } from '../../base/errors.js'
 import { readCertificateNames } from '../../pki/certificate-names.js'
 import type { StaticPod } from '../../manifests/static-pod.js'
 import type { CertificateDirectory } from '../certs/directory.js'
@@ -10,8 +11,10 @@ import type { ClusterConfiguration } from '../config/types.js'
 import type { EndpointConfiguration } from '../endpoint/configuration.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { recordedPod } from '../manifests/applied.js'
+import { type Change, differences } from './edits.js'
 import type { ManifestChange } from './manifests.js'
-import { containerOf, flagOf, manifestPath, readPod } from './pod-file.js'
+import { manifestPath } from '../manifests/manifests.js'
+import { containerOf, flagOf, readPod } from '../manifests/pod-file.js'
 
 export interface ChangedNode {
   readonly files: NodeFiles
@@ -45,6 +48,14 @@ const serviceName = 'kubernetes.default.svc.'
 
 export function cannotChange(field: string, from: string | undefined, to: string | undefined): string {
   return `${field} cannot change from ${from ?? 'none'} to ${to ?? 'none'}`
+}
+
+export function cannotApply(errors: readonly string[], changes: readonly Change[] = []): QuorateError {
+  const details = `${errors.join('\n  ')}\n${differences(changes)}`.trimEnd()
+  return new QuorateError('BadConfig', `cannot apply the configuration, so nothing was changed:\n  ${details}`, {
+    remedy:
+      'Restore the values in use, in your --config file or with "kubectl edit -n kube-system configmap/kubeadm-config". A file replaces the whole ClusterConfiguration, and can leave out any document. To finish an interrupted upgrade, pass its --config file again.',
+  })
 }
 
 /** Returns a message for each such change. The control plane endpoint has its own rule. */

@@ -5,10 +5,11 @@ import type { ClusterConfiguration } from '../config/types.js'
 import { withMemberFlags } from '../etcd/own-member.js'
 import { type NodeFiles, nodeFiles } from '../machine/node-files.js'
 import { appliedPodPath } from '../manifests/applied.js'
-import { componentPod, writePod } from '../manifests/manifests.js'
-import { type PatchSet, readPatches } from '../patches/patches.js'
-import { assertNoConflicts, loadBalancerChanges, type ManifestChange, type WantedManifests, writeManifest } from './manifests.js'
-import { manifestPath } from './pod-file.js'
+import { componentPod, writePod, manifestPath } from '../manifests/manifests.js'
+import type { PatchSet } from '../patches/patches.js'
+import { assertNoConflicts } from './edits.js'
+import { loadBalancerChanges, type ManifestChange, type WantedManifests, writeManifest } from './manifests.js'
+import { patchesOf } from './testdata/cluster.js'
 import { changesOf, clusterWith, edit, nodeOf, ownerWith } from './testdata/node.js'
 
 const api = 'kube-apiserver'
@@ -25,9 +26,8 @@ function upgrade(files: NodeFiles, cluster?: ClusterConfiguration, options?: Par
   return keptIn(changes)
 }
 
-function patchesOf(container: object): PatchSet {
-  const patch = JSON.stringify({ spec: { containers: [{ name: api, ...container }] } })
-  return readPatches(nodeFiles(scratchDirectory({ 'patches/kube-apiserver.json': patch })), '/patches')
+function containerPatch(container: object): PatchSet {
+  return patchesOf(api, { spec: { containers: [{ name: api, ...container }] } })
 }
 
 describe.each(['0.1.0', '0.2.0', '0.6.0', 'record-format-1'] as const)('the manifests of %s', (fixture) => {
@@ -35,8 +35,8 @@ describe.each(['0.1.0', '0.2.0', '0.6.0', 'record-format-1'] as const)('the mani
     const [major = 0, minor = 0, patch = 0] = text.split('.').map(Number)
     const changes = changesOf(nodeOf(fixture), clusterWith(), { etcdVersion: { text, major, minor, patch } })
     expect(changes).toHaveLength(6)
-    for (const { pod, wanted, kept, conflicts } of changes)
-      expect({ pod, kept, conflicts }).toEqual({ pod: wanted, kept: [], conflicts: [] })
+    for (const { merged, wanted, kept, conflicts } of changes)
+      expect({ merged, kept, conflicts }).toEqual({ merged: wanted, kept: [], conflicts: [] })
   })
 
   it.each([
@@ -118,14 +118,14 @@ it('a volume cannot leave the configuration while an edit mounts it', () => {
 
 it('earlier patches stay until new patches set the same field', () => {
   const files = nodeOf('0.6.0')
-  upgrade(files, clusterWith(), { patches: patchesOf({ resources: { requests: { cpu: '500m', memory: '1Gi' } } }) })
+  upgrade(files, clusterWith(), { patches: containerPatch({ resources: { requests: { cpu: '500m', memory: '1Gi' } } }) })
   expect(upgrade(files)).toEqual(['resources.requests.cpu', 'resources.requests.memory'])
-  const patches = patchesOf({ resources: { requests: { cpu: '600m' } } })
+  const patches = containerPatch({ resources: { requests: { cpu: '600m' } } })
   expect(upgrade(files, clusterWith(), { patches })).toEqual(['resources.requests.memory'])
   expect(textOf(files)).toMatch(/cpu: 600m\n +memory: 1Gi/)
   edit(files, api, '600m', '700m')
   expect(upgrade(files, clusterWith(), { patches })).toContain('resources.requests.cpu')
-  expect(() => upgrade(files, clusterWith(), { patches: patchesOf({ resources: { requests: { cpu: '1' } } }) })).toThrow('disagree')
+  expect(() => upgrade(files, clusterWith(), { patches: containerPatch({ resources: { requests: { cpu: '1' } } }) })).toThrow('disagree')
 })
 
 it('keeps flags in args, a sidecar, and a component that was taken out of its container', () => {
@@ -164,7 +164,7 @@ it('takes the timeout of an earlier init for no edit, unless only one probe has 
 it("keeps the edits and the first server of a worker's load balancer", () => {
   const files = nodeOf('0.2.0')
   addFlag(files, '--v=4', 'quorate-lb')
-  expect(loadBalancerChanges(files).map(({ pod }) => manifestText(pod))).toEqual([
+  expect(loadBalancerChanges(files).map(({ merged }) => manifestText(merged))).toEqual([
     expect.stringMatching(/192.0.2.1:6443.*--v=4.*startupProbe/s),
   ])
   expect(loadBalancerChanges(nodeFiles(scratchDirectory({})))).toEqual([])

@@ -1,7 +1,6 @@
 /** Computes the static pod manifests that an upgrade writes: the generated pods, with the node's hand edits and earlier patches. */
 import type { PodSpec } from '../../api/types/core-v1.js'
 import { currentFlagsAnnotation, runAsAnnotation } from '../../api/well-known.js'
-import { QuorateError } from '../../base/errors.js'
 import { joinHostPort } from '../../base/host-port.js'
 import { controlPlaneComponents } from '../../manifests/control-plane.js'
 import type { EtcdVersion } from '../../manifests/etcd.js'
@@ -13,18 +12,15 @@ import { flagIn, memberManifestPath } from '../etcd/own-member.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { type AppliedPod, recordedPod, recordPod } from '../manifests/applied.js'
 import { containerPod } from '../manifests/container-pod.js'
-import { componentPod, type EtcdMember, type ManifestOwner, memberPod } from '../manifests/manifests.js'
+import { componentPod, type EtcdMember, type ManifestOwner, memberPod, manifestPath } from '../manifests/manifests.js'
 import type { PatchSet, PatchTarget } from '../patches/patches.js'
-import { manifestDiff } from './diff.js'
 import { etcdVersionIn, isEarlierValue, startTimeoutIn, withoutChoices } from './earlier-pods.js'
-import { type MergedPod, mergePod } from './merge.js'
-import { containerOf, flagOf, manifestPath, readPod } from './pod-file.js'
+import type { Change } from './edits.js'
+import { mergePod } from './merge.js'
+import { containerOf, flagOf, readPod } from '../manifests/pod-file.js'
 import { digestOf } from './progress.js'
 
-export interface ManifestChange extends MergedPod {
-  readonly path: string
-  /** The pod on the node, if there is one. */
-  readonly current: StaticPod | undefined
+export interface ManifestChange extends Change<StaticPod> {
   /** The pod that the configuration and --patches ask for. */
   readonly wanted: StaticPod
   /** The record for the next upgrade. */
@@ -102,9 +98,9 @@ function manifestChange(
   const current = readPod(files, name)
   const wanted = patched ?? generated
   const change = { path: manifestPath(name), current, wanted, applied: { generated, patched: patched ?? record?.patched } }
-  if (!current) return { ...change, pod: wanted, kept: [], conflicts: [] }
+  if (!current) return { ...change, merged: wanted, kept: [], conflicts: [] }
   const isEarlier = record ? () => false : isEarlierValue(files, generated)
-  const { pod, kept, conflicts } = mergePod({
+  const { merged, kept, conflicts } = mergePod({
     current,
     wanted,
     generated: record ? [record.generated] : earlier,
@@ -112,7 +108,7 @@ function manifestChange(
     isOwn: (setting, value) =>
       ownSettings.has(setting) || (setting === 'image' && String(value).startsWith('quorate/')) || isEarlier(setting, value),
   })
-  return { ...change, pod: kept.length > 0 ? withMounts(pod) : pod, kept, conflicts: [...conflicts, ...missingVolumes(pod)] }
+  return { ...change, merged: kept.length > 0 ? withMounts(merged) : merged, kept, conflicts: [...conflicts, ...missingVolumes(merged)] }
 }
 
 /** A kept flag may name a file whose mount the configuration no longer causes, or that needed none outside a container. */
@@ -136,20 +132,8 @@ function othersIn(manifest: string, own: string): EtcdMember[] {
     .filter(({ name }) => name !== '' && name !== own)
 }
 
-/** Throws QuorateError ManifestConflict with the differences if the upgrade would overwrite a hand edit. */
-export function assertNoConflicts(changes: readonly ManifestChange[]): void {
-  const details = changes
-    .filter(({ conflicts }) => conflicts.length > 0)
-    .map((change) => `${change.path} and the configuration disagree about ${change.conflicts.join(', ')}:\n${manifestDiff(change)}`)
-  if (details.length === 0) return
-  throw new QuorateError('ManifestConflict', `the upgrade would overwrite edits, so nothing was changed\n${details.join('').trimEnd()}`, {
-    remedy:
-      'Make both agree about each of these settings, then run the command again. Edit the manifest, or the configuration: your --config file, your --patches, or "kubectl edit -n kube-system configmap/kubeadm-config".',
-  })
-}
-
-export function writeManifest(files: NodeFiles, { path, pod, applied }: ManifestChange): void {
+export function writeManifest(files: NodeFiles, { path, merged, applied }: ManifestChange): void {
   // In this order, an interruption leaves settings that equal the wanted ones, which are never taken for edits.
-  files.write(path, manifestText(pod))
+  files.write(path, manifestText(merged))
   recordPod(files, applied)
 }

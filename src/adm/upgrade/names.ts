@@ -51,7 +51,8 @@ export function isChanged({ added, removed }: NameChange): boolean {
   return added.length > 0 || removed.length > 0
 }
 
-function namesOf({ dnsNames = [], ipAddresses = [] }: Pick<LeafOptions, 'dnsNames' | 'ipAddresses'>): string[] {
+/** Returns the DNS names and addresses in canonical form. */
+export function namesOf({ dnsNames = [], ipAddresses = [] }: Pick<LeafOptions, 'dnsNames' | 'ipAddresses'>): string[] {
   return [...new Set([...dnsNames, ...ipAddresses].map(canonical))]
 }
 

@@ -1,7 +1,7 @@
 /** Plans the upgrade of each node to the installed Quorate. On real hosts, all components of a node have the version of its kubelet. */
 import { isReady } from '../../api/conditions.js'
 import { controlPlaneLabel } from '../../api/well-known.js'
-import type { Node } from '../../api/types/core-v1.js'
+import type { Node, Taint } from '../../api/types/core-v1.js'
 import { QuorateError } from '../../base/errors.js'
 import { type Warning, warning } from '../../base/warning.js'
 import type { Client } from '../../client/client.js'
@@ -25,6 +25,8 @@ export interface PlannedNode {
   /** Whether the node runs an older version than the target, another build of the same version, or an earlier configuration. */
   readonly needsUpgrade: boolean
   readonly needsConfiguration?: boolean
+  readonly needsKubeletConfiguration?: boolean
+  readonly taints?: readonly Taint[]
   readonly annotations?: Readonly<Record<string, string>>
 }
 
@@ -79,6 +81,7 @@ function plannedNode(node: Node, target: Version): PlannedNode[] {
       role,
       ready,
       version,
+      taints: node.spec?.taints ?? [],
       annotations: metadata.annotations ?? {},
       needsUpgrade: compareVersions(version, target) < 0 || isOrderUnknown(version, target),
     },

@@ -7,6 +7,7 @@ import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
 import { ignoreNotFound } from '../../api/status.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
+import type { Document } from '../../kubelet/configuration/read.js'
 import { defaultBindPort } from '../config/defaults.js'
 import type { ClusterConfiguration } from '../config/types.js'
 import { clusterUrl } from '../kubeconfigs/kubeconfigs.js'
@@ -16,6 +17,8 @@ import type { PlannedNode, UpgradePlan } from './plan.js'
 const digestAnnotation = 'quorate.dev/applied-configuration'
 /** On a worker, the URL of the endpoint to which it has yet to switch. */
 const endpointAnnotation = 'quorate.dev/pending-endpoint'
+/** On any node, the digest of the cluster's KubeletConfiguration that it runs. */
+const kubeletAnnotation = 'quorate.dev/applied-kubelet-configuration'
 
 export interface ConfigurationChange {
   /** The configuration that this node last received. */
@@ -23,6 +26,12 @@ export interface ConfigurationChange {
   readonly cluster: ClusterConfiguration
   /** The URL of the endpoint, if the cluster is about to get its first one. */
   readonly firstEndpointUrl?: string | undefined
+}
+
+export interface KubeletProgress {
+  /** The cluster's KubeletConfiguration that this node last received. Undefined on a worker, which cannot mark the other nodes. */
+  readonly previous: Document | undefined
+  readonly wanted: Document
 }
 
 /** Returns the plan with the nodes that lack the configuration. */
@@ -48,6 +57,33 @@ export function markConfigured(client: Client, { name, role }: PlannedNode, clus
   return annotate(client, name, role === 'worker' ? { [endpointAnnotation]: null } : { [digestAnnotation]: digestOf(cluster) })
 }
 
+/** Returns the plan with the nodes that lack the cluster's KubeletConfiguration. Each has the mark that is due. */
+export function withKubeletChange(plan: UpgradePlan, { previous, wanted }: KubeletProgress): UpgradePlan {
+  const after = digest(wanted)
+  const isNew = !plan.nodes.some(({ annotations }) => annotations?.[kubeletAnnotation] === after)
+  const before = previous && isNew ? digest(previous) : after
+  const nodes = plan.nodes.map((node) => {
+    const applied = node.annotations?.[kubeletAnnotation] ?? before
+    if (applied === after) return node
+    return {
+      ...node,
+      needsKubeletConfiguration: true,
+      needsUpgrade: true,
+      annotations: { ...node.annotations, [kubeletAnnotation]: applied },
+    }
+  })
+  return { ...plan, nodes }
+}
+
+/** Marks this node as done, after it has marked the other nodes that lack the configuration. */
+export async function markKubeletConfigured(client: Client, { nodes }: UpgradePlan, own: string, wanted: Document): Promise<void> {
+  const pending = nodes.filter(({ needsKubeletConfiguration }) => needsKubeletConfiguration)
+  const others = pending.filter(({ name }) => name !== own)
+  for (const { name, annotations } of others)
+    await annotate(client, name, { [kubeletAnnotation]: String(annotations?.[kubeletAnnotation]) })
+  if (pending.length > others.length) await annotate(client, own, { [kubeletAnnotation]: digest(wanted) })
+}
+
 /** Returns the URL of the control plane endpoint, if the cluster has one. */
 export function endpointUrl(cluster: ClusterConfiguration): string | undefined {
   return cluster.controlPlaneEndpoint ? clusterUrl(cluster, { advertiseAddress: '', bindPort: defaultBindPort }) : undefined
@@ -55,6 +91,10 @@ export function endpointUrl(cluster: ClusterConfiguration): string | undefined {
 
 /** Returns a digest of the settings that control plane nodes apply. The version and the addons are not among them. */
 export function digestOf({ kubernetesVersion: _version, dns: _dns, proxy: _proxy, ...settings }: ClusterConfiguration): string {
+  return digest(settings)
+}
+
+function digest(settings: object): string {
   return createHash('sha256')
     .update(writeYaml(settings, { sortKeys: true }))
     .digest('hex')

@@ -12,6 +12,8 @@ import { ignoredByUser, isIgnored } from '../../adm/preflight/check.js'
 import { componentUnits } from '../../adm/service/component-units.js'
 import { readChange } from '../../adm/upgrade/change.js'
 import { readUpgradeSettings, type UpgradeSettings } from '../../adm/upgrade/configuration.js'
+import { assertNoConflicts, changedKindsLines } from '../../adm/upgrade/edits.js'
+import { cannotApply } from '../../adm/upgrade/fixed-settings.js'
 import { buildWarnings, planUpgrade, type UpgradePlan } from '../../adm/upgrade/plan.js'
 import { ignoreNotFound } from '../../api/status.js'
 import { gitVersion, kubernetesVersion, releaseVersion } from '../../api/version.js'
@@ -73,9 +75,15 @@ async function showPlan(version: string | undefined, { config, output, ...flags 
   const client = clusterClient(files, [path])
   try {
     const plan = await planUpgrade(client, gitVersion)
-    const change = readChange({ client, files, plan, local: undefined, given: configuration, changesCluster: true })
+    const change = readChange({ client, files, plan, node: undefined, given: configuration, changesCluster: true })
     // A local cluster of processes stores no configuration.
-    show((await (printConfig ? change : ignoreNotFound(change))) ?? { plan }, [])
+    const found = await (printConfig ? change : ignoreNotFound(change))
+    if (found?.rejectedChanges.length) throw cannotApply(found.rejectedChanges)
+    assertNoConflicts([found?.kubeletConfig ?? [], found?.proxyConfig ?? []].flat())
+    show(
+      found ?? { plan },
+      changedKindsLines(found?.changedKinds).map((line) => `[upgrade/config] ${line}`),
+    )
   } finally {
     await client.close()
   }
@@ -91,7 +99,7 @@ export function planText({ target, cluster, nodes }: UpgradePlan): string {
   const first = pending.find(({ role }) => role === 'control-plane')
   const command = (name: string) => (name === first?.name ? `quorate upgrade apply ${kubernetesVersion}` : 'quorate upgrade node')
   const ordered = pending.toSorted((a, b) => Number(a.role === 'worker') - Number(b.role === 'worker'))
-  const unconfigured = ordered.filter(({ needsConfiguration }) => needsConfiguration).map(({ name }) => name)
+  const unconfigured = ordered.filter((node) => node.needsConfiguration || node.needsKubeletConfiguration).map(({ name }) => name)
   return [
     `[upgrade/versions] Cluster version: ${escapeLine(cluster.text)}`,
     `[upgrade/versions] Installed Quorate version: ${target.text}`,

@@ -12,15 +12,16 @@ import { installedNode } from '../../adm/machine/installed.js'
 import { nodeFiles } from '../../adm/machine/node-files.js'
 import { clusterConfigurationText } from '../../adm/objects/kubeadm-config.js'
 import { readPatches } from '../../adm/patches/patches.js'
-import { findPhase, type Phase, runPhases } from '../../adm/phases/phase.js'
+import { findPhase, type Phase, runPhases, runsPhase } from '../../adm/phases/phase.js'
 import type { UpgradeContext } from '../../adm/phases/upgrade/context.js'
-import { changeLines, differences, hasConfiguration, nodeChanges } from '../../adm/phases/upgrade/node-changes.js'
+import { changeLines, hasConfiguration, upgradeChanges } from '../../adm/phases/upgrade/node-changes.js'
 import { recoverNode, type UpgradedNode } from '../../adm/phases/upgrade/recovery.js'
 import { checkUpgrade, upgradeApplyPhases, upgradeNodePhases } from '../../adm/phases/upgrade/upgrade.js'
 import { kubeletService } from '../../adm/service/choose.js'
 import { componentUnits } from '../../adm/service/component-units.js'
 import { readChange } from '../../adm/upgrade/change.js'
 import { type UpgradeSettings, readUpgradeSettings } from '../../adm/upgrade/configuration.js'
+import { differences } from '../../adm/upgrade/edits.js'
 import { buildWarnings, planUpgrade, planWorkerUpgrade } from '../../adm/upgrade/plan.js'
 import { gitVersion, kubernetesVersion } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
@@ -41,6 +42,8 @@ interface UpgradeFlags extends UpgradeSettings {
   readonly yes?: true
   /** Set for `upgrade node`. */
   readonly isNodeOnly?: true
+  /** Set for `upgrade VERB phase`. */
+  readonly onlyPhase?: string
 }
 
 export function addUpgrade(program: Command): void {
@@ -49,16 +52,17 @@ export function addUpgrade(program: Command): void {
     .description('Upgrade a cluster to the installed version of Quorate, or apply a changed configuration')
   addUpgradePlan(
     withVersionFlags(upgrade.command('plan').description('Show which nodes need an upgrade and whether anything blocks it')),
-    (flags, show) => withContext({ ...flags, dryRun: true }, async (context) => show(context, changeLines(nodeChanges(context)))),
+    (flags, show) =>
+      withContext({ ...flags, dryRun: true }, async (context) => show(context, changeLines(context, await upgradeChanges(context)))),
   )
-  const diff = onCluster(upgrade.command('diff').description('Show how an upgrade would change the static Pod manifests on this node'))
+  const diff = onCluster(upgrade.command('diff').description('Show how an upgrade would change this node and the addons'))
     .addOption(configOption())
     .addOption(patchesOption())
     .action((flags: UpgradeFlags) =>
       withContext({ ...withConfiguration(flags, 'apply'), dryRun: true }, async (context) => {
-        const changes = nodeChanges(context)
-        for (const line of changeLines(changes)) console.error(line)
-        process.stdout.write(differences(changes))
+        const changes = await upgradeChanges(context)
+        for (const line of changeLines(context, changes)) console.error(line)
+        process.stdout.write(differences([...changes.manifests, ...changes.others]))
       }),
     )
   withExamples(diff, [['quorate upgrade diff', 'Preview the changes on a control plane node']])
@@ -81,7 +85,7 @@ export function addUpgrade(program: Command): void {
       `quorate upgrade apply ${kubernetesVersion}`,
       'Upgrade the first control plane node after you install the new version of Quorate on it',
     ],
-    ['quorate upgrade apply --config cluster.yaml', 'Apply a changed ClusterConfiguration, such as new certSANs or flags'],
+    ['quorate upgrade apply --config cluster.yaml', 'Apply a changed configuration, such as new certSANs, flags or kubelet settings'],
     ['quorate upgrade apply --dry-run', 'Show what the upgrade would change'],
   ])
   const node = withAllPhaseFlags(
@@ -95,7 +99,7 @@ export function addUpgrade(program: Command): void {
     run: (path: string, words: readonly string[], flags: UpgradeFlags) => {
       if (words.length > 0)
         throw new QuorateError('BadUsage', `unknown subphase or argument "${words.join(' ')}" for "upgrade ${verb} phase ${path}"`)
-      return run([findPhase(phases, path)], { ...withConfiguration(flags, verb), yes: true })
+      return run([findPhase(phases, path)], { ...withConfiguration(flags, verb), yes: true, onlyPhase: path })
     },
   })
   addPhases(apply, upgradeApplyPhases, phasesOf(upgradeApplyPhases, 'apply'))
@@ -146,25 +150,28 @@ function withConfiguration(flags: UpgradeFlags, verb: 'apply' | 'node'): Upgrade
 
 async function run(phases: readonly Phase<UpgradeContext>[], flags: UpgradeFlags): Promise<void> {
   assertOwnVersion(flags.kubernetesVersion)
-  const runs = (phase: string): boolean => phases.some(({ name }) => name === phase) && !flags.skipPhases?.includes(phase)
+  const runs = (path: string): boolean => runsPhase(path, { phase: flags.onlyPhase, skipPhases: flags.skipPhases ?? [] })
   const work = async (context: UpgradeContext): Promise<void> => {
-    const changes = nodeChanges(context)
+    const changes = await upgradeChanges(context, runs)
     // The later phases would point the cluster at an endpoint that does not work yet.
     if (context.firstEndpointUrl && !runs('control-plane') && !hasConfiguration(context))
       throw new QuorateError('BadUsage', 'cannot add a control plane endpoint without the control-plane phase', {
         remedy: 'Run "quorate upgrade apply" with all its phases.',
       })
-    const editedPods = changes.manifests.filter(({ kept }) => kept.length > 0).map(({ pod }) => pod)
-    const accepted = (await reviewUpgrade({ ...context, editedPods })).acceptStored(context.force ? ['all'] : context.ignoredErrors)
+    const editedPods = changes.manifests.filter(({ kept }) => kept.length > 0).map(({ merged }) => merged)
+    const accepted = (await reviewUpgrade({ ...context, editedPods, kubeletFile: changes.kubelet?.merged })).acceptStored(
+      context.force ? ['all'] : context.ignoredErrors,
+    )
     for (const warning of [...buildWarnings(context.plan), ...accepted]) printWarning(warning)
     if (flags.printConfig) console.log(clusterConfigurationText(context.cluster))
-    for (const line of changeLines(changes)) console.log(line)
-    if (flags.dryRun || (context.isControlPlane && !hasConfiguration(context))) process.stdout.write(differences(changes))
+    for (const line of changeLines(context, changes)) console.log(line)
+    if (flags.dryRun || (context.isControlPlane && !hasConfiguration(context))) process.stdout.write(differences(changes.manifests))
+    process.stdout.write(differences(changes.others))
     if (!flags.dryRun) return runPhases(phases, context, flags.skipPhases)
     if (runs('preflight')) await checkUpgrade(context)
     console.log(planText(context.plan))
     for (const { name, description, when } of phases)
-      if (runs(name) && when?.(context) !== false) console.log(`[dryrun] Would run phase ${name}: ${description}`)
+      if (!flags.skipPhases?.includes(name) && when?.(context) !== false) console.log(`[dryrun] Would run phase ${name}: ${description}`)
   }
   await withHostLock({ files: nodeFiles(), clock: realClock(), dryRun: flags.dryRun, print: console.log }, () => withContext(flags, work))
 }
@@ -172,7 +179,8 @@ async function run(phases: readonly Phase<UpgradeContext>[], flags: UpgradeFlags
 async function withContext(flags: UpgradeFlags, work: (context: UpgradeContext) => Promise<void>): Promise<void> {
   const files = nodeFiles()
   const clock = realClock()
-  const { name, criSocket, endpoint } = installedNode(files, hostname())
+  const installed = installedNode(files, hostname())
+  const { name, criSocket, endpoint } = installed
   const units = componentUnits(files)
   if (units.length > 0)
     throw new QuorateError('NotSupported', `cannot upgrade ${name}: systemd runs ${units.join(', ')}, and an upgrade replaces only pods`, {
@@ -199,21 +207,17 @@ async function withContext(flags: UpgradeFlags, work: (context: UpgradeContext) 
   try {
     if (!flags.dryRun) await recoverNode(node)
     const plan = await (isControlPlane ? planUpgrade(client, gitVersion) : planWorkerUpgrade(client, { targetText: gitVersion, name }))
+    const changesCluster = isControlPlane && !flags.isNodeOnly
+    const change = await readChange({ client, files, plan, node: installed, given: flags.configuration, changesCluster })
+    const patches = flags.patches ?? change.nodeDocument?.patches
     await work({
       ...node,
-      ...(await readChange({
-        client,
-        files,
-        plan,
-        local: endpoint,
-        given: flags.configuration,
-        changesCluster: isControlPlane && !flags.isNodeOnly,
-      })),
+      ...change,
       isControlPlane,
       nowMs: clock.now(),
       hostname: hostname(),
       etcdVersion: machineEtcd,
-      ...(flags.patches ? { patches: readPatches(files, resolve(flags.patches)) } : {}),
+      ...(patches ? { patches: readPatches(files, resolve(patches)) } : {}),
       ignoredErrors: flags.ignorePreflightErrors ?? [],
       uploadCerts: false,
       renewsCertificates: flags.certificateRenewal !== false,

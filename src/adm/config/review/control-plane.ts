@@ -12,7 +12,7 @@ import type { Flags } from '../../../component-base/flags/flags.js'
 import { privilegedAddOns } from '../../../component-base/ignored/ignored-flags.js'
 import type { NodeFiles } from '../../machine/node-files.js'
 import { pathsIn } from '../../manifests/container-pod.js'
-import { componentPod, manifestDirectory } from '../../manifests/manifests.js'
+import { componentPod, manifestPath } from '../../manifests/manifests.js'
 import type { PatchSet } from '../../patches/patches.js'
 import type { ClusterConfiguration, InitConfiguration } from '../types.js'
 import type { Findings } from './findings.js'
@@ -39,7 +39,7 @@ export async function reviewControlPlane(
   const section = sections[component]
   const edited = settings.editedPods?.find(({ metadata }) => metadata.name === component)
   const places = [
-    ...(edited ? [`the edits of ${manifestDirectory}/${component}.yaml`] : []),
+    ...(edited ? [`the edits of ${manifestPath(component)}`] : []),
     ...(cluster[section].extraArgs?.length ? [`ClusterConfiguration: ${section}.extraArgs`] : []),
     ...(patches?.targets.has(component) ? [`the patches of ${component}`] : []),
   ]

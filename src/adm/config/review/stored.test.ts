@@ -9,7 +9,7 @@ import { nodeFiles } from '../../machine/node-files.js'
 import { flagsText, kubeletFlagsPath } from '../../service/kubelet-service.js'
 import { kubeProxyManifests } from '../../../proxy/manifests.js'
 import { scratchDirectory } from '../../../base/testdata/scratch.js'
-import { kubeletConfiguration, kubeletConfigurationText } from '../../kubelet/config.js'
+import { kubeletConfiguration } from '../../kubelet/config.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import { defaultCluster, defaultInit } from '../defaults.js'
 import { reviewUpgrade } from './stored.js'
@@ -26,7 +26,6 @@ it("finds the problems in a cluster's stored settings before an upgrade", async 
   })
   const store = (name: string, data: Record<string, string>) =>
     api.client.resource(resources.configMaps).create({ metadata: { name, namespace: 'kube-system' }, data })
-  await store('kubelet-config', { kubelet: 'eventRecordQPS: 0' })
   await store('kube-proxy', { 'config.conf': 'enableProfiling: true' })
   const files = nodeFiles(root)
   files.write(kubeletFlagsPath, flagsText(['--enforce-node-allocatable=kube-reserved']))
@@ -36,6 +35,7 @@ it("finds the problems in a cluster's stored settings before an upgrade", async 
     init,
     cluster: defaultCluster({ apiServer: { extraArgs }, dns: { imageTag: 'v1' } }),
     files,
+    kubeletFile: { eventRecordQPS: 0 },
     client: async () => api.client,
   }
   const ofKubelet = [/eventRecordQPS is not honored/, /--enforce-node-allocatable is not honored/]
@@ -51,13 +51,18 @@ it('finds nothing in the settings that init stores by default', async () => {
   const api = await testApiServer()
   onTestFinished(() => api.stop())
   const cluster = defaultCluster({})
-  const data = { kubelet: kubeletConfigurationText(kubeletConfiguration(cluster)) }
-  await api.client.resource(resources.configMaps).create({ metadata: { name: 'kubelet-config', namespace: 'kube-system' }, data })
   await ensureObjects(api.client, kubeProxyManifests({ image: 'example', server: 'https://192.0.2.1:6443', clusterCidr: '' }))
   const init = defaultInit({}, { hostname: 'cp-1', address: '192.0.2.1' })
   const files = nodeFiles(scratchDirectory())
 
-  const findings = await reviewUpgrade({ init, cluster, files, isControlPlane: true, client: async () => api.client })
+  const findings = await reviewUpgrade({
+    init,
+    cluster,
+    files,
+    kubeletFile: kubeletConfiguration(cluster),
+    isControlPlane: true,
+    client: async () => api.client,
+  })
 
   expect(findings.acceptStored([])).toEqual([])
 })

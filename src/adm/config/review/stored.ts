@@ -3,6 +3,7 @@ import type { ConfigMap } from '../../../api/types/core-v1.js'
 import { ignoreNotFound } from '../../../api/status.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
+import type { Document } from '../../../kubelet/configuration/read.js'
 import { controlPlaneComponents } from '../../../manifests/control-plane.js'
 import type { NodeFiles } from '../../machine/node-files.js'
 import type { PatchSet } from '../../patches/patches.js'
@@ -23,16 +24,12 @@ interface ReviewedNode {
   readonly patches?: PatchSet | undefined
 }
 
-/** Checks the KubeletConfiguration that a node will get. `argv` holds the flags that an existing node has. */
-export async function reviewStoredKubelet(
-  { client, files, node, patches }: ReviewedNode,
-  findings: Findings,
-  argv: readonly string[] = [],
-): Promise<void> {
+/** Checks the KubeletConfiguration that a node will get. */
+export async function reviewStoredKubelet({ client, files, node, patches }: ReviewedNode, findings: Findings): Promise<void> {
   const data = await configMapData(client, 'kubelet-config')
   if (!data?.kubelet) return
   const configuration = withHostSettings(parseKubeletConfigMap(data), { files, node })
-  await reviewKubelet({ configuration, patches, argv, where: "this node's kubelet flags" }, findings)
+  await reviewKubelet({ configuration, patches, argv: [], where: "this node's kubelet flags" }, findings)
 }
 
 export async function reviewStoredControlPlane(settings: ControlPlaneSettings, findings: Findings): Promise<void> {
@@ -44,21 +41,29 @@ export async function reviewStoredControlPlane(settings: ControlPlaneSettings, f
 
 interface UpgradedNode extends ControlPlaneSettings {
   readonly isControlPlane: boolean
+  /** The kubelet's file after the upgrade, if the upgrade writes it. */
+  readonly kubeletFile?: Document | undefined
+  /** The KubeProxyConfiguration after the upgrade, if a file changes it. */
+  readonly proxyConfig?: { readonly document: Document } | undefined
   client(): Promise<Client>
 }
 
 /** Checks all components that an upgrade of this node restarts. */
 export async function reviewUpgrade(node: UpgradedNode): Promise<Findings> {
-  const { files, patches, init, isControlPlane } = node
+  const { files, isControlPlane, kubeletFile, proxyConfig } = node
   const client = await node.client()
   const findings = new Findings()
   if (isControlPlane) await reviewStoredControlPlane(node, findings)
   const argv = [kubeletSpec.flags, kubeletSpec.extraFlags].flatMap((flags) =>
     flags ? serviceFlags({ ...kubeletSpec, flags }, files.read(flags.path)) : [],
   )
-  await reviewStoredKubelet({ client, files, patches, node: init.nodeRegistration }, findings, argv)
+  await reviewKubelet({ configuration: kubeletFile, argv, where: "this node's kubelet flags" }, findings)
   const proxy = isControlPlane ? (await configMapData(client, 'kube-proxy'))?.['config.conf'] : undefined
-  if (proxy) reviewKubeProxy(parseStoredConfig(proxy, 'ConfigMap kube-system/kube-proxy', 'KubeProxyConfiguration'), findings)
+  if (proxy)
+    reviewKubeProxy(
+      proxyConfig?.document ?? parseStoredConfig(proxy, 'ConfigMap kube-system/kube-proxy', 'KubeProxyConfiguration'),
+      findings,
+    )
   return findings
 }
 

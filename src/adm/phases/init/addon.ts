@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import type { JsonValue, KubeObject, UnknownObject } from '../../../api/object.js'
 import { mergePatch } from '../../../api/patch/merge-patch.js'
 import { dnsManifests } from '../../../dns/manifests.js'
@@ -9,11 +10,13 @@ import { usesBuiltInNetwork } from '../../config/addons.js'
 import { defaultBackend } from '../../config/network.js'
 import { loadBalancerUrl } from '../../endpoint/configuration.js'
 import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
+import { type AppliedWorkload, withRecord } from '../../objects/applied.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import { installedBackend, withStoredBackend } from '../../objects/network-backend.js'
+import type { PatchTarget } from '../../patches/patches.js'
 import { joinCommand } from '../../tokens/join-command.js'
 import type { Phase } from '../phase.js'
-import { certificatesOf, type InitContext, patched } from './context.js'
+import { certificatesOf, type InitContext } from './context.js'
 import { hasCompactNodes } from '../../config/feature-gates.js'
 import { writeHostedAddon } from '../../compact/addons.js'
 import { hostedAddonObjects } from '../../compact/objects.js'
@@ -55,12 +58,19 @@ export const addonPhase: Phase<InitContext> = {
   ],
 }
 
-/** Creates or updates the objects of the built-in pod network. */
-export async function installNetwork(context: InitContext, backend: Backend): Promise<void> {
+/** The annotations of a pod template that change with its ConfigMap. The pods read it only at their start, so a change must replace them. */
+export const restartAnnotations = { server: 'quorate.dev/api-server', configuration: 'quorate.dev/configuration-digest' } as const
+
+/** Returns the objects of the built-in pod network. */
+export function networkObjects(context: InitContext, backend: Backend): readonly KubeObject[] {
   const server = serverOfNodes(context)
-  const objects = networkManifests({ image: nativeImage('network'), server, backend, hostPid: true }).map((object) =>
-    withServer(object, server),
+  return networkManifests({ image: nativeImage('network'), server, backend, hostPid: true }).map((object) =>
+    object.kind === 'DaemonSet' ? recorded(context, withPodAnnotations(object, { [restartAnnotations.server]: server })) : object,
   )
+}
+
+async function installNetwork(context: InitContext, backend: Backend): Promise<void> {
+  const objects = networkObjects(context, backend)
   await installNodeAddon(context, networkName, hasCompactNodes(context.cluster) ? withStoredBackend(objects, backend) : objects)
   context.print('[addons] Applied addon: pod network')
   context.print(`[addons] The pod network uses the ${backend} backend`)
@@ -86,27 +96,37 @@ export function kubeProxyObjects(context: InitContext): readonly KubeObject[] {
     clusterCidr: context.cluster.networking.podSubnet ?? '',
     config: context.kubeProxy ?? {},
   })
-  return objects.map((object) =>
-    object.kind === 'DaemonSet' ? patched(context, 'kubeproxydaemonset', withServer(object, server)) : object,
-  )
+  const digest = createHash('sha256')
+    .update(objects[4].data?.['config.conf'] ?? '')
+    .digest('hex')
+    .slice(0, 16)
+  const annotations = { [restartAnnotations.server]: server, [restartAnnotations.configuration]: digest }
+  return objects.map((object) => {
+    if (object.kind === 'ConfigMap') return withRecord(object, { given: context.kubeProxy ?? {} })
+    return object.kind === 'DaemonSet' ? recorded(context, withPodAnnotations(object, annotations), 'kubeproxydaemonset') : object
+  })
 }
 
-/** The pods of a DaemonSet read their kubeconfig only at their start. With the server in their template, a new server replaces them. */
-function withServer(object: KubeObject, server: string): KubeObject {
-  if (object.kind !== 'DaemonSet') return object
-  const template = { metadata: { annotations: { 'quorate.dev/api-server': server } } }
-  return mergePatch(object as unknown as JsonValue, { spec: { template } }) as unknown as KubeObject
+function withPodAnnotations(object: KubeObject, annotations: Readonly<Record<string, string>>): KubeObject {
+  return mergePatch(object as unknown as JsonValue, { spec: { template: { metadata: { annotations } } } }) as unknown as KubeObject
+}
+
+/** Returns the workload after its patches, with the record that lets an upgrade recognize edits. */
+function recorded<T extends KubeObject>({ patches }: InitContext, workload: T, target?: PatchTarget): T {
+  const patched = target && patches?.targets.has(target) ? patches.apply(target, workload) : undefined
+  const record: AppliedWorkload = { generated: workload, patched }
+  return withRecord(patched ?? workload, record)
 }
 
 /** Returns the objects of cluster DNS, with the administrator's patches. `replicas` overrides the default of dnsManifests. */
 export function dnsObjects(context: InitContext, replicas?: number): readonly UnknownObject[] {
   const { serviceSubnet, dnsDomain } = context.cluster.networking
   const objects = dnsManifests({ serviceSubnet, dnsDomain, tag: nativeTag, ...(replicas === undefined ? {} : { replicas }) })
-  return objects.map((object) => (object.kind === 'Deployment' ? patched(context, 'corednsdeployment', object) : object))
+  return objects.map((object) => (object.kind === 'Deployment' ? recorded(context, object, 'corednsdeployment') : object))
 }
 
 /** Returns the URL at which every node reaches the API without using a Service. */
-function serverOfNodes({ cluster, init, endpoint }: InitContext): string {
+export function serverOfNodes({ cluster, init, endpoint }: InitContext): string {
   return endpoint?.nodeLoadBalancer ? loadBalancerUrl : clusterUrl(cluster, init.localAPIEndpoint)
 }
 

@@ -335,7 +335,11 @@ it.each(['before', 'after'])('finishes the phases of init and upgrade with a 503
   await api.client.resource(resources.nodes).create({ metadata: { name: 'cp-1' } })
 
   await runPhases([uploadConfigPhase, uploadCertsPhase, markControlPlanePhase, bootstrapTokenPhase, addonPhase], made)
-  await runPhases([uploadConfigPhase, bootstrapTokenPhase, upgradeAddonPhase], { ...made, isControlPlane: true } as UpgradeContext)
+  await runPhases([uploadConfigPhase, bootstrapTokenPhase, upgradeAddonPhase], {
+    ...made,
+    kubelet: { maxPods: 50 },
+    isControlPlane: true,
+  } as UpgradeContext)
 
   expect(new Set([...failed].map(({ method }) => method))).toEqual(new Set(['GET', 'POST', 'PUT', 'PATCH']))
   // The bootstrap token, the uploaded certificates, and the token that owns them.

@@ -1,9 +1,11 @@
 import { QuorateError } from '../../../base/errors.js'
 import { resources } from '../../../client/resources.js'
 import type { Secret } from '../../../api/types/core-v1.js'
+import type { Document } from '../../../kubelet/configuration/read.js'
 import { published, bootstrappers, group, head } from '../../../manifests/bootstrap-objects.js'
 import { withSkippedAddons } from '../../config/addons.js'
 import { kubeletConfiguration, kubeletConfigurationText } from '../../kubelet/config.js'
+import { type AppliedConfiguration, withRecord } from '../../objects/applied.js'
 import { tokenSecret } from '../../objects/bootstrap-token.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import { kubeadmCertsObjects, sharedCertificatesTtl } from '../../objects/kubeadm-certs.js'
@@ -29,18 +31,22 @@ export const uploadConfigPhase: Phase<InitContext> = {
     {
       name: 'kubelet',
       description: 'Upload the kubelet component config to a ConfigMap',
-      async run({ print, cluster, kubelet, client }) {
-        print(
-          '[kubelet] Creating a ConfigMap "kubelet-config" in namespace kube-system with the configuration for the kubelets in the cluster',
-        )
-        const text = kubeletConfigurationText(kubeletConfiguration(cluster, kubelet))
-        const object = { ...head('v1', 'ConfigMap', 'kubelet-config', 'kube-system'), data: { kubelet: text } }
-        const to = [group('system:nodes'), group(bootstrappers)]
-        await ensureObjects(await client(), published('kubeadm:kubelet-config', { object, to }))
-      },
+      run: (context) =>
+        uploadKubeletConfiguration(context, kubeletConfiguration(context.cluster, context.kubelet), { given: context.kubelet ?? {} }),
     },
     uploadEndpointPhase,
   ],
+}
+
+export async function uploadKubeletConfiguration(
+  { print, client }: InitContext,
+  configuration: Document,
+  record: AppliedConfiguration | undefined,
+): Promise<void> {
+  print('[kubelet] Creating a ConfigMap "kubelet-config" in namespace kube-system with the configuration for the kubelets in the cluster')
+  const object = { ...head('v1', 'ConfigMap', 'kubelet-config', 'kube-system'), data: { kubelet: kubeletConfigurationText(configuration) } }
+  const to = [group('system:nodes'), group(bootstrappers)]
+  await ensureObjects(await client(), published('kubeadm:kubelet-config', { object: record ? withRecord(object, record) : object, to }))
 }
 
 export const uploadCertsPhase: Phase<InitContext> = {

@@ -15,7 +15,6 @@ import { type FoundCluster, skewRemedy, skewText } from '../../discovery/discove
 import { loadBalancerUrl } from '../../endpoint/configuration.js'
 import { loadBalancerPod } from '../../endpoint/manifests.js'
 import { bootstrapKubeconfigText } from '../../kubeconfigs/bootstrap-kubeconfig.js'
-import { kubeletConfigurationText } from '../../kubelet/config.js'
 import { writeWithBackup } from '../../machine/backup.js'
 import { hasBuiltInNetwork } from '../../objects/network-backend.js'
 import { type Check, checkLine, checksFor, kubeadmContinues, runChecks } from '../../preflight/check.js'
@@ -31,7 +30,7 @@ import {
 } from '../../service/kubelet-service.js'
 import { writePod } from '../../manifests/manifests.js'
 import { caCertHash } from '../../tokens/join-command.js'
-import { kubeletFlags, withHostSettings } from '../init/kubelet.js'
+import { kubeletFlags, writeKubeletConfiguration } from '../init/kubelet.js'
 import type { Phase } from '../phase.js'
 import { startOver } from '../setup.js'
 import type { JoinContext } from './context.js'
@@ -113,8 +112,7 @@ export const joinKubeletStartPhase: Phase<JoinContext> = {
     const { data } = await client.resource<ConfigMap>(resources.configMaps).get('kube-system', 'kubelet-config')
     const configuration = parseKubeletConfigMap(data)
     print(`[kubelet-start] Writing kubelet configuration to file "${kubeletConfigPath}"`)
-    const own = withHostSettings(configuration, { files, node: join.nodeRegistration })
-    files.write(kubeletConfigPath, kubeletConfigurationText(context.patches?.apply('kubeletconfiguration', own) ?? own))
+    writeKubeletConfiguration(configuration, { files, node: join.nodeRegistration, patches: context.patches })
     print(`[kubelet-start] Writing kubelet environment file with flags to file "${kubeletFlagsPath}"`)
     const flags = kubeletFlags(join.nodeRegistration, hostname)
     files.write(kubeletFlagsPath, (await joinsCompactCluster(context)) ? compactFlagsText(flags) : flagsText(flags))

@@ -22,7 +22,7 @@ import { saveEarlierConfiguration } from '../../upgrade/change.js'
 import { setServer } from '../../upgrade/endpoint.js'
 import { type ManifestChange, writeManifest } from '../../upgrade/manifests.js'
 import { isChanged } from '../../upgrade/names.js'
-import { containerOf } from '../../upgrade/pod-file.js'
+import { containerOf } from '../../manifests/pod-file.js'
 import { digestOf, markNodes } from '../../upgrade/progress.js'
 import { certificatesOf, ownerOf } from '../init/context.js'
 import type { Phase } from '../phase.js'
@@ -58,7 +58,7 @@ export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
       for (const { spec, leaf } of renamed) await certificates.makeLeaf(spec, ownerOf(context), leaf)
       for (const change of manifests) writeManifest(files, change)
       await context.service.start()
-      for (const { pod } of manifests) await waitForPod(context, pod)
+      for (const { merged } of manifests) await waitForPod(context, merged)
       if (serverUrl) await waitForNewEndpoint(context, serverUrl, certificates.pemOf('ca'))
     } catch (error) {
       const isSameVersion = plan.nodes.some(({ name, version }) => name === init.nodeRegistration.name && version.text === plan.target.text)
@@ -107,7 +107,7 @@ async function transferLeadership(context: UpgradeContext, changes: readonly Man
   if (problem)
     throw new QuorateError('NoQuorum', problem, { remedy: 'Recover the other members first. Run "quorate etcd status" to check them.' })
   if (warning) print(phaseLine('upgrade/etcd', warning))
-  if (changes.some(({ path, current, pod }) => path.endsWith('/etcd.yaml') && !isDeepStrictEqual(current, pod))) {
+  if (changes.some(({ path, current, merged }) => path.endsWith('/etcd.yaml') && !isDeepStrictEqual(current, merged))) {
     const file = files.locate(join(directory, 'etcd.db'))
     await saveSnapshot(file, options)
     print(`[upgrade/etcd] Saved an etcd snapshot to "${file}"`)

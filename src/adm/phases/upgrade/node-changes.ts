@@ -5,13 +5,16 @@ import { escapeText } from '../../../base/terminal-text.js'
 import { loadBalancerUrl } from '../../endpoint/configuration.js'
 import { waitForApi } from '../../machine/wait-for-api.js'
 import { recordedConfiguration } from '../../manifests/applied.js'
-import { manifestDiff } from '../../upgrade/diff.js'
+import { kubeletFlagsPath } from '../../service/kubelet-service.js'
+import { assertNoConflicts, type Change, changedKindsLines, keptLines } from '../../upgrade/edits.js'
 import { clusterIn } from '../../upgrade/endpoint.js'
-import { fixedSettingErrors } from '../../upgrade/fixed-settings.js'
-import { assertNoConflicts, loadBalancerChanges, type ManifestChange, wantedManifests } from '../../upgrade/manifests.js'
+import { cannotApply, fixedSettingErrors } from '../../upgrade/fixed-settings.js'
+import { type KubeletChange, kubeletChange } from '../../upgrade/kubelet.js'
+import { loadBalancerChanges, type ManifestChange, wantedManifests } from '../../upgrade/manifests.js'
 import { type NameChange, nameChanges } from '../../upgrade/names.js'
 import { digestOf, endpointUrl } from '../../upgrade/progress.js'
 import { certificatesOf, ownerOf } from '../init/context.js'
+import { addonChanges } from './addon.js'
 import type { UpgradeContext } from './context.js'
 
 export interface NodeChanges {
@@ -19,6 +22,30 @@ export interface NodeChanges {
   readonly names: readonly NameChange[]
   /** The URL of the control plane endpoint, if this node's kubeconfigs switch to it. */
   readonly serverUrl: string | undefined
+}
+
+export interface UpgradeChanges extends NodeChanges {
+  readonly kubelet: KubeletChange | undefined
+  /** The changes of the kubelet's file, the ConfigMaps and the addons. */
+  readonly others: readonly Change[]
+}
+
+/** Returns the changes of the phases that run, and throws as `nodeChanges` does. */
+export async function upgradeChanges(context: UpgradeContext, runs: (phase: string) => boolean = () => true): Promise<UpgradeChanges> {
+  const changes = nodeChanges(context)
+  const shared = context.kubeletConfig
+  const kubelet = runs('kubelet-config') ? ownKubeletChange(context) : undefined
+  const others = [shared ?? [], kubelet ?? [], await addonChanges(context, runs)].flat()
+  assertNoConflicts(others)
+  return { ...changes, kubelet, others }
+}
+
+/** Throws QuorateError BadConfig if the cluster stores no KubeletConfiguration. */
+export function ownKubeletChange({ kubeletConfig, cluster, files, init, patches }: UpgradeContext): KubeletChange {
+  if (kubeletConfig) return kubeletChange(kubeletConfig, cluster, { files, node: init.nodeRegistration, patches })
+  throw new QuorateError('BadConfig', 'cannot upgrade the kubelet: ConfigMap kube-system/kubelet-config has no configuration', {
+    remedy: 'On a control plane node, run "quorate init phase upload-config kubelet" with the --config file of the cluster.',
+  })
 }
 
 /** Throws QuorateError BadConfig if a change cannot be applied, and ManifestConflict if it would overwrite a hand edit. */
@@ -40,15 +67,12 @@ function controlPlaneChanges(context: UpgradeContext): NodeChanges {
     ...fixedSettingErrors({ files, certificates, previous, cluster, endpoint, manifests }),
     ...(changesEtcd || isDeepStrictEqual(etcdBefore, etcdAfter) ? [] : ['etcd.local cannot change with --etcd-upgrade=false']),
   ]
-  if (errors.length > 0)
-    throw new QuorateError('BadConfig', `cannot apply the configuration, so nothing was changed:\n  ${errors.join('\n  ')}`, {
-      remedy:
-        'Restore the values in use, in your --config file or with "kubectl edit -n kube-system configmap/kubeadm-config". A file replaces the whole ClusterConfiguration. To finish an interrupted upgrade, pass its --config file again.',
-    })
+  if (errors.length > 0) throw cannotApply(errors)
   return { manifests, names: nameChanges(certificates, owner, previous), serverUrl: context.firstEndpointUrl }
 }
 
-function workerChanges({ files, plan, cluster }: UpgradeContext): NodeChanges {
+function workerChanges({ files, plan, cluster, rejectedChanges }: UpgradeContext): NodeChanges {
+  if (rejectedChanges.length > 0) throw cannotApply(rejectedChanges)
   // A node's own load balancer finds every API server.
   const switches =
     plan.nodes.some(({ needsConfiguration }) => needsConfiguration) && clusterIn(files, 'kubelet')?.server !== loadBalancerUrl
@@ -63,18 +87,19 @@ export function hasConfiguration(context: UpgradeContext): boolean {
   return recorded !== undefined && digestOf(recorded) === digestOf(cluster)
 }
 
-/** Returns the differences of the manifests, as `diff -u` prints them. */
-export function differences({ manifests }: NodeChanges): string {
-  return escapeText(manifests.map(manifestDiff).join(''))
-}
-
-/** Returns a line for each edit that stays, each changed name and a new endpoint. */
-export function changeLines({ manifests, names, serverUrl }: NodeChanges): string[] {
+/** Returns a line for the file's changes, each edit that stays, each changed name and a new endpoint. */
+export function changeLines(
+  { changedKinds, nodeDocument }: UpgradeContext,
+  { manifests, others, names, serverUrl }: UpgradeChanges,
+): string[] {
   const listed = (text: string, items: readonly string[]): string[] => (items.length > 0 ? [`${text}: ${items.join(', ')}`] : [])
-  const edits = manifests.flatMap(({ path, kept }) => listed(`Keeping the edits of "${path}"`, kept))
+  const edits = keptLines(manifests)
   return [
+    ...changedKindsLines(changedKinds),
     ...edits,
     ...(edits.length > 0 ? ['The configuration does not have these edits, so a node that joins does not get them'] : []),
+    ...keptLines(others),
+    ...listed(`Keeping the flags that only "${kubeletFlagsPath}" has`, nodeDocument?.keptFlags ?? []),
     ...names.flatMap(({ spec, added, removed, kept }) => [
       ...listed(`Adding to the ${spec.name} certificate`, added),
       ...listed(`Removing from the ${spec.name} certificate`, removed),

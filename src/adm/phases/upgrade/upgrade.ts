@@ -1,20 +1,18 @@
 /** The phases of `upgrade apply` (first control plane node) and `upgrade node` (all other nodes), in kubeadm's order. */
-import type { ConfigMap } from '../../../api/types/core-v1.js'
 import { QuorateError } from '../../../base/errors.js'
 import { warning } from '../../../base/warning.js'
-import { resources } from '../../../client/resources.js'
 import { adminBinding, bootstrapTokenObjects } from '../../../manifests/bootstrap-objects.js'
-import { parseKubeletConfigMap } from '../../config/stored.js'
 import { readEndpointConfiguration } from '../../endpoint/objects.js'
 import { clusterUrl } from '../../kubeconfigs/kubeconfigs.js'
+import { kubeletConfiguration } from '../../kubelet/config.js'
 import { ensureObjects } from '../../objects/ensure.js'
 import { checkLine, ignoredByUser, isIgnored } from '../../preflight/check.js'
 import { timersPhase } from '../../timers/phase.js'
 import { thisMachine } from '../../preflight/machine.js'
-import { manifestPath } from '../../upgrade/pod-file.js'
+import { manifestPath } from '../../manifests/manifests.js'
 import { markConfigured } from '../../upgrade/progress.js'
 import { certificatesOf } from '../init/context.js'
-import { uploadConfigPhase } from '../init/upload.js'
+import { uploadConfigPhase, uploadKubeletConfiguration } from '../init/upload.js'
 import type { Phase } from '../phase.js'
 import { upgradeAddonPhase } from './addon.js'
 import type { UpgradeContext } from './context.js'
@@ -74,13 +72,14 @@ const uploadPhase: Phase<UpgradeContext> = {
   description: 'Upload the kubeadm and kubelet configurations to ConfigMaps',
   phases: (uploadConfigPhase.phases ?? []).map((part) => ({
     ...part,
-    async run(context) {
-      if (part.name !== 'kubelet') return part.run?.(context)
-      // Preserve the administrator's edits to the shared KubeletConfiguration.
-      const { data } = await (await context.client()).resource<ConfigMap>(resources.configMaps).get('kube-system', 'kubelet-config')
-      await part.run?.({ ...context, kubelet: data?.kubelet === undefined ? {} : parseKubeletConfigMap(data) })
-    },
+    run: (context) => (part.name === 'kubelet' ? uploadKubelet(context) : part.run?.(context)),
   })),
+}
+
+async function uploadKubelet(context: UpgradeContext): Promise<void> {
+  const { kubeletConfig, cluster } = context
+  const { merged = kubeletConfiguration(cluster, context.given?.kubelet), given, earlier } = kubeletConfig ?? {}
+  await uploadKubeletConfiguration(context, merged, given && { given, earlier })
 }
 
 const bootstrapTokenPhase: Phase<UpgradeContext> = {

@@ -9,9 +9,8 @@ import { defaultCluster } from '../../config/defaults.js'
 import type { ClusterConfiguration } from '../../config/types.js'
 import { withEndpoint } from '../../endpoint/configuration.js'
 import { type NodeFiles, nodeFiles } from '../../machine/node-files.js'
-import type { ManifestOwner } from '../../manifests/manifests.js'
+import { type ManifestOwner, manifestPath } from '../../manifests/manifests.js'
 import { type ManifestChange, type WantedManifests, wantedManifests } from '../manifests.js'
-import { manifestPath } from '../pod-file.js'
 
 export const local = { advertiseAddress: '192.0.2.1', bindPort: 6443 }
 export const endpoint = { virtualIP: '192.0.2.5', nodeLoadBalancer: true }

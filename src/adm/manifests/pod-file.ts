@@ -8,11 +8,7 @@ import { flagsIn } from '../../base/flags-in.js'
 import { isRecord } from '../../base/record.js'
 import type { StaticPod } from '../../manifests/static-pod.js'
 import type { NodeFiles } from '../machine/node-files.js'
-import { manifestDirectory } from '../manifests/manifests.js'
-
-export function manifestPath(name: string): string {
-  return `${manifestDirectory}/${name}.yaml`
-}
+import { manifestPath } from './manifests.js'
 
 /** Returns undefined if the file does not exist or has no containers. Throws QuorateError if it is not YAML. */
 export function readPod(files: NodeFiles, name: string): StaticPod | undefined {
@@ -26,7 +22,7 @@ export function readPod(files: NodeFiles, name: string): StaticPod | undefined {
 /** Returns the container of the pod's component. */
 export function containerOf(pod: StaticPod | undefined): Container | undefined {
   const containers = (pod?.spec as PodSpec | undefined)?.containers
-  return containers?.find(({ name }) => name === pod?.metadata.name) ?? containers?.[0]
+  return containers?.find(({ name }) => name === pod?.metadata?.name) ?? containers?.[0]
 }
 
 /** Returns the value of a flag of the pod's component. */

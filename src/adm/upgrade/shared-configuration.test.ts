@@ -1,0 +1,98 @@
+import { describe, expect, it } from 'vitest'
+import type { ConfigMap } from '../../api/types/core-v1.js'
+import type { Client } from '../../client/client.js'
+import { resources } from '../../client/resources.js'
+import { defaultCluster } from '../config/defaults.js'
+import { kubeletConfiguration } from '../kubelet/config.js'
+import { appliedAnnotation, withRecord } from '../objects/applied.js'
+import { readSharedChange } from './shared-configuration.js'
+import { initCluster, kubeletDocument, proxyDocument } from './testdata/cluster.js'
+
+describe.each([
+  ['KubeletConfiguration', 'kubelet-config', 'kubelet', kubeletDocument, 'healthzBindAddress: 127.0.0.1'],
+  ['KubeProxyConfiguration', 'kube-proxy', 'config.conf', proxyDocument, 'bindAddress: 0.0.0.0'],
+] as const)('a %s', (kind, name, key, head, line) => {
+  const first = { ...head, oomScoreAdj: -500, logging: { verbosity: 2 } }
+  const second = { ...head, oomScoreAdj: -600 }
+  const field = line.split(':')[0] as string
+
+  async function setUp(hasRecord: boolean) {
+    const cluster = await initCluster([first])
+    if (!hasRecord) await cluster.forget(resources.configMaps, name)
+    return { ...cluster, read: (given?: typeof head) => readSharedChange(cluster.client, kind, cluster.context.cluster, given) }
+  }
+
+  it.each([true, false])('changes only if the file has changed (record: %s)', async (hasRecord) => {
+    const { read } = await setUp(hasRecord)
+    for (const given of [undefined, first])
+      expect(await read(given)).toMatchObject({
+        isChanged: false,
+        kept: [],
+        conflicts: [],
+        document: first,
+        given: first,
+        earlier: [first],
+      })
+    const change = await read(second)
+    expect(change).toMatchObject({ path: `ConfigMap kube-system/${name}`, isChanged: true, kept: [], conflicts: [], document: second })
+    expect(change).toMatchObject({ given: second, earlier: [first] })
+    expect(change?.document).not.toMatchObject({ logging: first.logging })
+  })
+
+  it.each([true, false])('keeps an edit of the ConfigMap that the file lacks (record: %s)', async (hasRecord) => {
+    const { read, edit } = await setUp(hasRecord)
+    await edit(name, key, line, `${field}: 192.0.2.7`)
+    expect(await read(first)).toMatchObject({ isChanged: false, kept: [field], conflicts: [], earlier: undefined })
+    const change = await read({ ...first, [field]: '192.0.2.8' })
+    expect(change).toMatchObject({ conflicts: [field], earlier: [{ kind }, { [field]: '192.0.2.7' }] })
+  })
+
+  it('takes a changed value next to an edit', async () => {
+    const { read, edit } = await setUp(true)
+    await edit(name, key, line, `${field}: 192.0.2.7`)
+    expect(await read(second)).toMatchObject({ conflicts: [], document: { ...second, [field]: '192.0.2.7' } })
+  })
+
+  it('is unknown without its ConfigMap or key', async () => {
+    const { read, patch, client } = await setUp(true)
+    await patch(resources.configMaps, name, { data: null })
+    expect(await read(first)).toBeUndefined()
+    await client.resource(resources.configMaps).delete('kube-system', name)
+    expect(await read(first)).toBeUndefined()
+  })
+})
+
+const cluster = defaultCluster({})
+const read = (metadata: ConfigMap['metadata']) => {
+  const client = { resource: () => ({ get: async () => ({ kind: 'ConfigMap', metadata, data: { kubelet: 'maxPods: 9' } }) }) }
+  return readSharedChange(client as unknown as Client, 'KubeletConfiguration', cluster, undefined)
+}
+
+it.each([
+  ['kubeadm', '00:00:01', { 'f:data': { 'f:kubelet': {} } }, true],
+  [undefined, '00:00:00', { 'f:data': { 'f:kubelet': {} } }, true],
+  ['kubeadm', '00:00:02', { 'f:data': { 'f:kubelet': {} } }, false],
+  ['kubectl-replace', '00:00:00', { 'f:data': { 'f:kubelet': {} } }, false],
+  ['kubeadm', '00:00:00', { 'f:data': { 'f:other': {} } }, false],
+  ['kubeadm', '00:00:00', { 'f:metadata': {} }, false],
+  ['kubeadm', '00:00:00', undefined, false],
+])('a write by %s at %s of %j shows that the nodes have the stored configuration: %s', async (manager, time, fieldsV1, isKnown) => {
+  const managedFields = [{ manager, time: `2026-01-01T${time}Z`, fieldsV1 }]
+  const change = await read({ creationTimestamp: '2026-01-01T00:00:00Z', managedFields })
+  expect(change?.earlier).toEqual(isKnown ? [{ maxPods: 9 }] : undefined)
+  expect(change).toMatchObject({ document: { maxPods: 9 }, merged: kubeletConfiguration(cluster, { maxPods: 9 }) })
+})
+
+it('reads format 1 of the record, and rejects a damaged or later one', async () => {
+  const annotated = (value: string) => read({ name: 'kubelet-config', annotations: { [appliedAnnotation]: value } })
+  const format1 = 'eyJnaXZlbiI6eyJtYXhQb2RzIjo4fSwiZWFybGllciI6W3sibWF4UG9kcyI6N31dLCJmb3JtYXRWZXJzaW9uIjoxfQ=='
+  const record = { given: { maxPods: 8 }, earlier: [{ maxPods: 7 }] }
+  expect(await annotated(format1)).toMatchObject(record)
+  expect(withRecord({ metadata: {} }, record).metadata).toEqual({ annotations: { [appliedAnnotation]: format1 } })
+  for (const value of ['damaged', btoa('null'), btoa('{"formatVersion":2}')])
+    await expect(annotated(value)).rejects.toMatchObject({
+      code: 'BadConfig',
+      message: expect.stringContaining('of configmap/kubelet-config cannot be read'),
+      remedy: expect.stringContaining(`kubectl annotate -n kube-system configmap/kubelet-config ${appliedAnnotation}-`),
+    })
+})
