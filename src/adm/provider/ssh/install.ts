@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import { QuorateError } from '../../../base/errors.js'
+import { checkUnchanged } from './changes.js'
 import { forAll, type Hosts, must } from './commands.js'
 import { type HostState, otherCluster, statesOf } from './host-state.js'
 import type { HostEntry, HostsFile } from './hosts-file.js'
@@ -33,7 +34,7 @@ const upload = 'dir=$(mktemp -d) && { cat > "$dir/quorate.tgz" && echo "$dir/quo
 const removeUpload = 'rm -f "$1" && rmdir "$(dirname "$1")"'
 const configPath = '/etc/kubernetes/quorate-init.yaml'
 
-/** Throws HostFailed, which names every host that failed, or ClusterDiffers before it changes a host. */
+/** Throws HostFailed, which names every host that failed, or ClusterDiffers before any host joins. */
 export async function installCluster(file: HostsFile, deps: InstallDeps): Promise<void> {
   const { controlPlanes, workers } = file
   const remote = ({ name }: HostEntry) => deps.remotes.get(name) as Remote
@@ -48,7 +49,13 @@ export async function installCluster(file: HostsFile, deps: InstallDeps): Promis
     const hostPackage = deps.hostPackage()
     await forAll(unprovisioned, ({ host }) => provisionHost(remote(host), hostPackage, deps))
   }
-  if (!first.isControlPlane) await makeFirst(remote(first.host), file, deps)
+  if (first.isControlPlane)
+    await checkUnchanged(
+      file,
+      listed.filter(({ isControlPlane }) => isControlPlane),
+      deps,
+    )
+  else await makeFirst(remote(first.host), file, deps)
   await deps.saveKubeconfig((await must(remote(first.host), ['cat', '/etc/kubernetes/admin.conf'], deps, { quiet: true })).stdout)
 
   const joining = states.filter((state) => state !== first && !state.isNode).map(({ host }) => host)

@@ -15,6 +15,8 @@ export interface FakeHost {
   readonly facts?: readonly string[]
   readonly ca?: string
   readonly server?: string
+  /** The output of the commands that contain each key. */
+  readonly outputs?: Readonly<Record<string, string>>
   /** Commands that contain this text fail. */
   readonly failing?: string
 }
@@ -25,7 +27,8 @@ export const controlPlane: FakeHost = { ...worker, facts: ['node', 'control-plan
 const version = '0.2.0'
 const build = 'a1'
 
-function outputOf(line: string, { facts = [], ca = '', server = '' }: FakeHost): string {
+function outputOf(line: string, { facts = [], ca = '', server = '', outputs = {} }: FakeHost): string {
+  for (const [text, output] of Object.entries(outputs)) if (line.includes(text)) return output
   if (line.startsWith('sh -c quorate version'))
     return ['Welcome', JSON.stringify({ version, build }), ...facts, `server=${server}`, `ca=${btoa(ca)}`].join('\n')
   if (line.includes('--print-join-command')) return joinCommand({ endpoint: '10.0.0.5:6443', token, caPem: ownCa })
