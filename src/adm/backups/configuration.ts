@@ -5,6 +5,7 @@ import type { ConfigMap } from '../../api/types/core-v1.js'
 import { QuorateError } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
+import { readCertificateNames } from '../../pki/certificate-names.js'
 import { type CertificateOwner, leaves } from '../certs/specs.js'
 import { networkApiVersion, networkKind } from '../config/network.js'
 import { settingsCheck } from '../config/review/findings.js'
@@ -21,6 +22,7 @@ import { yamlDocuments } from '../output/yaml.js'
 import { componentUnitPath } from '../service/component-units.js'
 import { kubeletConfigPath, kubeletSpec } from '../service/kubelet-service.js'
 import { serviceFlags } from '../service/machine-service.js'
+import { namesOf } from '../upgrade/names.js'
 import { patchesDirectory } from './patches.js'
 
 /** The settings that the cluster stores. */
@@ -101,8 +103,7 @@ function kubeletArgs(files: NodeFiles): Arg[] {
 
 /** Returns the names that the API server's certificate has, and that the configuration would not give it. */
 function addedNames(files: NodeFiles, owner: CertificateOwner): string[] {
-  const { subjectAltName = '' } = new X509Certificate(files.read(`${owner.cluster.certificatesDir}/apiserver.crt`) ?? '')
-  const { dnsNames = [], ipAddresses = [] } = leaves.find(({ name }) => name === 'apiserver')?.leaf(owner) ?? {}
-  const names = Array.from(subjectAltName.matchAll(/(?:DNS|IP Address):([^,]+)/g), ([, name = '']) => name.toLowerCase())
-  return names.filter((name) => !dnsNames.includes(name) && !ipAddresses.includes(name))
+  const certificate = new X509Certificate(files.read(`${owner.cluster.certificatesDir}/apiserver.crt`) ?? '')
+  const configured = namesOf(leaves.find(({ name }) => name === 'apiserver')?.leaf(owner) ?? {})
+  return namesOf(readCertificateNames(certificate)).filter((name) => !configured.includes(name))
 }

@@ -26,6 +26,7 @@ it('takes the CAs and the ServiceAccount key, but nothing that init issues, and 
     ...pairs('front-proxy-ca'),
     'pki/sa.key',
     'pki/sa.pub',
+    '/var/lib/quorate/applied/kubelet-configuration.json',
   ])
 })
 

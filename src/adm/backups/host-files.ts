@@ -14,10 +14,12 @@ import { backupSettingsPath } from '../config/backups.js'
 import type { ClusterConfiguration } from '../config/types.js'
 import { kubeconfigPath } from '../kubeconfigs/kubeconfigs.js'
 import type { NodeFiles } from '../machine/node-files.js'
+import { appliedKubeletPath } from '../manifests/applied.js'
 import { pathsIn } from '../manifests/container-pod.js'
-import { manifestDirectory } from '../manifests/manifests.js'
+import { manifestDirectory, manifestPath } from '../manifests/manifests.js'
 import { componentUnitPath } from '../service/component-units.js'
 import { kubeletCertificateDirectory, kubeletSpec } from '../service/kubelet-service.js'
+import { commandWords } from '../upgrade/merge.js'
 import { ownKubeletConfiguration } from './configuration.js'
 import { patchesDirectory } from './patches.js'
 
@@ -30,9 +32,7 @@ export interface HostFile {
   readonly content: Buffer | undefined
 }
 
-const ownManifests = [...controlPlaneComponents, 'etcd', 'quorate-lb', 'quorate-virtual-ip'].map(
-  (name) => `${manifestDirectory}/${name}.yaml`,
-)
+const ownManifests = [...controlPlaneComponents, 'etcd', 'quorate-lb', 'quorate-virtual-ip'].map(manifestPath)
 const kubeconfigs = (['admin', 'super-admin', 'kubelet', 'controller-manager', 'scheduler'] as const).map(kubeconfigPath)
 /** A volume here belongs to the operating system or holds data. Only the files in it that flags name are taken. */
 const systemDirectory =
@@ -67,6 +67,8 @@ export function collectHostFiles(files: NodeFiles, cluster: ClusterConfiguration
   const found = [
     ...walk(posix.resolve(cluster.certificatesDir), depthMax),
     ...pods.flatMap(({ volumes }) => volumes.flatMap(volume)),
+    // `init` gets the kubelet's file with its edits, which would otherwise count as generated.
+    ...walk(appliedKubeletPath, 0),
     // A volume of the type Directory must exist, even if it only receives logs.
     ...[...logs.map((log) => posix.dirname(log)), ...named].flatMap((path) => walk(path, 0)),
   ]
@@ -101,18 +103,13 @@ function pathsOfPod(pod: Pod | null): PodPaths {
       const root = mount && hostPaths.get(mount.name)
       return root ? posix.join(root, mount.subPath ?? '', posix.relative(mount.mountPath, path)) : path
     }
-    for (const word of withJoinedValues([...command, ...args])) {
+    for (const word of commandWords([...command, ...args])) {
       const [, log] = /^--(?:audit-log-path|log-outputs)=(\/.+)$/.exec(word) ?? []
       if (log) paths.logs.push(onHost(log))
       else for (const { flag, path } of pathsIn([word])) (dataFlags.has(flag) ? paths.data : paths.named).push(onHost(path))
     }
   }
   return paths
-}
-
-/** Turns "--flag", "/path" into "--flag=/path". */
-function withJoinedValues(words: readonly string[]): string[] {
-  return words.map((word, index) => (/^--[^=]+$/.test(word) && words[index + 1]?.startsWith('/') ? `${word}=${words[index + 1]}` : word))
 }
 
 /** Rotation inserts a time before the log's extension. */
