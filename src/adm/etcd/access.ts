@@ -5,7 +5,7 @@
 import { QuorateError } from '../../base/errors.js'
 import type { ChannelTls } from '../../base/node/grpc/channel.js'
 import type { NodeFiles } from '../machine/node-files.js'
-import { manifestDirectory } from '../manifests/manifests.js'
+import { manifestDirectory, manifestPath } from '../manifests/manifests.js'
 import { componentUnitPath } from '../service/component-units.js'
 import { flagIn, ownMember } from './own-member.js'
 
@@ -49,7 +49,7 @@ export function usesEtcd(files: NodeFiles): boolean {
 }
 
 function ofApiServer(files: NodeFiles): EtcdAccessFlags | undefined {
-  const text = files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? files.read(componentUnitPath('kube-apiserver')) ?? ''
+  const text = files.read(manifestPath('kube-apiserver')) ?? files.read(componentUnitPath('kube-apiserver')) ?? ''
   const endpoints = flagIn(text, 'etcd-servers')
   if (endpoints === undefined) return undefined
   return named(endpoints, [flagIn(text, 'etcd-cafile'), flagIn(text, 'etcd-certfile'), flagIn(text, 'etcd-keyfile')])

@@ -1,8 +1,8 @@
 /** Reads the local etcd member's flags from its static pod, or from its service on a dedicated etcd host. */
 import type { NodeFiles } from '../machine/node-files.js'
-import { manifestDirectory } from '../manifests/manifests.js'
+import { manifestPath } from '../manifests/manifests.js'
 
-export const memberManifestPath = `${manifestDirectory}/etcd.yaml`
+export const memberManifestPath = manifestPath('etcd')
 /** The file that sets ETCD_ARGS on a host without a kubelet. */
 export const memberServicePath = '/etc/etcd/etcd.env'
 

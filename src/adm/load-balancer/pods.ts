@@ -1,6 +1,6 @@
 /** Builds a static pod that runs a third-party image in the host network, with one configuration file. */
 import { manifestText } from '../../manifests/static-pod.js'
-import { manifestDirectory } from '../manifests/manifests.js'
+import { manifestPath } from '../manifests/manifests.js'
 
 export interface ConfigFile {
   readonly path: string
@@ -35,5 +35,5 @@ export function nodeFilePod({ name, image, file, at, capabilities }: FilePodOpti
       volumes: [{ name: 'config', hostPath: { path: file, type: 'File' } }],
     },
   })
-  return { path: `${manifestDirectory}/${name}.yaml`, text }
+  return { path: manifestPath(name), text }
 }

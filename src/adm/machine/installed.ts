@@ -4,7 +4,7 @@ import { defaultCriSocket } from '../config/defaults.js'
 import { parseStoredConfig } from '../config/stored.js'
 import type { ApiEndpoint } from '../config/types.js'
 import { withoutComments } from '../etcd/own-member.js'
-import { manifestDirectory } from '../manifests/manifests.js'
+import { manifestPath } from '../manifests/manifests.js'
 import { kubeletConfigPath, kubeletFlagsPath, kubeletSpec } from '../service/kubelet-service.js'
 import { serviceFlags } from '../service/machine-service.js'
 import type { NodeFiles } from './node-files.js'
@@ -36,8 +36,7 @@ export function installedNode(files: NodeFiles, hostname: string): InstalledNode
 
 /** Returns the endpoint of this host's API server, or undefined if it has no manifest. */
 export function installedEndpoint(files: NodeFiles): ApiEndpoint | undefined {
-  const [, advertiseAddress, port] =
-    endpointPattern.exec(withoutComments(files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? '')) ?? []
+  const [, advertiseAddress, port] = endpointPattern.exec(withoutComments(files.read(manifestPath('kube-apiserver')) ?? '')) ?? []
   return advertiseAddress ? { advertiseAddress, bindPort: Number(port) } : undefined
 }
 

@@ -4,7 +4,7 @@ import { memoryControllerRemedy, missingControllers } from '../../base/cgroup-co
 import type { ClusterConfiguration } from '../config/types.js'
 import { clusterDataIn } from '../etcd/data-directory.js'
 import { socketPath } from '../machine/cri-socket.js'
-import { manifestDirectory } from '../manifests/manifests.js'
+import { manifestPath } from '../manifests/manifests.js'
 import { type Check, fail, type Finding, kubeadmContinues, warn } from './check.js'
 import type { PreflightContext } from './context.js'
 import { etcdHostChecks } from './etcd-checks.js'
@@ -172,7 +172,7 @@ export const controlPlaneChecks: readonly Check<ControlPlanePreflight>[] = [
       id: `FileAvailable--etc-kubernetes-manifests-${name}.yaml`,
       firstRunOnly: true,
       run: ({ machine }) => {
-        const path = `${manifestDirectory}/${name}.yaml`
+        const path = manifestPath(name)
         return machine.files.exists(path)
           ? fail(`${path} already exists`, 'This host is already a control plane node. To start over, run "quorate reset".')
           : undefined

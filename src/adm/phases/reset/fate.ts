@@ -8,7 +8,7 @@ import { hostSurvey, ownHost } from '../../etcd/host-survey.js'
 import { flagIn, ownMember } from '../../etcd/own-member.js'
 import type { SurveyOptions } from '../../etcd/survey.js'
 import type { NodeFiles } from '../../machine/node-files.js'
-import { manifestDirectory } from '../../manifests/manifests.js'
+import { manifestPath } from '../../manifests/manifests.js'
 import { componentUnitPath } from '../../service/component-units.js'
 import { blocked, type Departure } from './etcd-member.js'
 import { otherApiServers } from './other-api-servers.js'
@@ -40,7 +40,7 @@ export function etcdDataDir(files: NodeFiles): string | undefined {
 
 /** Returns the path of the API server's encryption configuration, if it has one. */
 export function encryptionFileOf(files: NodeFiles): string | undefined {
-  const flags = files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? files.read(componentUnitPath('kube-apiserver'))
+  const flags = files.read(manifestPath('kube-apiserver')) ?? files.read(componentUnitPath('kube-apiserver'))
   return flagIn(flags ?? '', 'encryption-provider-config')
 }
 

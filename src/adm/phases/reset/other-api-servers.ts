@@ -8,7 +8,7 @@ import { flagIn } from '../../etcd/own-member.js'
 import { kubeconfigPath } from '../../kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../machine/cluster-client.js'
 import type { NodeFiles } from '../../machine/node-files.js'
-import { manifestDirectory } from '../../manifests/manifests.js'
+import { manifestPath } from '../../manifests/manifests.js'
 
 const responseTimeoutMs = 3_000
 
@@ -18,7 +18,7 @@ const responseTimeoutMs = 3_000
  */
 export async function otherApiServers(files: NodeFiles): Promise<string[]> {
   const own = [
-    flagIn(files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? '', 'advertise-address'),
+    flagIn(files.read(manifestPath('kube-apiserver')) ?? '', 'advertise-address'),
     ...Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ address }) => address)),
   ]
   const slice = await query(files, undefined, (client, signal) =>
