@@ -75,7 +75,7 @@ describe.skipIf(missing !== undefined)(
 
     it('upgrades the control plane and the worker', async () => {
       await survive(first, ['upgrade', 'plan'], /GET .*nodes/)
-      expect(await survive(first, ['upgrade', 'apply', '--yes'], /POST .* kubeadm-config/, /PUT .*coredns/)).toContain('SUCCESS')
+      expect(await survive(first, ['upgrade', 'apply', '--yes'], /POST .* kubeadm-config/, /PUT .*kubelet-config/)).toContain('SUCCESS')
       expect(await survive(second, ['upgrade', 'node'], /GET \/version/)).toContain('SUCCESS')
     })
 
