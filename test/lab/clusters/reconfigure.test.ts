@@ -11,10 +11,17 @@ const soon = { timeout: scaled(60_000), interval: 1_000 }
 const manifest = '/etc/kubernetes/manifests/kube-apiserver.yaml'
 const kubectl = 'kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s'
 
-async function hostsOf(lab: TestCluster, ...flags: string[]): Promise<(node: string, script: string) => Promise<string>> {
+type RunOn = (node: string, script: string) => Promise<string>
+
+async function blankHostsOf(lab: TestCluster, ...flags: string[]): Promise<RunOn> {
   await lab.quorate('up', lab.name, '--driver=namespaces', '--offline', '--api-port=0', '--no-init', ...flags)
-  await lab.quorate('ssh', 'cp-1', '--', 'quorate init --pod-network-cidr 10.244.0.0/16')
   return (node, script) => lab.quorate('ssh', node, '--', script)
+}
+
+async function hostsOf(lab: TestCluster, ...flags: string[]): Promise<RunOn> {
+  const on = await blankHostsOf(lab, ...flags)
+  await on('cp-1', 'quorate init --pod-network-cidr 10.244.0.0/16')
+  return on
 }
 
 const write = (path: string, ...documents: object[]): string =>
@@ -61,6 +68,64 @@ it.skipIf(why !== undefined)(`keeps a hand-added encryption flag, and applies na
   expect(await servedNames()).toMatch(/^(?!.*api\.example).*DNS:new\.example/s)
   expect(await run(`cat ${manifest}`)).toMatch(/--event-ttl=2h.*--encryption-provider-config=/s)
 })
+
+it.skipIf(why !== undefined)(
+  `applies the changed file of init, and keeps edits of kubelets and addons (skipped: ${why ?? 'no'})`,
+  async () => {
+    const on = await blankHostsOf(clusterForTest('file'), '--control-planes=1', '--workers=1')
+    const run = (script: string) => on('cp-1', script)
+    const kubeadm = 'kubeadm.k8s.io/v1beta4'
+    const writeFile = (maxPods: number, metricsPort: number, backend = 'vxlan') =>
+      run(
+        write(
+          '/root/init.yaml',
+          { apiVersion: kubeadm, kind: 'InitConfiguration', nodeRegistration: { kubeletExtraArgs: [{ name: 'v', value: '1' }] } },
+          { apiVersion: kubeadm, kind: 'ClusterConfiguration', networking: { podSubnet: '10.244.0.0/16' } },
+          { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', maxPods },
+          {
+            apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',
+            kind: 'KubeProxyConfiguration',
+            metricsBindAddress: `127.0.0.1:${metricsPort}`,
+          },
+          { apiVersion: 'quorate.dev/v1alpha1', kind: 'NetworkConfiguration', backend },
+        ),
+      )
+    const kubeletFile = '/var/lib/kubelet/config.yaml'
+    const get = (object: string, path: string) => run(`${kubectl} -n kube-system get ${object} -o 'jsonpath={${path}}'`)
+    await writeFile(50, 19249)
+    await run('mkdir /root/patches')
+    await run(write('/root/patches/kubeletconfiguration.json', { podPidsLimit: 1000 }))
+    for (const target of ['corednsdeployment', 'kubeproxydaemonset'])
+      await run(write(`/root/patches/${target}.json`, { spec: { minReadySeconds: 1 } }))
+    await run('quorate init --config /root/init.yaml --patches /root/patches')
+    await on('worker-1', (await run('quorate token create --print-join-command')).trim())
+    // Without its record, the worker is like a node of 0.6.0.
+    await on('worker-1', `rm -r /var/lib/quorate/applied && echo 'containerLogMaxFiles: 3' >> ${kubeletFile}`)
+    await run(`${kubectl} -n kube-system scale deployment/coredns --replicas=1`)
+    await run(`${kubectl} -n kube-system get configmap coredns -o yaml | sed 's/cache 30/cache 20/' | ${kubectl} replace -f -`)
+
+    expect(await run('quorate upgrade diff --config /root/init.yaml 2>&1')).toMatch(/^(\[upgrade\/config\] Keeping the edits .*\n?){3}$/)
+    const apply = () => run('quorate upgrade apply --yes --config /root/init.yaml')
+    await writeFile(70, 19250, 'host-gw')
+    await expect(apply()).rejects.toThrow('backend cannot change from vxlan to host-gw')
+    expect(await get('configmap/kubelet-config', '.data.kubelet')).toContain('maxPods: 50')
+
+    await writeFile(70, 19250)
+    await run(`${kubectl} wait --for=condition=Ready node/cp-1 --timeout=120s`)
+    expect(await apply()).toContain('control plane nodes first: worker-1')
+    expect(await run('quorate upgrade plan')).toContain('still need the changed configuration: worker-1')
+    expect(await on('worker-1', 'quorate upgrade node')).toContain(`Keeping the edits of "${kubeletFile}": containerLogMaxFiles\n`)
+
+    expect(await run('quorate upgrade plan')).toContain('All nodes are up to date')
+    await vi.waitFor(async () => expect(await get('nodes', '.items[*].status.capacity.pods')).toBe('70 70'), soon)
+    await vi.waitFor(() => on('worker-1', 'curl -fsS http://127.0.0.1:19250/metrics'), soon)
+    expect(await run(`cat ${kubeletFile}`)).toContain('podPidsLimit: 1000')
+    expect(await on('worker-1', `cat ${kubeletFile}`)).toContain('containerLogMaxFiles: 3')
+    expect(await get('deployment/coredns daemonset/kube-proxy', '.items[*].spec.minReadySeconds')).toBe('1 1')
+    expect(await get('deployment/coredns', '.spec.replicas')).toBe('1')
+    expect(await get('configmap/coredns', '.data.Corefile')).toContain('cache 20')
+  },
+)
 
 it.skipIf(why !== undefined)(`grows from one control plane node to three, and loses the first (skipped: ${why ?? 'no'})`, async () => {
   const lab = clusterForTest('grow')
