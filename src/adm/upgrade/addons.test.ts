@@ -1,173 +1,117 @@
 import { describe, expect, it } from 'vitest'
-import type { JsonValue } from '../../api/object.js'
-import type { ConfigMap } from '../../api/types/core-v1.js'
-import { resources } from '../../client/resources.js'
-import type { PatchSet } from '../patches/patches.js'
-import { runPhases } from '../phases/phase.js'
-import { addonChanges, upgradeAddonPhase } from '../phases/upgrade/addon.js'
-import type { UpgradeContext } from '../phases/upgrade/context.js'
-import type { Workload } from './addons.js'
-import { differences } from './edits.js'
-import { readSharedChange } from './shared-configuration.js'
-import { initCluster, patchesOf, proxyDocument } from './testdata/cluster.js'
+import type { KubeObject } from '../../api/object.js'
+import { serviceAccountKubeconfig } from '../../pki/kubeconfig.js'
+import { recordOf, withRecord } from '../objects/applied.js'
+import { objectChange } from './addons.js'
 
-const { configMaps, daemonSets, deployments } = resources
-const workloads = [
-  [deployments, 'coredns', 'coredns'],
-  [daemonSets, 'kube-proxy', 'kube-proxy'],
-  [daemonSets, 'quorate-network', 'network'],
-] as const
-const inPod = (spec: JsonValue) => ({ spec: { template: { spec } } })
-const memory = (name: string, limit: string) => inPod({ containers: [{ name, resources: { limits: { memory: limit } } }] })
-
-async function setUp(hasRecord = true, patches?: PatchSet) {
-  const cluster = await initCluster([], patches)
-  if (!hasRecord) for (const [resource, name] of workloads) await cluster.forget(resource, name)
-  const contextWith = (more: object) => ({ ...cluster.context, patches: undefined, isControlPlane: true, ...more }) as UpgradeContext
-  const changes = (more: object = {}) => addonChanges(contextWith(more), () => true)
-  return {
-    ...cluster,
-    changes,
-    specs: () => Promise.all(workloads.map(async ([resource, name]) => (await cluster.get<Workload>(resource, name)).spec)),
-    /** Returns the kept settings. */
-    async upgrade(more: object = {}): Promise<string[]> {
-      const kept = (await changes(more)).flatMap((change) => change.kept)
-      await runPhases([upgradeAddonPhase], contextWith(more))
-      return kept
-    },
-  }
+interface Fields {
+  readonly container?: object
+  readonly pod?: object
+  readonly annotations?: object
 }
 
-describe.each([true, false])('an upgrade of addons (record: %s)', (hasRecord) => {
-  it('changes nothing if they are unedited or were only restarted', async () => {
-    const { upgrade, changes, specs, patch } = await setUp(hasRecord)
-    const template = { metadata: { annotations: { 'kubectl.kubernetes.io/restartedAt': 'today' } } }
-    await patch(deployments, 'coredns', { spec: { template } })
-    const before = await specs()
-    expect(differences(await changes())).toBe('')
-    expect(await upgrade()).toEqual([])
-    expect(await specs()).toEqual(before)
-  })
+const startupProbe = { exec: { command: ['true'] } }
 
-  it('keeps edits and earlier patches twice, and replaces the image', async () => {
-    const { upgrade, specs, patch } = await setUp(hasRecord, patchesOf('kubeproxydaemonset', memory('kube-proxy', '1Gi')))
-    await patch(deployments, 'coredns', { spec: { replicas: 5 } })
-    await patch(daemonSets, 'quorate-network', inPod({ containers: [{ name: 'network', args: ['--mtu', '1300'] }] }))
-    const [dns, proxy] = await specs()
-    await patch(deployments, 'coredns', inPod({ containers: [{ name: 'coredns', image: 'quorate/coredns:old' }] }))
-    for (const kept of [await upgrade(), await upgrade()]) expect(kept).toEqual(['replicas', 'resources.limits', '--mtu'])
-    const after = await specs()
-    expect(after.slice(0, 2)).toEqual([dns, proxy])
-    expect(after[2]?.template.spec?.containers[0]?.command).toContain('--mtu=1300')
-  })
-
-  it('stops if an edit and a patch set different values', async () => {
-    const { upgrade, patch } = await setUp(hasRecord)
-    await patch(deployments, 'coredns', memory('coredns', '300Mi'))
-    await expect(upgrade({ patches: patchesOf('corednsdeployment', memory('coredns', '400Mi')) })).rejects.toThrow(
-      /Deployment kube-system\/coredns and the configuration disagree about resources.limits.memory:.*- +memory: 300Mi\n\+ +memory: 400Mi/s,
-    )
-  })
-
-  it('takes the settings of early releases for edits only if it has a record', async () => {
-    const { upgrade, patch } = await setUp(hasRecord)
-    await patch(deployments, 'coredns', inPod({ containers: [{ name: 'coredns', startupProbe: null }] }))
-    const containers = [{ name: 'network', startupProbe: null, livenessProbe: { timeoutSeconds: null } }]
-    await patch(daemonSets, 'quorate-network', inPod({ hostPID: null, containers }))
-    const edits = ['hostPID', 'livenessProbe.timeoutSeconds', 'startupProbe', 'startupProbe']
-    expect((await upgrade()).toSorted()).toEqual(hasRecord ? edits : [])
-  })
-})
-
-it('replaces earlier patches with new ones, also after an upgrade without patches', async () => {
-  const patches = (limit: string) => patchesOf('corednsdeployment', memory('coredns', limit))
-  const { upgrade, specs } = await setUp(true, patches('300Mi'))
-  expect(await upgrade()).toEqual(['resources.limits.memory'])
-  for (const limit of ['400Mi', '500Mi']) {
-    expect(await upgrade({ patches: patches(limit) })).toEqual([])
-    expect(JSON.stringify(await specs())).toContain(limit)
+function workload({ container, pod, annotations }: Fields = {}, name = 'quorate-network', kind = 'DaemonSet'): KubeObject {
+  const main = {
+    name: 'main',
+    image: 'quorate/main:new',
+    imagePullPolicy: 'IfNotPresent',
+    command: ['main'],
+    startupProbe,
+    livenessProbe: { ...startupProbe, timeoutSeconds: 15 },
   }
-})
-
-it("keeps another image and backend of the pod network, and a value that only looks like Quorate's image", async () => {
-  const { upgrade, patch } = await setUp()
-  const containers = [{ name: 'network', image: 'mirror/network', args: ['--backend=host-gw'], workingDir: 'quorate/' }]
-  await patch(daemonSets, 'quorate-network', inPod({ containers }))
-  expect(await upgrade()).toEqual(['image', 'workingDir'])
-})
-
-it("keeps the edits of an addon's other objects, and creates those that are missing", async () => {
-  const { upgrade, patch, edit, get, client } = await setUp()
-  await edit('coredns', 'Corefile', 'cache 30', 'cache 99')
-  await edit('kube-proxy', 'config.conf', 'strictARP: false', 'strictARP: true')
-  await edit('kube-proxy', 'kubeconfig.conf', '192.0.2.1', 'lb.example')
-  const metadata = { labels: { mine: 'a' }, annotations: { mine: 'b' } }
-  await patch(configMaps, 'kube-proxy', { metadata, data: { notes: 'mine' } })
-  await patch(resources.services, 'kube-dns', { spec: { trafficDistribution: 'PreferClose' } })
-  await patch(resources.serviceAccounts, 'coredns', { imagePullSecrets: [{ name: 'mine' }] })
-  await client.resource(configMaps).delete('kube-system', 'quorate-network')
-
-  expect(await upgrade()).toEqual(['kubeconfig.conf'])
-
-  expect((await get<ConfigMap>(configMaps, 'coredns')).data?.Corefile).toContain('cache 99')
-  const data = {
-    'config.conf': expect.stringContaining('strictARP: true'),
-    'kubeconfig.conf': expect.stringContaining('lb.example'),
-    notes: 'mine',
+  const template = {
+    metadata: { annotations: { own: '1', ...annotations } },
+    spec: { hostPID: true, containers: [{ ...main, ...container }], ...pod },
   }
-  expect(await get(configMaps, 'kube-proxy')).toMatchObject({ metadata, data })
-  expect(await get(resources.services, 'kube-dns')).toMatchObject({ spec: { trafficDistribution: 'PreferClose' } })
-  expect(await get(resources.serviceAccounts, 'coredns')).toMatchObject({ imagePullSecrets: [{ name: 'mine' }] })
-  expect(await get(configMaps, 'quorate-network')).toMatchObject({ data: { 'kubeconfig.conf': expect.stringContaining('192.0.2.1') } })
+  return { apiVersion: 'apps/v1', kind, metadata: { name, namespace: 'kube-system' }, spec: { template } } as KubeObject
+}
+
+const generated = (object = workload(), patched?: KubeObject): KubeObject => withRecord(patched ?? object, { generated: object, patched })
+const withFlag = (flag: string): KubeObject => workload({ container: { args: [flag] } })
+
+describe.each([true, false])('a workload (record: %s)', (hasRecord) => {
+  const changeOf = (fields: Fields, name?: string, kind?: string) => {
+    const [edited, plain] = [workload(fields, name, kind), workload({}, name, kind)]
+    return objectChange(hasRecord ? withRecord(edited, { generated: plain }) : edited, generated(plain), [])
+  }
+
+  it.each<Fields>([
+    { pod: { restartPolicy: 'Always' } },
+    { container: { image: 'quorate/main:old' } },
+    { container: { args: ['--backend=auto'] } },
+    { annotations: { 'quorate.dev/api-server': 'old', 'quorate.dev/configuration-digest': 'old' } },
+  ])('has no edit with %j', (fields) => {
+    expect(changeOf(fields).object).toEqual(changeOf({}).object)
+    expect(changeOf(fields).change).toMatchObject({ path: 'DaemonSet kube-system/quorate-network', kept: [], conflicts: [] })
+  })
+
+  it.each<[Fields, string[], string]>([
+    [{ container: { image: 'mirror/main' } }, ['image'], 'mirror/main'],
+    [{ container: { workingDir: 'quorate/here' } }, ['workingDir'], 'quorate/here'],
+    [{ container: { args: ['--mtu', '1300'] } }, ['--mtu'], '--mtu=1300'],
+    [{ annotations: { 'kubectl.kubernetes.io/restartedAt': 'today' } }, [], 'today'],
+  ])('keeps %j', (fields, kept, text) => {
+    const { object, change } = changeOf(fields)
+    expect(change?.kept).toEqual(kept)
+    expect(JSON.stringify(object)).toContain(text)
+  })
+
+  it('has the settings of early releases as edits only with a record', () => {
+    const early = { container: { startupProbe: undefined, livenessProbe: startupProbe }, pod: { hostPID: undefined } }
+    const others = ['hostPID', 'livenessProbe.timeoutSeconds']
+    expect(changeOf(early).change?.kept.toSorted()).toEqual(hasRecord ? [...others, 'startupProbe'] : [])
+    expect(changeOf(early, 'coredns', 'Deployment').change?.kept.toSorted()).toEqual(hasRecord ? [...others, 'startupProbe'] : others)
+  })
+})
+
+it('changes a value that an earlier release has recorded', () => {
+  const { object, change } = objectChange(generated(withFlag('--v=1')), generated(withFlag('--v=2')), [])
+  expect(change).toMatchObject({ kept: [], conflicts: [] })
+  expect(recordOf(object as KubeObject)).toMatchObject({ generated: JSON.parse(JSON.stringify(withFlag('--v=2'))) })
+})
+
+it('keeps earlier patches until new patches replace them', () => {
+  const patched = (flag: string): KubeObject => generated(workload(), withFlag(flag))
+  const first = objectChange(patched('--v=1'), generated(), [])
+  expect(first.change?.kept).toEqual(['--v'])
+  const second = objectChange(first.object, patched('--v=2'), [])
+  for (const { change } of [second, objectChange(second.object, patched('--v=3'), [])])
+    expect(change).toMatchObject({ kept: [], conflicts: [] })
+  expect(objectChange(first.object, generated(withFlag('--v=2')), []).change?.conflicts).toEqual(['--v'])
+  expect(objectChange(withFlag('--v=1'), patched('--v=2'), []).change?.conflicts).toEqual(['--v'])
 })
 
 it.each([
-  [resources.clusterRoles, '', 'system:coredns', 'rules'],
-  [resources.roles, 'kube-system', 'kube-proxy', 'rules'],
-  [resources.clusterRoleBindings, '', 'system:coredns', 'subjects'],
-  [resources.roleBindings, 'kube-system', 'kube-proxy', 'subjects'],
-] as const)('restores the permissions in %j, and keeps added ones', async (resource, namespace, name, field) => {
-  const { upgrade, client } = await setUp()
-  const access = client.resource(resource)
-  const items = async (): Promise<unknown[]> => (await access.get(namespace, name))[field]
-  const added =
-    field === 'rules' ? { apiGroups: [''], resources: ['nodes'], verbs: ['get'] } : { kind: 'ServiceAccount', name: 'mine', namespace: 'a' }
-  const before = await items()
-  for (const [edited, expected] of [
-    [null, before],
-    [[added], [...before, added]],
-    [
-      [added, ...before],
-      [...before, added],
-    ],
-  ]) {
-    await access.patch(namespace, name, { type: 'merge', body: { [field]: edited } as JsonValue })
-    await upgrade()
-    expect(await items()).toEqual(expected)
-  }
-})
-
-it('switches the pods to a first endpoint, and restores a missing kubeconfig', async () => {
-  const { upgrade, context, specs, get, patch } = await setUp(false)
-  await patch(configMaps, 'quorate-network', { data: null })
-  expect(await upgrade({ cluster: { ...context.cluster, controlPlaneEndpoint: 'lb.example:6443' } })).toEqual([])
-  for (const name of ['kube-proxy', 'quorate-network'])
-    expect(JSON.stringify(await get(configMaps, name))).toContain('server: https://lb.example')
-  expect(JSON.stringify(await specs()).match(/lb\.example/g)).toHaveLength(2)
-})
-
-it("applies a changed KubeProxyConfiguration and replaces the pods, unless they run another image than Quorate's", async () => {
-  const { upgrade, client, context, specs, get, patch } = await setUp(false)
-  const withFile = async (oomScoreAdj: number) => ({
-    proxyConfig: await readSharedChange(client, 'KubeProxyConfiguration', context.cluster, { ...proxyDocument, oomScoreAdj }),
+  ['Role', 'rules'],
+  ['ClusterRole', 'rules'],
+  ['RoleBinding', 'subjects'],
+  ['ClusterRoleBinding', 'subjects'],
+])('restores the permissions of a %s, and keeps added ones and metadata', (kind, field) => {
+  const wanted = { kind, metadata: { name: 'a', labels: { own: '1' }, annotations: { own: '1' } }, [field]: [{ a: 1 }, { b: 1 }] }
+  const metadata = { labels: { mine: '1' }, annotations: { mine: '1' } }
+  const both = { mine: '1', own: '1' }
+  expect(objectChange({ metadata, [field]: [{ c: 1 }, { a: 1 }] }, wanted, [])).toEqual({
+    object: { kind, metadata: { name: 'a', labels: both, annotations: both }, [field]: [{ a: 1 }, { b: 1 }, { c: 1 }] },
   })
-  for (const value of [-500, -600]) {
-    const [, before] = await specs()
-    expect(await upgrade(await withFile(value))).toEqual([])
-    expect((await get<ConfigMap>(configMaps, 'kube-proxy')).data?.['config.conf']).toContain(`oomScoreAdj: ${value}`)
-    expect((await specs())[1]?.template.metadata).not.toEqual(before?.template.metadata)
-  }
-  await patch(daemonSets, 'kube-proxy', inPod({ containers: [{ name: 'kube-proxy', image: 'registry.k8s.io/kube-proxy' }] }))
-  expect(await upgrade(await withFile(-600))).toEqual([])
-  await expect(upgrade(await withFile(-700))).rejects.toThrow(/KubeProxyConfiguration cannot change.*\+oomScoreAdj: -700/s)
+  expect(objectChange({ metadata: {}, [field]: null }, wanted, [])).toEqual({ object: wanted })
+})
+
+it.each([{ kind: 'Service' }, { kind: 'ConfigMap', data: { Corefile: '' } }])('creates %j, but never changes it', (fields) => {
+  const wanted = { ...fields, metadata: {} }
+  expect([objectChange(undefined, wanted, []), objectChange({ metadata: {} }, wanted, [])]).toEqual([{ object: wanted }, {}])
+})
+
+it("replaces a kubeconfig unless it names another server than Quorate's, and keeps other keys", () => {
+  const data = (server: string) => ({ 'kubeconfig.conf': JSON.stringify(serviceAccountKubeconfig(server)) })
+  const configMap = (fields?: object) => ({ kind: 'ConfigMap', metadata: { namespace: 'a', name: 'b' }, data: fields })
+  const change = (fields?: object) => objectChange(configMap(fields), configMap(data('https://new')), ['https://new', 'https://old'])
+  for (const fields of [undefined, data('https://old'), { 'kubeconfig.conf': 'clusters: []' }])
+    expect(change(fields)).toEqual({ object: expect.objectContaining({ data: data('https://new') }) })
+  const edited = { ...data('https://mine'), notes: 'mine' }
+  expect(change(edited)).toMatchObject({
+    object: { data: edited },
+    change: { path: 'ConfigMap a/b', kept: ['kubeconfig.conf'], conflicts: [] },
+  })
 })

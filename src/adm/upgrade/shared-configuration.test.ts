@@ -1,12 +1,26 @@
 import { describe, expect, it } from 'vitest'
+import { writeYaml } from '../../api/codec/yaml/write-yaml.js'
+import { notFound } from '../../api/status.js'
 import type { ConfigMap } from '../../api/types/core-v1.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
+import { kubeProxyConfiguration } from '../../proxy/manifests.js'
 import { defaultCluster } from '../config/defaults.js'
 import { kubeletConfiguration } from '../kubelet/config.js'
 import { appliedAnnotation, withRecord } from '../objects/applied.js'
 import { readSharedChange } from './shared-configuration.js'
-import { initCluster, kubeletDocument, proxyDocument } from './testdata/cluster.js'
+import { kubeletDocument, proxyDocument } from './testdata/cluster.js'
+
+const cluster = defaultCluster({})
+const creationTimestamp = '2026-01-01T00:00:00Z'
+
+function clientWith(configMap: ConfigMap): Client {
+  const get = async (namespace: string, name: string): Promise<ConfigMap> => {
+    if (namespace === 'kube-system' && name === configMap.metadata.name) return configMap
+    throw notFound(resources.configMaps, name)
+  }
+  return { resource: () => ({ get }) } as unknown as Client
+}
 
 describe.each([
   ['KubeletConfiguration', 'kubelet-config', 'kubelet', kubeletDocument, 'healthzBindAddress: 127.0.0.1'],
@@ -16,14 +30,26 @@ describe.each([
   const second = { ...head, oomScoreAdj: -600 }
   const field = line.split(':')[0] as string
 
-  async function setUp(hasRecord: boolean) {
-    const cluster = await initCluster([first])
-    if (!hasRecord) await cluster.forget(resources.configMaps, name)
-    return { ...cluster, read: (given?: typeof head) => readSharedChange(cluster.client, kind, cluster.context.cluster, given) }
+  /** The ConfigMap as `init` creates it for the first document. */
+  function setUp(hasRecord: boolean) {
+    const text = writeYaml(
+      kind === 'KubeletConfiguration' ? kubeletConfiguration(cluster, first) : { ...kubeProxyConfiguration(''), ...first },
+    )
+    const owner = { manager: 'quorate', time: creationTimestamp, fieldsV1: { 'f:data': { [`f:${key}`]: {} } } }
+    const created = { metadata: { name, creationTimestamp, managedFields: [owner] }, data: { [key]: text } }
+    const configMap = hasRecord ? withRecord(created, { given: first }) : created
+    return {
+      configMap,
+      read: (given?: typeof head) => readSharedChange(clientWith(configMap), kind, cluster, given),
+      edit(): void {
+        configMap.data[key] = text.replace(line, `${field}: 192.0.2.7`)
+        owner.manager = 'kubectl-edit'
+      },
+    }
   }
 
   it.each([true, false])('changes only if the file has changed (record: %s)', async (hasRecord) => {
-    const { read } = await setUp(hasRecord)
+    const { read } = setUp(hasRecord)
     for (const given of [undefined, first])
       expect(await read(given)).toMatchObject({
         isChanged: false,
@@ -40,32 +66,29 @@ describe.each([
   })
 
   it.each([true, false])('keeps an edit of the ConfigMap that the file lacks (record: %s)', async (hasRecord) => {
-    const { read, edit } = await setUp(hasRecord)
-    await edit(name, key, line, `${field}: 192.0.2.7`)
+    const { read, edit } = setUp(hasRecord)
+    edit()
     expect(await read(first)).toMatchObject({ isChanged: false, kept: [field], conflicts: [], earlier: undefined })
     const change = await read({ ...first, [field]: '192.0.2.8' })
     expect(change).toMatchObject({ conflicts: [field], earlier: [{ kind }, { [field]: '192.0.2.7' }] })
   })
 
   it('takes a changed value next to an edit', async () => {
-    const { read, edit } = await setUp(true)
-    await edit(name, key, line, `${field}: 192.0.2.7`)
+    const { read, edit } = setUp(true)
+    edit()
     expect(await read(second)).toMatchObject({ conflicts: [], document: { ...second, [field]: '192.0.2.7' } })
   })
 
   it('is unknown without its ConfigMap or key', async () => {
-    const { read, patch, client } = await setUp(true)
-    await patch(resources.configMaps, name, { data: null })
-    expect(await read(first)).toBeUndefined()
-    await client.resource(resources.configMaps).delete('kube-system', name)
-    expect(await read(first)).toBeUndefined()
+    const { metadata } = setUp(true).configMap
+    for (const client of [clientWith({ metadata }), clientWith({ metadata, data: {} }), clientWith({ metadata: { name: 'other' } })])
+      expect(await readSharedChange(client, kind, cluster, first)).toBeUndefined()
   })
 })
 
-const cluster = defaultCluster({})
-const read = (metadata: ConfigMap['metadata']) => {
-  const client = { resource: () => ({ get: async () => ({ kind: 'ConfigMap', metadata, data: { kubelet: 'maxPods: 9' } }) }) }
-  return readSharedChange(client as unknown as Client, 'KubeletConfiguration', cluster, undefined)
+function read(metadata: ConfigMap['metadata']) {
+  const configMap = { kind: 'ConfigMap', metadata: { ...metadata, name: 'kubelet-config' }, data: { kubelet: 'maxPods: 9' } } as const
+  return readSharedChange(clientWith(configMap), 'KubeletConfiguration', cluster, undefined)
 }
 
 it.each([
@@ -78,7 +101,7 @@ it.each([
   ['kubeadm', '00:00:00', undefined, false],
 ])('a write by %s at %s of %j shows that the nodes have the stored configuration: %s', async (manager, time, fieldsV1, isKnown) => {
   const managedFields = [{ manager, time: `2026-01-01T${time}Z`, fieldsV1 }]
-  const change = await read({ creationTimestamp: '2026-01-01T00:00:00Z', managedFields })
+  const change = await read({ creationTimestamp, managedFields })
   expect(change?.earlier).toEqual(isKnown ? [{ maxPods: 9 }] : undefined)
   expect(change).toMatchObject({ document: { maxPods: 9 }, merged: kubeletConfiguration(cluster, { maxPods: 9 }) })
 })
@@ -95,4 +118,10 @@ it('reads format 1 of the record, and rejects a damaged or later one', async () 
       message: expect.stringContaining('of configmap/kubelet-config cannot be read'),
       remedy: expect.stringContaining(`kubectl annotate -n kube-system configmap/kubelet-config ${appliedAnnotation}-`),
     })
+})
+
+it("gives kube-proxy the cluster's pod CIDR unless the file has another", async () => {
+  const client = clientWith({ metadata: { name: 'kube-proxy' }, data: { 'config.conf': 'clusterCIDR: 10.244.0.0/16' } })
+  const withSubnet = defaultCluster({ networking: { podSubnet: '10.244.0.0/16' } })
+  expect(await readSharedChange(client, 'KubeProxyConfiguration', withSubnet, proxyDocument)).toMatchObject({ isChanged: false, kept: [] })
 })

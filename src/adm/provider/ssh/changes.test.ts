@@ -1,10 +1,14 @@
+import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { scratchDirectory } from '../../../base/testdata/scratch.js'
 import { readDocuments } from '../../config/documents.js'
 import { changedKindsLines } from '../../upgrade/edits.js'
+import { checkUnchanged } from './changes.js'
+import type { HostState } from './host-state.js'
 import { installCluster } from './install.js'
+import type { Remote } from './remote.js'
 import { controlPlane, fakeHosts } from './testdata/fake-hosts.js'
 
 const joins = (log: readonly string[]): string[] => log.filter((line) => line.includes('quorate join'))
@@ -55,4 +59,24 @@ it('stops if a running control plane node has another version of a copied file',
     code: 'ClusterDiffers',
     message: expect.stringContaining('/etc/audit.yaml on cp-2'),
   })
+})
+
+it.skipIf(process.platform !== 'linux')('compares a real file without printing anything about it (needs sha256sum)', async () => {
+  const directory = scratchDirectory({ mine: 'key', same: 'key', other: 'old' })
+  const { file, deps } = fakeHosts()
+  const [host] = file.controlPlanes
+  const print = vi.fn()
+  const run: Remote['run'] = async ([program = '', ...args], { onLine } = {}) => {
+    onLine?.('[output]')
+    return { code: 0, stdout: program === 'sh' ? execFileSync(program, args, { encoding: 'utf8' }) : '', stderr: '' }
+  }
+  const check = (to: string) =>
+    checkUnchanged({ ...file, files: { [join(directory, 'mine')]: join(directory, to) } }, [{ host } as HostState], {
+      ...deps,
+      remotes: new Map([['cp-1', { host, run } as Remote]]),
+      print,
+    })
+  await check('same')
+  for (const to of ['other', 'missing']) await expect(check(to)).rejects.toThrow('is missing or differs')
+  expect(print).not.toHaveBeenCalled()
 })
