@@ -138,6 +138,13 @@ it.each(['the record', 'the ConfigMap'] as const)(
   },
 )
 
+it('keeps edits of the fields that kubeadm stores with zero values, without knowing the earlier file', () => {
+  const { upgrade, edit } = nodeWith('nothing')
+  edit(/$/, 'shutdownGracePeriod: 30s\nlogging: {flushFrequency: 0, verbosity: 4}\n')
+  const unset = { shutdownGracePeriod: '0s', syncFrequency: '0s', logging: { flushFrequency: 0, verbosity: 0 } }
+  expect(upgrade({ ...first, ...unset })).toEqual(['shutdownGracePeriod', 'logging.verbosity'])
+})
+
 it('reads format 1 of the record', () => {
   const { upgrade, files } = nodeWith('nothing')
   files.write(appliedKubeletPath, '{"formatVersion":1,"shared":{"maxPods":50},"generated":{"maxPods":50}}')

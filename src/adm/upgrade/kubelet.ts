@@ -33,7 +33,7 @@ export function kubeletChange(
   // Emptying the file is the way to have it written again.
   if (Object.keys(current).length === 0) return { ...change, merged: wanted, kept: [], conflicts: [] }
   // An edited ConfigMap is no evidence of the earlier file, so only the defaults are known.
-  const earlier = shared.earlier ?? [kubeletConfiguration(cluster)]
+  const earlier = shared.earlier ?? [{}, unsetFields(shared.merged)].map((fields) => kubeletConfiguration(cluster, fields))
   const merged = mergeSettings({
     current,
     wanted,
@@ -43,6 +43,12 @@ export function kubeletChange(
     isOwn: (setting, value) => setting === 'containerRuntimeEndpoint' || (!record && setting === 'resolvConf' && value === undefined),
   })
   return { ...change, ...merged }
+}
+
+/** kubeadm stores the durations and the logging options that the user has not set, with zero values. */
+function unsetFields(stored: Document): Document {
+  const durations = Object.entries(stored).filter(([, value]) => value === '0s')
+  return { ...Object.fromEntries(durations), logging: { flushFrequency: 0, verbosity: 0 } }
 }
 
 /** A lab's own additions are no edits, and the lab appends them again if they are still needed. */
