@@ -46,8 +46,8 @@ kind: InitConfiguration
 skipPhases: [addon]
 `
   }
-  const install = async () => {
-    writeFileSync(join(dir, 'hosts.yaml'), hostsFile())
+  const install = async (documents = '') => {
+    writeFileSync(join(dir, 'hosts.yaml'), hostsFile() + documents)
     const words = quorate('provider', 'ssh', join(dir, 'hosts.yaml'), `--kubeconfig=${dir}/kubeconfig`)
     const { code, stdout, stderr } = await fabric.exec(words, { timeoutMs: 200_000 })
     expect(code, `${stdout}\n${stderr}`).toBe(0)
@@ -87,6 +87,8 @@ skipPhases: [addon]
     expect(readFileSync(join(dir, 'kubeconfig'), 'utf8')).toContain(`server: https://${address}:6443`)
     // A second run finds nothing to do.
     expect(await install()).not.toContain('[preflight]')
+    const changed = '---\n{apiVersion: kubelet.config.k8s.io/v1beta1, kind: KubeletConfiguration, maxPods: 50}'
+    await expect(install(changed)).rejects.toThrow('differ in their KubeletConfiguration')
   })
 
   it('knows every API server on every node', { timeout: 60_000 }, async () => {
