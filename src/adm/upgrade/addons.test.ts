@@ -66,6 +66,13 @@ describe.each([true, false])('a workload (record: %s)', (hasRecord) => {
   })
 })
 
+it('lets the kube-proxy of an earlier release check its feature gates', () => {
+  const withEnv = (...names: string[]) => workload({ container: { env: names.map((name) => ({ name, value: 'true' })) } }, 'kube-proxy')
+  const { object, change } = objectChange(withEnv('NODE_NAME'), generated(withEnv('NODE_NAME', 'QUORATE_CHECK_FEATURE_GATES')), [])
+  expect(change?.kept).toEqual([])
+  expect(object).toMatchObject({ spec: { template: { spec: { containers: [{ env: [{}, { name: 'QUORATE_CHECK_FEATURE_GATES' }] }] } } } })
+})
+
 it('changes a value that an earlier release has recorded', () => {
   const { object, change } = objectChange(generated(withFlag('--v=1')), generated(withFlag('--v=2')), [])
   expect(change).toMatchObject({ kept: [], conflicts: [] })

@@ -6,6 +6,7 @@ import type { DaemonSet, Deployment } from '../../api/types/apps-v1.js'
 import type { ConfigMap } from '../../api/types/core-v1.js'
 import type { ClusterRole, ClusterRoleBinding } from '../../api/types/rbac-v1.js'
 import { parseKubeconfig } from '../../client/kubeconfig/config.js'
+import { checkGatesVariable } from '../../proxy/manifests.js'
 import { type AppliedWorkload, recordOf, withRecord } from '../objects/applied.js'
 import { restartAnnotations } from '../phases/init/addon.js'
 import type { Change } from './edits.js'
@@ -28,6 +29,7 @@ const rolloutRestart = annotationSetting('kubectl.kubernetes.io/restartedAt')
 /** The values that releases without a record generated and this one does not, after the API's defaults. */
 const earlierValues: readonly (readonly [workload: string, setting: string, value: unknown])[] = [
   ['coredns', 'startupProbe', undefined],
+  ['kube-proxy', `env[${checkGatesVariable}]`, undefined],
   ['quorate-network', 'startupProbe', undefined],
   ['quorate-network', 'hostPID', undefined],
   ['quorate-network', 'livenessProbe.timeoutSeconds', 1],

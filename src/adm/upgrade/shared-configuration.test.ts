@@ -125,3 +125,17 @@ it("gives kube-proxy the cluster's pod CIDR unless the file has another", async 
   const withSubnet = defaultCluster({ networking: { podSubnet: '10.244.0.0/16' } })
   expect(await readSharedChange(client, 'KubeProxyConfiguration', withSubnet, proxyDocument)).toMatchObject({ isChanged: false, kept: [] })
 })
+
+it.each([
+  ['', undefined, ''],
+  ['', '', ''],
+  ['', 'iptables', 'iptables'],
+  ['iptables', '', 'iptables'],
+  ['nftables', '', 'iptables'],
+])("with kube-proxy's stored mode %j, a file with the mode %j results in %j", async (stored, mode, expected) => {
+  const first = { ...kubeProxyConfiguration(''), mode: stored }
+  const configMap = withRecord({ metadata: { name: 'kube-proxy' }, data: { 'config.conf': writeYaml(first) } }, { given: first })
+  const given = mode === undefined ? proxyDocument : { ...proxyDocument, mode }
+  const change = await readSharedChange(clientWith(configMap), 'KubeProxyConfiguration', cluster, given)
+  expect(change).toMatchObject({ isChanged: stored !== expected, conflicts: [], document: { mode: expected } })
+})

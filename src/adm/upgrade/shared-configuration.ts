@@ -9,6 +9,7 @@ import { isRecord } from '../../base/record.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { type Document, merged } from '../../kubelet/configuration/read.js'
+import { withDefaultMode } from '../../proxy/config.js'
 import { kubeProxyConfiguration } from '../../proxy/manifests.js'
 import { parseStoredConfig } from '../config/stored.js'
 import type { ClusterConfiguration } from '../config/types.js'
@@ -34,9 +35,14 @@ const components = {
   KubeProxyConfiguration: {
     name: 'kube-proxy',
     key: 'config.conf',
-    withDefaults: ({ networking }: ClusterConfiguration, document: Document): Document =>
-      merged(kubeProxyConfiguration(networking.podSubnet ?? ''), document),
+    withDefaults: proxyConfiguration,
   },
+}
+
+/** A file without a mode means the default of the release that created the cluster, so it never opens NodePorts on more addresses. */
+function proxyConfiguration({ networking }: ClusterConfiguration, document: Document, stored: Document): Document {
+  const withMode = stored.mode === '' ? { mode: '', ...document } : withDefaultMode(document)
+  return merged(kubeProxyConfiguration(networking.podSubnet ?? ''), withMode)
 }
 
 /** The API server sets the creation time and the time of the first write separately, in whole seconds. */
@@ -57,13 +63,14 @@ export async function readSharedChange(
   const record = recordOf<AppliedConfiguration>(configMap)
   const original = isUnedited(configMap, key) ? stored : undefined
   const lastGiven = record?.given ?? original
-  const current = withDefaults(cluster, stored)
+  const complete = (document: Document): Document => withDefaults(cluster, document, stored)
+  const current = complete(stored)
   const result = given
-    ? mergeSettings({ current, wanted: withDefaults(cluster, given), generated: [withDefaults(cluster, lastGiven ?? {})] })
+    ? mergeSettings({ current, wanted: complete(given), generated: [complete(lastGiven ?? {})] })
     : { merged: current, kept: [], conflicts: [] }
   const isChanged = !isDeepStrictEqual(current, result.merged)
   // An edit of the ConfigMap may not have reached the nodes yet.
-  const replaced = isChanged ? [withDefaults(cluster, {}), stored] : undefined
+  const replaced = isChanged ? [complete({}), stored] : undefined
   const earlier = record?.earlier ?? (original ? [original] : replaced)
   return { ...result, path, current, isChanged, document: isChanged ? result.merged : stored, earlier, given: given ?? lastGiven }
 }
