@@ -114,7 +114,7 @@ it.skipIf(why !== undefined)(
     const turns = await kubectl('get lease -n kube-system quorate-certificate-renewal -o jsonpath={.spec.leaseTransitions}')
     expect(Number(turns)).toBeGreaterThanOrEqual(6)
     await expectWorkingCluster('renewed')
-    // Nobody has asked for these backups.
+    // Only the timer has taken backups so far.
     await onAll('ls /var/backups/quorate-auto/*/etcd.db')
 
     await onAll(`systemctl stop ${renewalUnit}.timer ${renewalUnit}.service`)
