@@ -57,3 +57,8 @@ export function dateOf(ms: number): string {
 export function microTimestamp(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 23)}000Z`
 }
+
+/** Returns the time for a file name, which sorts by age and is valid on every system: "2026-01-01T12-00-00-000Z". */
+export function fileTimestamp(ms: number): string {
+  return new Date(ms).toISOString().replaceAll(/[:.]/g, '-')
+}

@@ -1,7 +1,7 @@
 /** Stops and starts the local etcd member for maintenance. Its data is moved aside, and never deleted. */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Clock } from '../../base/clock.js'
+import { type Clock, fileTimestamp } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
 import { renameSync } from '../../base/node/busy-files.js'
 import { pollUntil, retry } from '../../base/poll.js'
@@ -82,7 +82,7 @@ export function setDataAside({ member, files, clock }: MemberMachine): { path: s
   mkdirSync(dir, { recursive: true, mode: 0o700 })
   if (!files.exists(join(memberSettings(member).dataDir, 'member'))) return { path: undefined, undo: () => undefined }
   // The data stays inside the data directory, which may be a separate file system.
-  const path = join(dir, asidePrefix + new Date(clock.now()).toISOString().replaceAll(/[:.]/g, '-'))
+  const path = join(dir, asidePrefix + fileTimestamp(clock.now()))
   renameSync(data, path)
   syncDirectory(dir)
   return { path, undo: () => renameSync(path, data) }

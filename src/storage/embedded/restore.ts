@@ -1,6 +1,7 @@
 /** Snapshots of the embedded store: a data file followed by its SHA-256, the way etcd frames its own. */
 import { copyFileSync, existsSync, linkSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { fileTimestamp } from '../../base/clock.js'
 import { syncDirectory } from '../../base/node/files.js'
 import { assertDigest, hasDigest } from '../etcd/snapshot/digest.js'
 import { restoredRevision } from '../etcd/snapshot/restored-revision.js'
@@ -55,7 +56,7 @@ export async function restoreDirectory(dir: string, snapshot: VerifiedSnapshot, 
   const lock = takeLock(dir)
   try {
     const names = [dataName, ...logNames].filter((name) => existsSync(join(dir, name)))
-    const replaced = names.length > 0 ? join(dir, `replaced-${new Date(nowMs).toISOString().replaceAll(/[:.]/g, '-')}`) : undefined
+    const replaced = names.length > 0 ? join(dir, `replaced-${fileTimestamp(nowMs)}`) : undefined
     const beforeCommit = () => replaced && keepFiles(dir, names, replaced)
     return { revision: await installSnapshot(dir, snapshot, { nowMs, current: currentRevision(dir), beforeCommit }), replaced }
   } finally {

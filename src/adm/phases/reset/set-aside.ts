@@ -1,6 +1,7 @@
 /** Keeps the last copy of the etcd data and the keys through a reset, in private directories that no later command reads or deletes. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, posix } from 'node:path'
+import { fileTimestamp } from '../../../base/clock.js'
 import { renameSync } from '../../../base/node/busy-files.js'
 import { makeDirectory, syncDirectory, writeFileAtomically } from '../../../base/node/files.js'
 import { sh } from '../../../base/shell-word.js'
@@ -15,7 +16,7 @@ const encryptionName = 'encryption-config.yaml'
 
 /** Copies the keys, which the data is useless without, and then moves the data. The member must be stopped. */
 export function setAside(host: ResetHost, fate: Fate, dataDir: string | undefined, encryptionFile: string | undefined): void {
-  const name = resetPrefix + new Date(host.clock.now()).toISOString().replaceAll(/[:.]/g, '-')
+  const name = resetPrefix + fileTimestamp(host.clock.now())
   host.files.remove(partialKeys)
   if (isLastCopy(fate.keys) || isLastCopy(fate.data)) copyKeys(host, encryptionFile, posix.join(keysParent, name))
   if (isLastCopy(fate.data) && dataDir !== undefined) moveData(host.files, dataDir, posix.join(dataDir, name))

@@ -1,6 +1,7 @@
 /** Upgrades one node's control plane to the installed Quorate, and rolls back if a component does not become healthy. */
 import { basename, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
+import { fileTimestamp } from '../../../base/clock.js'
 import { QuorateError } from '../../../base/errors.js'
 import { phaseLine } from '../../preflight/check.js'
 import { kubeletClientBinding } from '../../../manifests/bootstrap-objects.js'
@@ -40,7 +41,7 @@ export const upgradeControlPlanePhase: Phase<UpgradeContext> = {
     const { manifests, names, serverUrl } = nodeChanges(context)
     const renamed = names.filter(isChanged)
     const certificates = certificatesOf(context)
-    const directory = `/etc/kubernetes/tmp/quorate-backup-${new Date(clock.now()).toISOString().replaceAll(/[:.]/g, '-')}`
+    const directory = `/etc/kubernetes/tmp/quorate-backup-${fileTimestamp(clock.now())}`
     for (const { path } of manifests) if (files.exists(path)) files.write(join(directory, basename(path)), files.read(path) ?? '')
     print(`[upgrade/staticpods] Backed up the current manifests to "${directory}"`)
     await prepareCluster(context, manifests)

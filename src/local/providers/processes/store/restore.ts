@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { findEtcdPrograms } from '../../../../adm/etcd/programs/programs.js'
 import { unpackSnapshot } from '../../../../adm/etcd/programs/unpack.js'
+import { fileTimestamp } from '../../../../base/clock.js'
 import { renameSync } from '../../../../base/node/busy-files.js'
 import { makeDirectory, remove, syncDirectory } from '../../../../base/node/files.js'
 import { quorumOf } from '../../../../base/quorum.js'
@@ -122,7 +123,7 @@ export async function restoreMembers(
         members.map(({ dataDir }) => dataDir),
       )
     if (dryRun) return { revision, replaced: [] }
-    const suffix = new Date(nowMs).toISOString().replaceAll(/[:.]/g, '-')
+    const suffix = fileTimestamp(nowMs)
     await confirm?.()
     // A graceful stop would resume the paused members, which could then acknowledge writes that the new data lacks.
     for (const { name } of members) if (cluster.processes.isPaused(name)) await cluster.processes.kill(name)
