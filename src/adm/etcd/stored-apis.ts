@@ -5,8 +5,8 @@ import type { ConfigMap } from '../../api/types/core-v1.js'
 import { parseServer } from '../../apiserver/bootstrap/server-endpoints.js'
 import { joinHostPort } from '../../base/host-port.js'
 import { currentCluster, parseKubeconfig } from '../../client/kubeconfig/config.js'
-import { keyValue } from '../../storage/etcd/rpc.js'
 import { BoltFile } from '../../storage/etcd/snapshot/bolt-file.js'
+import { versionsOfKeys } from '../../storage/etcd/snapshot/stored-keys.js'
 import { defaultBindPort } from '../config/defaults.js'
 
 export interface StoredApis {
@@ -27,13 +27,9 @@ export function readStoredApis(path: string): StoredApis {
   let file: BoltFile | undefined
   try {
     file = new BoltFile(path)
-    for (const entry of file.entries('key')) {
-      // A search is much faster than decoding every object.
-      if (!entry.value.includes(leasePrefix) && !entry.value.includes(clusterInfoKey)) continue
-      const { key, value } = keyValue.decode(entry.value)
-      const name = Buffer.from(key).toString()
-      if (name.startsWith(leasePrefix)) leases.add(name.slice(leasePrefix.length))
-      if (name === clusterInfoKey) clusterInfo = value
+    for (const { key, value } of versionsOfKeys(file, [leasePrefix, clusterInfoKey])) {
+      if (key.startsWith(leasePrefix)) leases.add(key.slice(leasePrefix.length))
+      if (key === clusterInfoKey) clusterInfo = value
     }
   } catch {
     // Damaged data is a common reason for a restore.

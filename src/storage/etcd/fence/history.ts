@@ -1,7 +1,7 @@
 /** Collects the clusters and members that a restore or recovery replaces, from running members and from database files. */
 import type { EtcdMember } from '../members.js'
-import { keyValue } from '../rpc.js'
 import { BoltFile } from '../snapshot/bolt-file.js'
+import { versionsOfKeys } from '../snapshot/stored-keys.js'
 import { clientUrlsOf, isWhole, votersOf, wholeSizeOf } from './cluster-views.js'
 import { type MemberView, uidOf } from './member-view.js'
 import { boundedList, isEndpoint, jsonFields, parseRecords, type Recovery, recordsPrefix } from './records.js'
@@ -72,12 +72,7 @@ export function readStoredView(path: string): StoredView {
   try {
     file = new BoltFile(path)
     for (const { key, value } of file.entries('members')) members.push(memberOf(key, value))
-    // The entries are in revision order, so the last version of a key stays.
-    for (const { value } of file.entries('key')) {
-      const entry = keyValue.decode(value)
-      const key = Buffer.from(entry.key).toString()
-      if (key.startsWith(recordsPrefix) || key === namespaceKey) values.set(key, entry.value)
-    }
+    for (const { key, value } of versionsOfKeys(file, [recordsPrefix, namespaceKey])) values.set(key, value)
   } catch {
     // The readable part still helps.
   } finally {
