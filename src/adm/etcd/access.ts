@@ -4,10 +4,10 @@
  */
 import { QuorateError } from '../../base/errors.js'
 import type { ChannelTls } from '../../base/node/grpc/channel.js'
+import { apiServerFlag } from '../machine/installed.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { manifestDirectory } from '../manifests/manifests.js'
-import { componentUnitPath } from '../service/component-units.js'
-import { flagIn, ownMember } from './own-member.js'
+import { ownMember } from './own-member.js'
 
 export interface EtcdAccess {
   readonly endpoints: readonly string[]
@@ -49,10 +49,8 @@ export function usesEtcd(files: NodeFiles): boolean {
 }
 
 function ofApiServer(files: NodeFiles): EtcdAccessFlags | undefined {
-  const text = files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? files.read(componentUnitPath('kube-apiserver')) ?? ''
-  const endpoints = flagIn(text, 'etcd-servers')
-  if (endpoints === undefined) return undefined
-  return named(endpoints, [flagIn(text, 'etcd-cafile'), flagIn(text, 'etcd-certfile'), flagIn(text, 'etcd-keyfile')])
+  const [endpoints, ...tls] = ['etcd-servers', 'etcd-cafile', 'etcd-certfile', 'etcd-keyfile'].map((name) => apiServerFlag(files, name))
+  return endpoints === undefined ? undefined : named(endpoints, tls)
 }
 
 function ofMember(files: NodeFiles): EtcdAccessFlags | undefined {

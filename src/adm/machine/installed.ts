@@ -3,8 +3,9 @@ import { QuorateError } from '../../base/errors.js'
 import { defaultCriSocket } from '../config/defaults.js'
 import { parseStoredConfig } from '../config/stored.js'
 import type { ApiEndpoint } from '../config/types.js'
-import { withoutComments } from '../etcd/own-member.js'
+import { flagIn, withoutComments } from '../etcd/own-member.js'
 import { manifestDirectory } from '../manifests/manifests.js'
+import { componentUnitPath } from '../service/component-units.js'
 import { kubeletConfigPath, kubeletFlagsPath, kubeletSpec } from '../service/kubelet-service.js'
 import { serviceFlags } from '../service/machine-service.js'
 import type { NodeFiles } from './node-files.js'
@@ -39,6 +40,12 @@ export function installedEndpoint(files: NodeFiles): ApiEndpoint | undefined {
   const [, advertiseAddress, port] =
     endpointPattern.exec(withoutComments(files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? '')) ?? []
   return advertiseAddress ? { advertiseAddress, bindPort: Number(port) } : undefined
+}
+
+/** Returns a flag of this host's API server, which is a static pod or a systemd service. */
+export function apiServerFlag(files: NodeFiles, name: string): string | undefined {
+  const flags = files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? files.read(componentUnitPath('kube-apiserver'))
+  return flagIn(flags ?? '', name)
 }
 
 /** Returns the endpoint of the container runtime that the kubelet uses. */

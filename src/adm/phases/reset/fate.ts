@@ -5,11 +5,10 @@ import { scaled } from '../../../base/timeout-scale.js'
 import type { ResetConfiguration } from '../../config/types.js'
 import { clusterDataIn } from '../../etcd/data-directory.js'
 import { hostSurvey, ownHost } from '../../etcd/host-survey.js'
-import { flagIn, ownMember } from '../../etcd/own-member.js'
+import { ownMember } from '../../etcd/own-member.js'
 import type { SurveyOptions } from '../../etcd/survey.js'
+import { apiServerFlag } from '../../machine/installed.js'
 import type { NodeFiles } from '../../machine/node-files.js'
-import { manifestDirectory } from '../../manifests/manifests.js'
-import { componentUnitPath } from '../../service/component-units.js'
 import { blocked, type Departure } from './etcd-member.js'
 import { otherApiServers } from './other-api-servers.js'
 
@@ -40,8 +39,7 @@ export function etcdDataDir(files: NodeFiles): string | undefined {
 
 /** Returns the path of the API server's encryption configuration, if it has one. */
 export function encryptionFileOf(files: NodeFiles): string | undefined {
-  const flags = files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? files.read(componentUnitPath('kube-apiserver'))
-  return flagIn(flags ?? '', 'encryption-provider-config')
+  return apiServerFlag(files, 'encryption-provider-config')
 }
 
 /** Calls `planDeparture` or `leaveCluster` for this host's member. */
@@ -73,8 +71,8 @@ export async function fateOf(
   const inPki = (name: string): string => posix.join(reset.certificatesDir, name)
   const hasKeys = [...files.list(inPki('.')), ...files.list(inPki('etcd'))].some((name) => name.endsWith('.key'))
   if (!hasKeys && encryptionFileOf(files) === undefined) return { data }
-  // Only control plane nodes with stacked etcd share the key of etcd's CA.
-  const isStacked = files.exists(inPki('etcd/peer.crt')) && ownMember(files)?.runsAs !== 'service'
+  // Only control plane nodes with stacked etcd share the key of etcd's CA. kubeadm also runs a static pod on a dedicated etcd host.
+  const isStacked = files.exists(inPki('etcd/peer.crt')) && files.exists(inPki('sa.key')) && ownMember(files)?.runsAs !== 'service'
   if (!isStacked && files.exists(inPki('etcd/ca.key'))) return { data, keys: [] }
   return { data, keys: data ?? (keptBy.length > 0 ? keptBy : await findApiServers(files)) }
 }

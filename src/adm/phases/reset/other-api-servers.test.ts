@@ -22,22 +22,25 @@ async function serve(ca: KeyPair, host: string, port: number, status = 200): Pro
 
 // Only Linux routes the whole loopback range.
 describe.skipIf(process.platform !== 'linux')('the other API servers', () => {
-  it('exclude this host, other clusters, and servers that fail or are down', async () => {
-    const port = await serve(ownCa, '127.0.0.1', 0)
-    await Promise.all([serve(ownCa, '127.0.0.2', port), serve(ownCa, '127.0.0.3', port)])
-    await Promise.all([serve(otherCa, '127.0.0.4', port), serve(ownCa, '127.0.0.5', port, 401)])
-    const cluster = { server: `https://127.0.0.1:${port}`, 'certificate-authority-data': Buffer.from(ownCa.cert).toString('base64') }
-    const { files } = hostWith({
-      '/etc/kubernetes/manifests/kube-apiserver.yaml': '- --advertise-address=127.0.0.2',
-      '/etc/kubernetes/admin.conf': JSON.stringify({
-        clusters: [{ name: 'a', cluster }],
-        users: [{ name: 'a', user: { token: 'token' } }],
-        contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
-        'current-context': 'a',
-      }),
-    })
-    expect(await otherApiServers(files)).toEqual(['127.0.0.3'])
-  })
+  it.each(['/etc/kubernetes/manifests/kube-apiserver.yaml', '/etc/systemd/system/kube-apiserver.service'])(
+    'exclude the one in %s, other clusters, and servers that fail or are down',
+    async (flagsPath) => {
+      const port = await serve(ownCa, '127.0.0.1', 0)
+      await Promise.all([serve(ownCa, '127.0.0.2', port), serve(ownCa, '127.0.0.3', port)])
+      await Promise.all([serve(otherCa, '127.0.0.4', port), serve(ownCa, '127.0.0.5', port, 401)])
+      const cluster = { server: `https://127.0.0.1:${port}`, 'certificate-authority-data': Buffer.from(ownCa.cert).toString('base64') }
+      const { files } = hostWith({
+        [flagsPath]: '- --advertise-address=127.0.0.2',
+        '/etc/kubernetes/admin.conf': JSON.stringify({
+          clusters: [{ name: 'a', cluster }],
+          users: [{ name: 'a', user: { token: 'token' } }],
+          contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
+          'current-context': 'a',
+        }),
+      })
+      expect(await otherApiServers(files)).toEqual(['127.0.0.3'])
+    },
+  )
 
   it('are unknown without a kubeconfig', async () => {
     expect(await otherApiServers(hostWith({}).files)).toEqual([])

@@ -4,11 +4,10 @@ import { joinHostPort } from '../../../base/host-port.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
-import { flagIn } from '../../etcd/own-member.js'
 import { kubeconfigPath } from '../../kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../machine/cluster-client.js'
+import { apiServerFlag } from '../../machine/installed.js'
 import type { NodeFiles } from '../../machine/node-files.js'
-import { manifestDirectory } from '../../manifests/manifests.js'
 
 const responseTimeoutMs = 3_000
 
@@ -18,7 +17,7 @@ const responseTimeoutMs = 3_000
  */
 export async function otherApiServers(files: NodeFiles): Promise<string[]> {
   const own = [
-    flagIn(files.read(`${manifestDirectory}/kube-apiserver.yaml`) ?? '', 'advertise-address'),
+    apiServerFlag(files, 'advertise-address'),
     ...Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ address }) => address)),
   ]
   const slice = await query(files, undefined, (client, signal) =>

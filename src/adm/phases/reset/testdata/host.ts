@@ -11,6 +11,7 @@ export const stackedNode = {
   '/etc/kubernetes/manifests/etcd.yaml': '- --data-dir=/var/lib/etcd',
   '/etc/kubernetes/manifests/kube-apiserver.yaml': '- --encryption-provider-config=/var/lib/kubelet/encryption.yaml',
   '/etc/kubernetes/pki/ca.key': 'key',
+  '/etc/kubernetes/pki/sa.key': 'service account key',
   '/etc/kubernetes/pki/etcd/ca.key': 'etcd key',
   '/etc/kubernetes/pki/etcd/peer.crt': 'certificate',
   '/var/lib/kubelet/encryption.yaml': 'secret',
