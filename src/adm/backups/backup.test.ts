@@ -5,6 +5,7 @@ import { parse, stringify } from 'yaml'
 import { processStart } from '../../base/node/process-start.js'
 import { realClock } from '../../base/real-clock.js'
 import { scratchDirectory } from '../../base/testdata/scratch.js'
+import { syncedPaths } from '../../base/testdata/synced-paths.js'
 import { resources } from '../../client/resources.js'
 import { testApiServer } from '../../client/testdata/api-server.js'
 import { backupSettingsPath } from '../config/backups.js'
@@ -16,6 +17,7 @@ import { endpointObjects } from '../endpoint/objects.js'
 import { kubeadmConfigObjects } from '../objects/kubeadm-config.js'
 import { runBackup } from './backup.js'
 import { backupsDirectory, listBackups } from './directory.js'
+import { neededBytes } from './disk-space.js'
 import { backupStatusPath, parseBackupStatus } from './status.js'
 import { clusterText, etcdVersion, initNode } from './testdata/node.js'
 
@@ -35,7 +37,7 @@ async function node() {
   )
   const etcd = await situation()
   const stopping = new AbortController()
-  const host = { freeBytes: 1e12, duringSnapshot: () => undefined as void, lines: [] as string[] }
+  const host = { freeBytes: 1e12, capacityBytes: 1e12, closedClients: 0, duringSnapshot: () => undefined as void, lines: [] as string[] }
   function survey() {
     const { survey: modeled } = etcd.on('a')
     const saveSnapshot = (file, member) => {
@@ -46,10 +48,10 @@ async function node() {
     return { ...modeled, io: { ...modeled.io, saveSnapshot } }
   }
   const io = {
-    client: () => ({ ...api.client, resource: api.client.resource.bind(api.client), close: async () => undefined }),
+    client: () => ({ ...api.client, resource: api.client.resource.bind(api.client), close: async () => void host.closedClients++ }),
     survey,
     etcdVersion,
-    disk: () => ({ freeBytes: host.freeBytes, capacityBytes: 1e12 }),
+    disk: () => ({ freeBytes: host.freeBytes, capacityBytes: host.capacityBytes }),
   }
   const context = {
     files,
@@ -63,6 +65,7 @@ async function node() {
     etcd,
     host,
     stopping,
+    context,
     run: () => runBackup(context, io),
     status: () => parseBackupStatus(files.read(backupStatusPath)),
     configure: (settings: object) =>
@@ -140,7 +143,13 @@ describe.skipIf(process.platform !== 'linux')('a backup', () => {
 
   it.each([
     ['etcd has no quorum', ({ etcd }) => etcd.off('bc'), 'quorum'],
-    ['the disk is short of space', ({ host }) => Object.assign(host, { freeBytes: 1.5e11 }), 'eviction threshold'],
+    ['the disk is short of space', ({ host }) => Object.assign(host, { freeBytes: 1.5e11 }), 'has 143052 MiB free. It needs 143756 MiB'],
+    [
+      'the encryption key changes during the snapshot',
+      ({ host, files }) =>
+        Object.assign(host, { duringSnapshot: () => files.write('/etc/kubernetes/pki/keys', 'EncryptionConfiguration') }),
+      'keys changed',
+    ],
     [
       'a key changes during the snapshot',
       ({ host, files }) => Object.assign(host, { duringSnapshot: () => files.write('/etc/kubernetes/pki/sa.key', 'PRIVATE KEY') }),
@@ -159,6 +168,72 @@ describe.skipIf(process.platform !== 'linux')('a backup', () => {
     await expect(made.run()).rejects.toThrow(why)
     expect(made.files.list(backupsDirectory)).toEqual(before)
     expect(made.status()).toMatchObject({ succeededAt: expect.any(String), error: expect.stringContaining(why) })
+  })
+
+  it('describes its contents, syncs them, and closes its client', async () => {
+    const { files, run, host } = await node()
+    const synced = syncedPaths()
+    await run()
+
+    const [backup] = listBackups(files)
+    expect(backup).toMatchObject({ members: ['a', 'b', 'c'], cluster: expect.stringMatching(/^1\/[\w-]{36}$/), isFinished: true })
+    expect(host).toMatchObject({ closedClients: 1, lines: [expect.stringContaining('Verified the checksum'), `Saved ${backup.path}`] })
+    expect(synced).toContainEqual(expect.stringContaining('files.tgz'))
+  })
+
+  it('ignores the change of a file without keys', async () => {
+    const { files, run, host } = await node()
+    host.duringSnapshot = () => files.write('/etc/kubernetes/pki/notes', 'changed')
+    await run()
+    expect(listBackups(files)).toHaveLength(1)
+  })
+
+  it.each([
+    ['to make room', (host, sizeBytes) => (host.freeBytes = neededBytes(2, {}, host.capacityBytes) - sizeBytes), ['2', '3', '4']],
+    ['that exceed their share of the disk', (host) => (host.capacityBytes = 1), ['3', '4']],
+  ])('deletes the oldest backups %s', async (_, prepare, numbers) => {
+    const { files, run, host } = await node()
+    for (let count = 0; count < 3; count++) await run()
+    const [oldest] = listBackups(files)
+    prepare(host, oldest.sizeBytes)
+    await run()
+    expect(listBackups(files).map(({ path }) => /0+(\d)-/.exec(path)[1])).toEqual(numbers)
+    expect(host.lines).toContain(`Deleted ${oldest.path}`)
+  })
+
+  it("needs room for the largest member's database", async () => {
+    const { run, host, etcd } = await node()
+    etcd.off('c')
+    host.freeBytes = neededBytes(2, {}, host.capacityBytes) - 1
+    await expect(run()).rejects.toMatchObject({ code: 'BackupFailed' })
+  })
+
+  it('lacks no test on a node with external etcd', async () => {
+    const { files, run, status } = await node()
+    files.remove(manifestPath('etcd'))
+    await run()
+    expect(status().lacksTest).toBe(false)
+  })
+
+  it('records the history of its latest backup, even if the copy fails', async () => {
+    const { run, etcd, configure, status } = await node()
+    for (let count = 0; count < 2; count++) await run()
+    etcd.off('bc')
+    await etcd.on('a').recover()
+    configure({ copyCommand: ['false', '$(BACKUP_DIR)'] })
+    await expect(run()).rejects.toThrow('exited with 1')
+    expect(status().history).toBe(2)
+  })
+
+  it('waits for another command for longer than a command would', async () => {
+    const { files, run, context } = await node()
+    const lock = `/run/quorate-${process.ppid}-${processStart(process.ppid)}.lock`
+    files.write(lock, '')
+    let hours = 0
+    const sleep = async () => ++hours === 3 && files.remove(lock)
+    context.clock = { ...context.clock, monotonic: () => hours * 3_600_000, sleep }
+    await run()
+    expect(listBackups(files)).toHaveLength(1)
   })
 
   it('is not taken if backups are turned off', async () => {

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest'
 import { clusterToUse, findAfterElection, findCurrentCluster, hostsOf, unclearError } from './current-cluster.js'
-import { wipe } from './testdata/model/events.js'
+import { restoreWithEtcdctl, wipe } from './testdata/model/events.js'
 import { situation, url, urls } from './testdata/model/situations.js'
 
 const summaryOf = (found) => `${found.doubt ?? found.kind} ${found.cluster ? hostsOf(found.cluster).join('') : '-'}`
@@ -269,6 +269,33 @@ it('uses a fenced cluster only on request, and only at the endpoints', async () 
   s.off('c')
   await expect(use('a', false)).rejects.toMatchObject({
     code: 'NodeFenced',
-    message: expect.stringContaining('the cluster 1 on a, b has a leader, and is fenced'),
+    message: expect.stringMatching(/has replaced it:.*the cluster 1 on a, b has a leader, and is fenced/s),
+  })
+})
+
+it.each([
+  [0, 1, true],
+  [2, 3, true],
+  [3, 3, false],
+])('after %i failures, has read the records of a member %i times', async (failures, reads, hasRecords) => {
+  const s = await situation({ members: 'a' })
+  let count = 0
+  const { survey } = s.patch(s.on('a'), 'a', (client) => ({
+    view: () => (count++ < failures ? Promise.reject(new Error('timed out')) : client.view()),
+  }))
+  const { cluster } = await findCurrentCluster(survey)
+  expect([count, cluster.reports[0].lineage !== undefined]).toEqual([reads, hasRecords])
+})
+
+it('says that a restored member has yielded, although the other cluster is silent', async () => {
+  const s = await situation()
+  restoreWithEtcdctl(s.world, s.world.host('c'), 'backup')
+  expect(s.serving()).toBe('ab')
+  s.off('ab')
+  const error = unclearError(await findCurrentCluster(s.on('c').survey))
+  expect(error).toMatchObject({
+    code: 'NodeFenced',
+    message: expect.stringMatching(/has kept its quorum:\n.*is fenced/),
+    remedy: expect.stringMatching(/rejoin --endpoints https:..[ab]:2379/),
   })
 })

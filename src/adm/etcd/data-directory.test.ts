@@ -9,7 +9,8 @@ it.each([
   ['/var/lib/etcd', ['default', 'member'], ['/var/lib/etcd/member']],
   ['/var/lib/etcd/', ['default'], []],
   ['/data', ['default', 'member'], ['/data/default', '/data/member']],
-])("omits only the data of the distribution's etcd from %s with %j", (directory, names, paths) => {
+  ['/data', ['before-reset-1', 'not-before-reset-1'], ['/data/not-before-reset-1']],
+])("omits only the data of the distribution's etcd and of earlier clusters from %s with %j", (directory, names, paths) => {
   expect(clusterDataIn({ list: () => names }, directory)).toEqual(paths)
 })
 

@@ -3,7 +3,7 @@ import { clusterStateOf, fenceText } from './cluster-state.js'
 import { findCurrentCluster } from './current-cluster.js'
 import { assertNoneServes, confirmLost, dataToReplace, silentHosts } from './lost-hosts.js'
 import { closeEtcdPorts, restoreWithEtcdctl, returnDisk } from './testdata/model/events.js'
-import { situation } from './testdata/model/situations.js'
+import { situation, urls } from './testdata/model/situations.js'
 
 const commands = [
   ['recover', (shell, options) => shell.recover(options)],
@@ -56,6 +56,83 @@ it.each(commands)('%s needs no name of a survivor that responds, unless that fal
   s.partition('')
   await run(s.on('e'), { lost: ['a', 'b', 'c'] })
   expect(s.serving()).toBe('e')
+})
+
+it.each(commands)('%s stops if an API server starts to serve before the swap', async (_, run) => {
+  const s = await situation()
+  s.off('ab')
+  closeEtcdPorts(s.world, s.world.host('c'))
+  const shell = s.on('c', { gate: async () => s.boot('ab') })
+  await expect(run(shell)).rejects.toMatchObject({ code: 'ClusterAlive' })
+  expect(shell.changes).toEqual(['stage'])
+})
+
+it.each(commands)('%s does not continue an interrupted run while an API server serves', async (_, run) => {
+  const s = await situation()
+  s.off('ab')
+  await s.interrupt('c', 'start', run)
+  closeEtcdPorts(s.world, s.world.host('c'))
+  s.boot('ab')
+  const shell = s.on('c')
+  await expect(run(shell)).rejects.toMatchObject({ code: 'ClusterAlive', message: expect.stringContaining('a:6443') })
+  expect(shell.changes).toEqual([])
+})
+
+it.each([
+  ['a new run', () => undefined],
+  ['an interrupted run', (s) => s.interrupt('c', 'start', (shell) => shell.restore('backup', { force: true }))],
+])("--force lets %s replace the host's own cluster while an API server serves", async (_, prepare) => {
+  const s = await situation()
+  closeEtcdPorts(s.world, s.world.host('c'))
+  await prepare(s)
+  await s.on('c').restore('backup', { force: true, lost: [] })
+  expect(s.state('c').writes).toEqual([1])
+})
+
+it.each([
+  ["this host's data", 'production'],
+  ['the snapshot', 'foreign'],
+])('restore stops for an API server of the cluster of %s, also after an interruption', async (_, kubernetesUid) => {
+  const s = await situation()
+  s.world.snapshots.set('foreign', { ...s.world.snapshots.get('backup'), kubernetesUid: 'foreign' })
+  s.off('ab')
+  const restoreBeside = (uid) => {
+    const shell = s.on('c')
+    shell.survey.host.servingApis = async () => [{ url: 'https://api:6443', kubernetesUid: uid }]
+    return shell.restore('foreign')
+  }
+  await expect(restoreBeside(kubernetesUid)).rejects.toMatchObject({ code: 'ClusterAlive' })
+  await s.interrupt('c', 'start', (shell) => shell.restore('foreign'))
+  await expect(restoreBeside('foreign')).rejects.toMatchObject({ code: 'ClusterAlive' })
+  await expect(restoreBeside('other')).resolves.toBeDefined()
+})
+
+it("--force on a test cluster ignores that cluster's own API server", async () => {
+  const s = await situation()
+  s.off('abc')
+  s.reinstall('c')
+  await s.on('c').restore('backup', { force: true })
+  expect(s.state('c').writes).toEqual([1])
+})
+
+it("restore searches for API servers in the snapshot, and on its members' hosts", async () => {
+  const s = await situation()
+  s.off('ab')
+  const shell = s.on('c')
+  const servingApis = vi.spyOn(shell.survey.host, 'servingApis')
+  await shell.restore('backup')
+  expect(servingApis.mock.calls).toEqual(Array(2).fill([urls('abc'), 'backup']))
+})
+
+it.each([
+  ['a real run', 'abc', false],
+  ['a dry run without silent hosts', 'a', true],
+])('%s prints no advice about --lost', async (_, members, dryRun) => {
+  const s = await situation({ members })
+  s.off(members)
+  const shell = s.on('a')
+  await shell.recover({ dryRun })
+  expect(shell.printed.join()).not.toContain('--lost')
 })
 
 it('a dry run needs no names, and prints them', async () => {

@@ -68,6 +68,10 @@ it("reads the member's settings, and names a missing flag", () => {
   expect(() => memberSettings({ flag: () => undefined })).toThrow(expect.objectContaining({ code: 'EtcdUnknown' }))
 })
 
+it("reads the members in the member's own data", () => {
+  expect(setUp({ 'data/member/snap/db': storedDatabase('pair') }).host.storedView().members).toHaveLength(2)
+})
+
 it('reads a snapshot with its digest and its members', async () => {
   const bytes = storedDatabase('pair')
   const { host, root } = setUp({ whole: bytes, cut: bytes.subarray(0, -32) })

@@ -74,3 +74,14 @@ test.each([
   const items = [pod('one', { nodeName: 'one' }), pod('two', { nodeName: 'two' }), pod('none')]
   expect(await memberEndpoints({ resource: () => ({ list: async () => ({ items }) }) }, { exceptNode })).toEqual(expected)
 })
+
+test('a change that times out after the deadline is checked once more', async () => {
+  const clock = hurriedClock()
+  const list = [member('1', 'a'), member('3', 'c')]
+  const remove = async () => {
+    list.pop()
+    await clock.sleep()
+    throw new Error('timed out')
+  }
+  await expect(removeMember({ list: async () => list, remove }, '3', clock)).resolves.toBeUndefined()
+})

@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { createServer } from 'node:https'
+import { promisify } from 'node:util'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { realClock } from '../../base/real-clock.js'
 import { scratchDirectory } from '../../base/testdata/scratch.js'
@@ -8,7 +9,7 @@ import { etcdMissing, startEtcd } from '../../storage/etcd/testdata/etcd-process
 import { nodeFiles } from '../machine/node-files.js'
 import { ownHost } from './host-survey.js'
 import { saveSnapshot } from './save.js'
-import { findServingApis } from './serving-apis.js'
+import { findServingApis, showsQuorum } from './serving-apis.js'
 
 const uid = '11111111-2222-3333-4444-555555555555'
 const nowMs = Date.now()
@@ -31,7 +32,7 @@ async function apiServer({ readyz = quorum, allowsAnonymous = true, host = '127.
   onTestFinished(() => server.close().closeAllConnections())
   await once(server, 'listening')
   const { port } = server.address()
-  return { url: `https://${host}:${port}`, port, users }
+  return { url: `https://${host}:${port}`, port, users, server }
 }
 
 async function kubeconfig(user, server, { signer = ca, trusts = signer.cert, issuedMs = nowMs } = {}) {
@@ -49,6 +50,10 @@ async function kubeconfig(user, server, { signer = ca, trusts = signer.cert, iss
 const expired = { issuedMs: nowMs - 400 * 86_400_000 }
 const find = (contents, stored = [], memberUrls = []) =>
   findServingApis({ files: nodeFiles(scratchDirectory(contents)), stored, memberUrls }, realClock())
+
+it.each(['[+]etcd ok, or so it seems', '[-]other failed: [+]etcd ok'])('sees no quorum in "%s"', (line) => {
+  expect(showsQuorum(`${line}\n`)).toBe(false)
+})
 
 it("identifies the cluster at the kubeconfig's endpoint", async () => {
   const { url } = await apiServer()
@@ -87,6 +92,29 @@ it.each([
 ])('uses data that has %s, on a host without a kubeconfig', async (_, stored, serves) => {
   const { url } = await apiServer()
   expect(await find({}, [stored(url)])).toEqual(serves ? [{ url }] : [])
+})
+
+it('trusts each CA that a source names', async () => {
+  const { url } = await apiServer()
+  const stored = [otherCa, ca].map(({ cert }) => ({ servers: [url], caPem: cert.trim() }))
+  expect(await find({}, stored)).toEqual([{ url }])
+})
+
+it('sends nothing to a URL without TLS', async () => {
+  const { url, users } = await apiServer()
+  const plain = url.replace('https', 'http')
+  expect([await find({}, [{ servers: [plain], endpoint: plain }]), users.size]).toEqual([[], 0])
+})
+
+it('closes its connections', async () => {
+  const { url, server } = await apiServer()
+  await find({}, [{ servers: [url] }])
+  await expect.poll(promisify(server.getConnections.bind(server)), { timeout: 3_000 }).toBe(0)
+})
+
+it("verifies servers with the CA of the host's kubeconfig", async () => {
+  const { url } = await apiServer()
+  expect(await find(await kubeconfig('admin', url, { signer: otherCa }))).toEqual([])
 })
 
 it("verifies servers with the host's CA file", async () => {

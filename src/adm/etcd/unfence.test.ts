@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest'
+import { findCurrentCluster } from './current-cluster.js'
 import { situation, url, urls } from './testdata/model/situations.js'
+import { withdrawRecovery } from './unfence.js'
 
 const [fence, lift] = ['quorate_fencing/replacement', 'quorate_fencing/reinstatement']
 const force = { force: true }
@@ -169,4 +171,31 @@ it('moves the API servers of external etcd back', async () => {
   expect(s.serving()).toBe('c')
   await s.on('x', { endpoints: 'a' }).unfence()
   expect(s.serving()).toBe('a')
+})
+
+const recovered = { recovery: { clusterId: '7', formerEndpoints: urls('ab') }, members: [{}] }
+const withRecovery = (fields) => ({ ...recovered, recovery: { ...recovered.recovery, ...fields } })
+
+async function withdraw(s, stored) {
+  const { survey } = s.on('a')
+  await withdrawRecovery(stored, (await findCurrentCluster(survey)).cluster, survey)
+  return s.state('a').records.reinstatement
+}
+
+it('withdraws each recovery that ran on one host once, and keeps the earlier ones', async () => {
+  const s = await situation()
+  expect(await withdraw(s, recovered)).toEqual({ clusterId: '1', round: 1, replaced: ['7'] })
+  expect(await withdraw(s, withRecovery({ clusterId: '8' }))).toEqual({ clusterId: '1', round: 2, replaced: ['8', '7'] })
+  expect(await withdraw(s, recovered)).toMatchObject({ round: 2 })
+})
+
+it.each([
+  ['was never recovered', { members: [{}] }],
+  ['has a restore that no operator chose', withRecovery({ isUnconfirmed: true })],
+  ['replaced no other host', withRecovery({ formerEndpoints: urls('a') })],
+  ['is already fenced', { ...recovered, replacement: {} }],
+  ['has other members, which may still serve', { ...recovered, members: [{}, {}] }],
+  ['belongs to the cluster that the host joins', withRecovery({ clusterId: '1' })],
+])('withdraws no recovery for data that %s', async (_, stored) => {
+  expect(await withdraw(await situation(), stored)).toBeUndefined()
 })

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { realClock } from '../../base/real-clock.js'
 import { ConnectionError, type TransportRequest } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
@@ -7,11 +7,64 @@ import { type TestApiServer, testApiServer } from '../../client/testdata/api-ser
 import { answer } from '../../client/testdata/faulty-transport.js'
 import { ensureObjects } from '../objects/ensure.js'
 import { createToken, deleteToken, listTokens } from '../tokens/tokens.js'
+import { responseOfEarlierAttempt, withFixedName } from './repeated-writes.js'
 import { transportWithRetries } from './retries.js'
 
 const namespace = 'kube-system'
 const settings = (data: Record<string, string>) => ({ kind: 'ConfigMap', metadata: { namespace, name: 'settings' }, data })
 const token = { token: 'abcdef.0123456789abcdef', ttl: '1h', usages: [], groups: [] }
+
+const requestOf = (method: string, path: string, object?: unknown) => ({ method, path, body: Buffer.from(JSON.stringify(object) ?? '') })
+const named = { metadata: { name: 'a' } }
+
+describe('a generated name', () => {
+  it.each([
+    ['an update', 'PUT', { metadata: { generateName: 'a-' } }],
+    ['an object with a name', 'POST', { metadata: { generateName: 'a-', name: 'b' } }],
+    ['an object without metadata', 'POST', { spec: {} }],
+    ['a request without a body', 'POST', undefined],
+  ])('is not added to %s', (_, method, object) => {
+    const request = requestOf(method, '/things', object)
+    expect(withFixedName(request)).toBe(request)
+  })
+
+  it('fits into a label', () => {
+    const { body } = withFixedName(requestOf('POST', '/things', { metadata: { generateName: 'a'.repeat(100) } }))
+    expect(JSON.parse(Buffer.from(body).toString()).metadata.name).toHaveLength(63)
+  })
+})
+
+describe('the error of a repeated write', () => {
+  const withPhase = (phase: string) => ({ ...named, status: { phase } })
+
+  it.each([
+    ['an equal object', requestOf('POST', '/things', named), 409, answer(200, named), true],
+    ['empty lists', requestOf('PUT', '/things/a', named), 409, answer(200, { metadata: { finalizers: [], ownerReferences: [] } }), true],
+    ['another status of an object', requestOf('PUT', '/things/a', withPhase('1')), 409, answer(200, withPhase('2')), true],
+    ['another status in its subresource', requestOf('PUT', '/things/a/status', withPhase('1')), 409, answer(200, withPhase('2')), false],
+    ['an error that is no conflict', requestOf('POST', '/things', named), 403, answer(200, named), false],
+    ['a patch', requestOf('PATCH', '/things/a', named), 409, answer(200, named), false],
+    ['a body without a name', requestOf('POST', '/things', {}), 409, answer(200, {}), false],
+    ['no body', requestOf('POST', '/things'), 409, answer(200, {}), false],
+    ['an object that cannot be read', requestOf('POST', '/things', named), 409, answer(403, {}), false],
+    ['a conflict of a deletion without preconditions', requestOf('DELETE', '/things/a'), 409, undefined, false],
+    ['a forbidden deletion by UID', requestOf('DELETE', '/things/a', { preconditions: { uid: '1' } }), 403, undefined, false],
+  ])('is evaluated with %s', async (_, request, status, stored, wasApplied) => {
+    expect(await responseOfEarlierAttempt(request, answer(status, {}), async () => stored)).toBe(wasApplied ? stored : undefined)
+  })
+
+  it("is checked with a read of the object as JSON, which the caller's signal can stop", async () => {
+    const { signal } = new AbortController()
+    const send = vi.fn(async () => answer(200, named))
+    await responseOfEarlierAttempt({ ...requestOf('POST', '/things?fieldManager=me', named), signal }, answer(409, {}), send)
+    expect(send.mock.calls).toEqual([[{ method: 'GET', path: '/things/a', headers: { accept: 'application/json' }, signal }]])
+  })
+
+  it('becomes a success if the object is already deleted', async () => {
+    const { status, body } = await responseOfEarlierAttempt(requestOf('DELETE', '/things/a'), answer(404, {}))
+    expect([status, JSON.parse(Buffer.from(body).toString())]).toEqual([200, { kind: 'Status', status: 'Success' }])
+  })
+})
 
 let api: TestApiServer
 beforeEach(async () => {

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { errorCodeOf, scratchDirectory } from '../../../base/testdata/scratch.js'
 import { isWindows } from '../../../base/testdata/windows.js'
-import { findEtcdPrograms, findMemberPrograms, requireEtcd } from './programs.js'
+import { canTryEtcd, findEtcdPrograms, findMemberPrograms, requireEtcd } from './programs.js'
 import { script } from './testdata/stand-ins.js'
 
 afterEach(() => vi.unstubAllEnvs())
@@ -86,5 +86,19 @@ describe.skipIf(isWindows)("choosing the programs for a host's member", () => {
   it("rejects a tool that suits the host's etcd, but not the image", () => {
     install(debian)
     expect(errorCodeOf(() => findMemberPrograms({ read: () => 'image: registry.k8s.io/etcd:3.6.4-0' }))).toBe('EtcdctlMissing')
+  })
+})
+
+describe.skipIf(isWindows)('testing the snapshots of a running cluster', () => {
+  it.each([
+    ['bin/etcd@3.6 bin/etcdutl@3.6', ['3.6.8'], true],
+    ['bin/etcd@3.10 bin/etcdutl@3.10', ['3.9.1', '3.10.0'], true],
+    ['bin/etcd@3.4 bin/etcdctl@3.4', ['3.6.8'], false],
+    ['bin/etcd@3.4 bin/etcdctl@3.4', ['4.3.4'], false],
+    ['bin/etcd@3.6 bin/etcdctl@3.6', ['3.6.8'], false],
+    ['bin/etcdutl@3.6', ['3.6.8'], false],
+  ])('with %s and the members %j is possible: %s', (programs, versions, expected) => {
+    install(programs)
+    expect(canTryEtcd(versions)).toBe(expected)
   })
 })

@@ -6,7 +6,7 @@ import { scratchDirectory } from '../../../base/testdata/scratch.js'
 import { isWindows } from '../../../base/testdata/windows.js'
 import { open, snapshotBytes } from '../../../storage/embedded/testdata/stores.js'
 import { clock, etcdSnapshot, isRunning, script, standIns, storeWith } from './testdata/stand-ins.js'
-import { trySnapshot } from './try-snapshot.js'
+import { trialBytes, trySnapshot } from './try-snapshot.js'
 
 afterEach(() => vi.unstubAllEnvs())
 
@@ -28,6 +28,10 @@ async function embeddedSnapshot(values: Record<string, string>): Promise<string>
   await store.close()
   return join(scratchDirectory({ db: Buffer.concat([bytes, createHash('sha256').update(bytes).digest()]) }), 'db')
 }
+
+it("needs room for two copies of a snapshot, and for etcd's log", () => {
+  expect(trialBytes(2 ** 30)).toBe(2 ** 31 + 192 * 2 ** 20)
+})
 
 describe.skipIf(isWindows)('testing a snapshot of etcd', () => {
   it('restores it as a cluster of one on loopback, reads it and cleans up', async () => {

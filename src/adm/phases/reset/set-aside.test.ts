@@ -1,5 +1,7 @@
-import { statSync } from 'node:fs'
+import { statSync, symlinkSync } from 'node:fs'
 import { expect, it } from 'vitest'
+import { syncedPaths } from '../../../base/testdata/synced-paths.js'
+import { isWindows } from '../../../base/testdata/windows.js'
 import { clusterDataIn } from '../../etcd/data-directory.js'
 import { encryptionFileOf, type Fate, type ResetHost } from './fate.js'
 import { deleteEtcdData } from './reset.js'
@@ -55,4 +57,47 @@ it('removes the partial copy of an interrupted run', () => {
 it('advises the keys that belong to the data, and not a later copy', () => {
   const host = hostWith({ ...stackedNode, '/etc/kubernetes/before-reset-2000/pki/sa.key': 'key' })
   expect(reset(host, { data: [], keys: [] })[2]).toContain(`${keys}/pki`)
+})
+
+it('advises the keys that belong to the data, and not an earlier copy', () => {
+  const host = hostWith({ ...stackedNode, '/etc/kubernetes/before-reset-1969/pki/sa.key': 'key' })
+  expect(reset(host, { data: [], keys: [] })[2]).toContain(`${keys}/pki`)
+})
+
+it('advises the latest keys on a node without etcd data', () => {
+  const host = hostWith(Object.fromEntries([1, 2, 3].map((time) => [`/etc/kubernetes/before-reset-${time}/pki/sa.key`, 'key'])))
+  expect(setAsideAdvice(host, undefined).slice(2)).toEqual([
+    expect.stringContaining('cp -aT /etc/kubernetes/before-reset-3/pki'),
+    expect.stringContaining('quorate init'),
+    expect.stringMatching(/before-reset-3'?$/),
+  ])
+})
+
+it.each([
+  ['only data', { '/var/lib/etcd/member/snap/db': 'data' }, ['Run "quorate init"', 'Restore the data']],
+  ['no encryption key', { '/etc/kubernetes/pki/sa.key': 'key' }, ['Copy the PKI back', 'Run "quorate init"']],
+  [
+    'only an encryption key',
+    { '/etc/kubernetes/manifests/kube-apiserver.yaml': '--encryption-provider-config=/secret', '/secret': 'secret' },
+    ['encryption-config.yaml back', 'Run "quorate init"'],
+  ],
+])('advises only the steps that apply to a host with %s', (_, contents, steps) => {
+  expect(reset(hostWith(contents), { data: [], keys: [] }).slice(2, -1)).toEqual(steps.map((step) => expect.stringContaining(step)))
+})
+
+it.skipIf(isWindows)('copies the targets of links, but no device and no missing file', () => {
+  const host = hostWith(stackedNode)
+  const { locate, list, read } = host.files
+  const links = { linked: locate('/var/lib/kubelet/encryption.yaml'), device: '/dev/null', missing: locate('/missing') }
+  for (const [name, target] of Object.entries(links)) symlinkSync(target, locate(`/etc/kubernetes/pki/${name}`))
+  reset(host, { keys: [] })
+  expect([list(`${keys}/pki`).toSorted(), read(`${keys}/pki/linked`)]).toEqual([['ca.key', 'etcd', 'linked', 'sa.key'], 'secret'])
+})
+
+it.skipIf(isWindows)('syncs the keys and both ends of each move, because the originals are deleted next', () => {
+  const host = hostWith(stackedNode)
+  const synced = syncedPaths()
+  setAside(host, { data: [], keys: [] }, '/var/lib/etcd', undefined)
+  expect(synced).toContainEqual(expect.stringContaining('sa.key'))
+  expect(synced.slice(-3)).toEqual(['/etc/kubernetes', data, '/var/lib/etcd'].map(host.files.locate))
 })

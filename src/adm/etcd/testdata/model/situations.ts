@@ -49,10 +49,10 @@ export async function situation(options?: WorldOptions) {
       world.settle()
     },
     /** Runs a command until it is about to make a change. */
-    interrupt(name: string, change: string, run: (shell: Shell) => Promise<unknown>): Promise<void> {
+    interrupt(name: string, change: string, run: (shell: Shell) => Promise<unknown>, shell?: ShellOptions): Promise<void> {
       return new Promise((reached, failed) => {
         const gate = async (next: string) => (next === change ? new Promise<void>(() => reached()) : undefined)
-        run(on(name, { gate })).then(() => failed(new Error(`the command made no change named "${change}"`)), failed)
+        run(on(name, { ...shell, gate })).then(() => failed(new Error(`the command made no change named "${change}"`)), failed)
       })
     },
     raise(name: string, alarm: string, member: string = name): void {
