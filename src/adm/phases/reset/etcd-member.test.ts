@@ -7,17 +7,15 @@ import { blocked, leaveCluster, planDeparture, removalBlockerOf } from './etcd-m
 
 /** Builds a cluster from a string such as "a b- c", where "-" marks an unhealthy member and "~" a learner. */
 function cluster(text: string): Parameters<typeof removalBlockerOf>[0] {
-  const members = text
-    .split(' ')
-    .map(
-      ([name, mark]): MemberState => ({
-        id: name,
-        name,
-        endpoints: [],
-        role: mark === '~' ? 'learner' : 'follower',
-        healthy: mark !== '-',
-      }),
-    )
+  const members = text.split(' ').map(
+    ([name, mark]): MemberState => ({
+      id: name,
+      name,
+      endpoints: [],
+      role: mark === '~' ? 'learner' : 'follower',
+      healthy: mark !== '-',
+    }),
+  )
   const voters = members.filter(({ role }) => role !== 'learner')
   const healthy = voters.filter((member) => member.healthy).length
   const needed = quorumOf(voters.length)
@@ -97,6 +95,20 @@ describe('leaving the current cluster', () => {
     await removeA(s)
     s.off('cd')
     expect(await planDeparture(peerUrlOf('a'), s.on('a').survey)).toEqual({ keptBy: [] })
+  })
+
+  it('does not count on a minority, even if it has a leader', async () => {
+    const s = await situation({ members: 'abcd' })
+    await removeA(s)
+    const silent = () => ({ status: () => Promise.reject(new Error('timed out')) })
+    const { survey } = s.patch(s.patch(s.on('a'), 'c', silent), 'd', silent)
+    expect(await planDeparture(peerUrlOf('a'), survey)).toEqual({ keptBy: [] })
+  })
+
+  it('counts on no member if it knows neither its data nor the others', async () => {
+    const s = await situation()
+    s.off('abc')
+    expect(await planDeparture(peerUrlOf('a'), s.on('a', { endpoints: 'a' }).survey)).toEqual({ keptBy: [] })
   })
 
   it('does not count on a successor, whose members have other IDs than those in its data', async () => {
