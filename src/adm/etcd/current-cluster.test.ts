@@ -95,6 +95,13 @@ it('asks the own member, although the endpoints lack it', async () => {
   expect(summaryOf(await findCurrentCluster({ ...survey, access: { endpoints: urls('b') } }))).toBe('no-quorum a')
 })
 
+it("reads this host's data if its member is down, although the endpoint responds", async () => {
+  const s = await situation()
+  s.off('a')
+  const { scope } = await findCurrentCluster({ ...s.on('a').survey, access: { endpoints: urls('b') } })
+  expect(scope.stored.members).toHaveLength(3)
+})
+
 it('takes a cluster that only an additional URL names for a bystander', async () => {
   const s = await situation()
   s.reinstall('e')
@@ -190,6 +197,21 @@ it.each([
   prepare(s, shell)
   await findCurrentCluster(shell.survey)
   expect(prove).toHaveBeenCalledTimes(reads)
+})
+
+it('does not count a leader in another cluster that has the same member IDs', async () => {
+  const s = await situation()
+  s.off('c')
+  const prove = vi.fn(async () => undefined)
+  const inOtherCluster = (client) => ({ status: async () => ({ ...(await client.status()), clusterId: '9' }) })
+  await findCurrentCluster(
+    s.patch(
+      s.patch(s.on('a'), 'a', () => ({ prove })),
+      'b',
+      inOtherCluster,
+    ).survey,
+  )
+  expect(prove).toHaveBeenCalledTimes(1)
 })
 
 it('takes a majority without a leader for an election, and can wait for it', async () => {

@@ -164,6 +164,15 @@ it("--force gives up the members of the host's own cluster, but not those that o
   expect(s.serving()).toBe('c')
 })
 
+it.each(['a', 'c'])('--force on %s does not give up the silent members of a cluster that only lists this host', async (host) => {
+  const s = await situation()
+  s.reinstall(host)
+  s.off('b')
+  const shell = s.on(host)
+  await expect(shell.restore('backup', { force: true, lost: [] })).rejects.toMatchObject({ code: 'NotConfirmed' })
+  expect(shell.changes).toEqual([])
+})
+
 it("--force on a test cluster stops while an API server of the snapshot's cluster serves", async () => {
   const s = await situation()
   closeEtcdPorts(s.world, s.world.host('c'))

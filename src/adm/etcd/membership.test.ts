@@ -54,6 +54,12 @@ test.each([
   expect(promote.mock.calls).toEqual(Array(attempts).fill(['3']))
 })
 
+test('a learner gets the whole timeout to catch up', async () => {
+  const clock = hurriedClock()
+  const promote = async () => clock.monotonic() >= 300_000 || Promise.reject(new Error('not in sync'))
+  await expect(promoteMember({ list: async () => [], promote }, '3', '10m0s', clock)).resolves.toBeUndefined()
+})
+
 test('a learner that does not catch up is an error', async () => {
   const members = { list: async () => [], promote: () => Promise.reject(new Error('not in sync')) }
   await expect(promoteMember(members, '3', '2m0s', hurriedClock())).rejects.toMatchObject({ code: 'MemberNotPromoted' })
@@ -71,7 +77,7 @@ test.each([
   ['two', ['one', 'none']],
 ])('the endpoints in the API omit the node %s', async (exceptNode, expected) => {
   const pod = (url, spec) => ({ metadata: { annotations: { 'kubeadm.kubernetes.io/etcd.advertise-client-urls': url } }, spec })
-  const items = [pod('one', { nodeName: 'one' }), pod('two', { nodeName: 'two' }), pod('none')]
+  const items = [pod('one', { nodeName: 'one' }), pod('two', { nodeName: 'two' }), pod('none'), { metadata: { annotations: {} } }]
   expect(await memberEndpoints({ resource: () => ({ list: async () => ({ items }) }) }, { exceptNode })).toEqual(expected)
 })
 

@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { createServer } from 'node:https'
+import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { realClock } from '../../base/real-clock.js'
@@ -81,6 +82,15 @@ it("uses the kubelet's certificate if anonymous requests are off too", async () 
   const admin = await kubeconfig('admin', url, expired)
   expect(await find(admin)).toEqual([])
   expect(await find({ ...admin, ...(await kubeconfig('kubelet', url)) })).toEqual([{ url }])
+})
+
+it("reads the kubelet's certificate from the file that its kubeconfig names", async () => {
+  const { url } = await apiServer({ allowsAnonymous: false })
+  const { cert, key } = await createLeaf(ca, { commonName: 'kubelet', usages: ['client'], nowMs })
+  const pem = join(scratchDirectory({ 'current.pem': cert + key }), 'current.pem')
+  const [[path, text]] = Object.entries(await kubeconfig('kubelet', url))
+  const users = [{ name: 'it', user: { 'client-certificate': pem, 'client-key': pem } }]
+  expect(await find({ [path]: JSON.stringify({ ...JSON.parse(text), users }) })).toEqual([{ url }])
 })
 
 it.each([

@@ -121,6 +121,33 @@ it("fences a successor with another cluster's data, but no separate cluster", as
   expect(s.serving()).toBe('abce')
 })
 
+it.each([
+  ['the same Kubernetes cluster is the successor', 'production', { lifted: true }],
+  ['another Kubernetes cluster is not', 'other', { code: 'ClusterAlive' }],
+])("with the successor's ID but not at its endpoint, %s", async (_, kubernetesUid, outcome) => {
+  const s = await situation({ members: 'abcde' })
+  s.off('abcd')
+  await s.on('e').recover()
+  s.boot('abcd')
+  await s.rejoin('d', 'e')
+  const [silent, running] = s.state('a').records.replacement.endpoint === url('e') ? 'ed' : 'de'
+  const shell = s.patch(s.on('a'), silent, () => ({ status: () => Promise.reject(new Error('timed out')) }))
+  s.patch(shell, running, (client) => ({ view: async () => ({ ...(await client.view()), kubernetesUid }) }))
+  expect(await shell.unfence().catch((error) => error)).toMatchObject(outcome)
+})
+
+it("fences a second successor with another cluster's data", async () => {
+  const s = await situation({ members: 'abcde' })
+  s.world.snapshots.set('foreign', { ...s.world.snapshots.get('backup'), kubernetesUid: 'foreign' })
+  s.off('abcd')
+  await s.on('e').recover()
+  s.boot('abcd')
+  await s.on('d').restore('foreign', force)
+  expect(s.serving()).toBe('d')
+  expect(await s.on('a').unfence()).toMatchObject({ toRejoin: urls('de') })
+  expect(s.serving()).toBe('abc')
+})
+
 it('fences a second successor, which no record names', async () => {
   const s = await situation({ members: 'abcde' })
   s.partition('de')
