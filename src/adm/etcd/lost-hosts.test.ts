@@ -204,6 +204,13 @@ it('every command on a member that has yielded says how to rejoin or to take ove
   expect(clusterStateOf(found.cluster, found).fenced.map(fenceText)).toEqual([expect.stringMatching(advice)])
 })
 
+it('the members that a recovery has replaced are not described as restored', async () => {
+  const s = await situation()
+  await s.recoverOnC()
+  const found = await findCurrentCluster(s.on('a').survey)
+  expect(clusterStateOf(found.cluster, found).fenced.map(fenceText)).toEqual([expect.stringContaining('FENCED a, b: replaced by')])
+})
+
 it('a member that etcdctl restored after a true loss serves, and fences the old members when they return', async () => {
   const s = await situation()
   s.off('ab')

@@ -139,3 +139,8 @@ it('changes the members although one response was lost', async () => {
   const shell = s.patch(s.on('a'), 'a', ({ status }) => ({ status: () => (calls++ === 0 ? Promise.reject(new Error('reset')) : status()) }))
   expect(await changeMembers(shell.survey, async (_, known) => known.length)).toBe(1)
 })
+
+it('does not wait before a change if the cluster has a quorum', async () => {
+  const { survey } = (await situation()).on('a')
+  expect(await changeMembers(survey, async () => survey.clock.monotonic())).toBe(0)
+})

@@ -149,6 +149,12 @@ it.runIf(process.platform === 'linux')("tries the members' hosts at the port of 
   const manifest = `kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint: 127.0.0.1:${port}`
   const contents = { 'etc/kubernetes/manifests/kube-apiserver.yaml': manifest }
   expect(await find(contents, [], ['https://127.0.0.2:2379', 'broken'])).toEqual([{ url }])
+  const hostWith = (peerUrl) => {
+    const flags = { 'advertise-client-urls': 'https://127.0.0.1:2379', 'data-dir': '/data', 'initial-cluster': `a=${peerUrl}` }
+    return ownHost({ flag: (name) => flags[name] }, nodeFiles(scratchDirectory(contents)), realClock())
+  }
+  expect(await hostWith('https://127.0.0.2:2380').servingApis([])).toEqual([{ url }])
+  expect(await hostWith('https://127.0.0.1:2380').servingApis(['https://127.0.0.2:2379'])).toEqual([{ url }])
 })
 
 it.skipIf(etcdMissing !== undefined)(

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { alarmText, runningMembersText, splitText } from './text.js'
+import { alarmText, runningMembersText, splitText, yieldedAdvice, yieldedText } from './text.js'
 
 it.each([
   [0, 3, '0 of 3 members running, 2 needed'],
@@ -19,4 +19,9 @@ it('names each kind of alarm once, with its members', () => {
     { member: 'c', alarm: 'NOSPACE' },
   ]
   expect(alarmText(alarms)).toBe('etcd rejects writes because of the alarm NOSPACE on a, c and the alarm CORRUPT on b')
+})
+
+it('names the cluster to which a restored member has yielded, and both ways to end that', () => {
+  expect(yieldedText('https://a:2379')).toContain('https://a:2379 has kept its quorum')
+  expect(yieldedAdvice('https://a:2379')).toMatch(/"quorate etcd rejoin --endpoints https:..a:2379".*"quorate etcd unfence"/)
 })
