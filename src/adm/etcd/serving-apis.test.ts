@@ -1,5 +1,7 @@
 import { once } from 'node:events'
 import { createServer } from 'node:https'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { realClock } from '../../base/real-clock.js'
 import { scratchDirectory } from '../../base/testdata/scratch.js'
@@ -8,7 +10,7 @@ import { etcdMissing, startEtcd } from '../../storage/etcd/testdata/etcd-process
 import { nodeFiles } from '../machine/node-files.js'
 import { ownHost } from './host-survey.js'
 import { saveSnapshot } from './save.js'
-import { findServingApis } from './serving-apis.js'
+import { findServingApis, showsQuorum } from './serving-apis.js'
 
 const uid = '11111111-2222-3333-4444-555555555555'
 const nowMs = Date.now()
@@ -31,7 +33,7 @@ async function apiServer({ readyz = quorum, allowsAnonymous = true, host = '127.
   onTestFinished(() => server.close().closeAllConnections())
   await once(server, 'listening')
   const { port } = server.address()
-  return { url: `https://${host}:${port}`, port, users }
+  return { url: `https://${host}:${port}`, port, users, server }
 }
 
 async function kubeconfig(user, server, { signer = ca, trusts = signer.cert, issuedMs = nowMs } = {}) {
@@ -49,6 +51,10 @@ async function kubeconfig(user, server, { signer = ca, trusts = signer.cert, iss
 const expired = { issuedMs: nowMs - 400 * 86_400_000 }
 const find = (contents, stored = [], memberUrls = []) =>
   findServingApis({ files: nodeFiles(scratchDirectory(contents)), stored, memberUrls }, realClock())
+
+it.each(['[+]etcd ok, or so it seems', '[-]other failed: [+]etcd ok'])('sees no quorum in "%s"', (line) => {
+  expect(showsQuorum(`${line}\n`)).toBe(false)
+})
 
 it("identifies the cluster at the kubeconfig's endpoint", async () => {
   const { url } = await apiServer()
@@ -78,6 +84,15 @@ it("uses the kubelet's certificate if anonymous requests are off too", async () 
   expect(await find({ ...admin, ...(await kubeconfig('kubelet', url)) })).toEqual([{ url }])
 })
 
+it("reads the kubelet's certificate from the file that its kubeconfig names", async () => {
+  const { url } = await apiServer({ allowsAnonymous: false })
+  const { cert, key } = await createLeaf(ca, { commonName: 'kubelet', usages: ['client'], nowMs })
+  const pem = join(scratchDirectory({ 'current.pem': cert + key }), 'current.pem')
+  const [[path, text]] = Object.entries(await kubeconfig('kubelet', url))
+  const users = [{ name: 'it', user: { 'client-certificate': pem, 'client-key': pem } }]
+  expect(await find({ [path]: JSON.stringify({ ...JSON.parse(text), users }) })).toEqual([{ url }])
+})
+
 it.each([
   ['its endpoint and CA', (url) => ({ servers: [], endpoint: url, caPem: ca.cert }), true],
   ['a lease and the CA', (url) => ({ servers: [url], caPem: ca.cert }), true],
@@ -87,6 +102,29 @@ it.each([
 ])('uses data that has %s, on a host without a kubeconfig', async (_, stored, serves) => {
   const { url } = await apiServer()
   expect(await find({}, [stored(url)])).toEqual(serves ? [{ url }] : [])
+})
+
+it('trusts each CA that a source names', async () => {
+  const { url } = await apiServer()
+  const stored = [otherCa, ca].map(({ cert }) => ({ servers: [url], caPem: cert.trim() }))
+  expect(await find({}, stored)).toEqual([{ url }])
+})
+
+it('sends nothing to a URL without TLS', async () => {
+  const { url, users } = await apiServer()
+  const plain = url.replace('https', 'http')
+  expect([await find({}, [{ servers: [plain], endpoint: plain }]), users.size]).toEqual([[], 0])
+})
+
+it('closes its connections', async () => {
+  const { url, server } = await apiServer()
+  await find({}, [{ servers: [url] }])
+  await expect.poll(promisify(server.getConnections.bind(server)), { timeout: 3_000 }).toBe(0)
+})
+
+it("verifies servers with the CA of the host's kubeconfig", async () => {
+  const { url } = await apiServer()
+  expect(await find(await kubeconfig('admin', url, { signer: otherCa }))).toEqual([])
 })
 
 it("verifies servers with the host's CA file", async () => {
@@ -111,6 +149,12 @@ it.runIf(process.platform === 'linux')("tries the members' hosts at the port of 
   const manifest = `kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint: 127.0.0.1:${port}`
   const contents = { 'etc/kubernetes/manifests/kube-apiserver.yaml': manifest }
   expect(await find(contents, [], ['https://127.0.0.2:2379', 'broken'])).toEqual([{ url }])
+  const hostWith = (peerUrl) => {
+    const flags = { 'advertise-client-urls': 'https://127.0.0.1:2379', 'data-dir': '/data', 'initial-cluster': `a=${peerUrl}` }
+    return ownHost({ flag: (name) => flags[name] }, nodeFiles(scratchDirectory(contents)), realClock())
+  }
+  expect(await hostWith('https://127.0.0.2:2380').servingApis([])).toEqual([{ url }])
+  expect(await hostWith('https://127.0.0.1:2380').servingApis(['https://127.0.0.2:2379'])).toEqual([{ url }])
 })
 
 it.skipIf(etcdMissing !== undefined)(

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest'
+import { findCurrentCluster } from './current-cluster.js'
 import { situation, url, urls } from './testdata/model/situations.js'
+import { withdrawRecovery } from './unfence.js'
 
 const [fence, lift] = ['quorate_fencing/replacement', 'quorate_fencing/reinstatement']
 const force = { force: true }
@@ -119,6 +121,33 @@ it("fences a successor with another cluster's data, but no separate cluster", as
   expect(s.serving()).toBe('abce')
 })
 
+it.each([
+  ['the same Kubernetes cluster is the successor', 'production', { lifted: true }],
+  ['another Kubernetes cluster is not', 'other', { code: 'ClusterAlive' }],
+])("with the successor's ID but not at its endpoint, %s", async (_, kubernetesUid, outcome) => {
+  const s = await situation({ members: 'abcde' })
+  s.off('abcd')
+  await s.on('e').recover()
+  s.boot('abcd')
+  await s.rejoin('d', 'e')
+  const [silent, running] = s.state('a').records.replacement.endpoint === url('e') ? 'ed' : 'de'
+  const shell = s.patch(s.on('a'), silent, () => ({ status: () => Promise.reject(new Error('timed out')) }))
+  s.patch(shell, running, (client) => ({ view: async () => ({ ...(await client.view()), kubernetesUid }) }))
+  expect(await shell.unfence().catch((error) => error)).toMatchObject(outcome)
+})
+
+it("fences a second successor with another cluster's data", async () => {
+  const s = await situation({ members: 'abcde' })
+  s.world.snapshots.set('foreign', { ...s.world.snapshots.get('backup'), kubernetesUid: 'foreign' })
+  s.off('abcd')
+  await s.on('e').recover()
+  s.boot('abcd')
+  await s.on('d').restore('foreign', force)
+  expect(s.serving()).toBe('d')
+  expect(await s.on('a').unfence()).toMatchObject({ toRejoin: urls('de') })
+  expect(s.serving()).toBe('abc')
+})
+
 it('fences a second successor, which no record names', async () => {
   const s = await situation({ members: 'abcde' })
   s.partition('de')
@@ -169,4 +198,31 @@ it('moves the API servers of external etcd back', async () => {
   expect(s.serving()).toBe('c')
   await s.on('x', { endpoints: 'a' }).unfence()
   expect(s.serving()).toBe('a')
+})
+
+const recovered = { recovery: { clusterId: '7', formerEndpoints: urls('ab') }, members: [{}] }
+const withRecovery = (fields) => ({ ...recovered, recovery: { ...recovered.recovery, ...fields } })
+
+async function withdraw(s, stored) {
+  const { survey } = s.on('a')
+  await withdrawRecovery(stored, (await findCurrentCluster(survey)).cluster, survey)
+  return s.state('a').records.reinstatement
+}
+
+it('withdraws each recovery that ran on one host once, and keeps the earlier ones', async () => {
+  const s = await situation()
+  expect(await withdraw(s, recovered)).toEqual({ clusterId: '1', round: 1, replaced: ['7'] })
+  expect(await withdraw(s, withRecovery({ clusterId: '8' }))).toEqual({ clusterId: '1', round: 2, replaced: ['8', '7'] })
+  expect(await withdraw(s, recovered)).toMatchObject({ round: 2 })
+})
+
+it.each([
+  ['was never recovered', { members: [{}] }],
+  ['has a restore that no operator chose', withRecovery({ isUnconfirmed: true })],
+  ['replaced no other host', withRecovery({ formerEndpoints: urls('a') })],
+  ['is already fenced', { ...recovered, replacement: {} }],
+  ['has other members, which may still serve', { ...recovered, members: [{}, {}] }],
+  ['belongs to the cluster that the host joins', withRecovery({ clusterId: '1' })],
+])('withdraws no recovery for data that %s', async (_, stored) => {
+  expect(await withdraw(await situation(), stored)).toBeUndefined()
 })
