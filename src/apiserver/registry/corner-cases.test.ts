@@ -112,3 +112,28 @@ describe("the default in a CRD's schema", () => {
     await expect(tryField(field)).resolves.toMatchObject({ kind: 'CustomResourceDefinition' })
   })
 })
+
+describe('a quantity in another form', () => {
+  const specWith = (memory: string) => ({ containers: [{ ...containers[0], resources: { limits: { memory } } }] })
+  const patch = (resource: GroupVersionResource, name: string, spec: object) =>
+    clientOf(resource).patch('default', name, { type: 'strategic', body: { spec } })
+
+  it.each([resources.deployments, resources.daemonSets, resources.statefulSets])('keeps the generation of $resource', async (resource) => {
+    const labels = { app: 'sized' }
+    const template = (memory: string) => ({ metadata: { labels }, spec: specWith(memory) })
+    const { metadata } = await clientOf(resource).create({
+      metadata: named('sized'),
+      spec: { selector: { matchLabels: labels }, template: template('1Gi') },
+    })
+    const same = await patch(resource, 'sized', { template: template('1073741824') })
+    expect([same.metadata.generation, same.metadata.annotations]).toEqual([1, metadata.annotations])
+    expect(same).toMatchObject({ spec: { template: template('1073741824') } })
+    expect((await patch(resource, 'sized', { template: template('1G') })).metadata.generation).toBe(2)
+  })
+
+  it('is no change of an immutable field', async () => {
+    await clientOf(resources.pods).create({ metadata: named('sized'), spec: specWith('1Gi') })
+    expect((await patch(resources.pods, 'sized', specWith('1073741824'))).metadata.generation).toBe(1)
+    await expect(patch(resources.pods, 'sized', specWith('1G'))).rejects.toThrow('pod updates may not change fields')
+  })
+})

@@ -1,6 +1,7 @@
 /** Normalizes an object to the form in which it is stored. */
 import { cloneJson } from '../../api/clone-json.js'
 import type { UnknownObject } from '../../api/object.js'
+import { withQuantityFormsOf } from '../../api/quantity-forms.js'
 import { kindCodec } from '../../api/scheme.js'
 import type { ServedResource } from './resource.js'
 
@@ -16,6 +17,12 @@ export function asStored({ stored }: ServedResource, object: UnknownObject): Unk
 /** With the conversion strategy None, a write sees only the stored fields that its own version has, and therefore drops the others. */
 export function asSeenByWrite({ info, conversion }: ServedResource, object: UnknownObject): UnknownObject {
   return conversion && info.typeId === 'custom' ? conversion.toStored(conversion.fromStored(cloneJson(object))) : object
+}
+
+/** Returns the old object for a comparison with the new one, in which an equal quantity in another form is no change. */
+export function asCompared({ stored }: ServedResource, old: UnknownObject, object: UnknownObject): UnknownObject {
+  const schema = stored.info.typeId === 'custom' ? undefined : kindCodec(stored.info)?.schema
+  return schema ? withQuantityFormsOf(schema, old, object) : old
 }
 
 export function defaultAgain({ stored }: ServedResource, object: UnknownObject): void {

@@ -13,7 +13,7 @@ import { droppingManagersIfTooLarge, encodeForEtcd, encodeWithinLimit } from './
 import { commit, failCleanup, hasUnknownOutcome, type Progress, readBack, written } from './persistence.js'
 import { objectKey } from './resource.js'
 import { ignoresMetadata, keepMetadata } from './status-writes.js'
-import { asSeenByWrite, asStored, clearEmptyLists, defaultAgain } from './storage-form.js'
+import { asCompared, asSeenByWrite, asStored, clearEmptyLists, defaultAgain } from './storage-form.js'
 import type { Allocation, StrategyContext } from './strategy.js'
 import { assertValid } from './validation.js'
 import { admissionRequest, type ObjectStoreDeps, type Stored, strategyContext, type WriteRequest } from './write-context.js'
@@ -96,7 +96,8 @@ function prepare({ deps, request, object, old: stored, admission }: Attempt): vo
   if (served.info.typeId !== 'custom') keepNullGrpcServices(served.info.kind, object, old)
   prepareForUpdate(request, object, old, strategyContext(deps, request))
   // A status update never increases the generation, so that a controller does not trigger itself.
-  const generation = subresource === 'status' ? old.metadata.generation : nextGeneration(object, old, served.stored.strategy)
+  const generation =
+    subresource === 'status' ? old.metadata.generation : nextGeneration(object, asCompared(served, old, object), served.stored.strategy)
   if (generation !== undefined) object.metadata.generation = generation
 }
 
@@ -109,7 +110,7 @@ async function allocate(attempt: Attempt): Promise<void> {
 
 function validate({ deps, request, object, old, otherUid }: Attempt): void | Promise<void> {
   const reportedUid = request.subresource === 'status' && ignoresMetadata(request.served.info) ? undefined : otherUid
-  return assertValid(deps, request, object, old, reportedUid)
+  return assertValid(deps, request, object, asCompared(request.served, old, object), reportedUid)
 }
 
 function addWarnings({ request: { served, subresource, warnings }, object, old }: Attempt): void {

@@ -2,7 +2,7 @@
 import { withDefaultGrpcServices } from '../../api/pods/grpc-probes.js'
 import type { Deployment, ReplicaSet } from '../../api/types/apps-v1.js'
 import type { PodTemplateSpec } from '../../api/types/core-v1.js'
-import { sameJson } from '../../api/same-json.js'
+import { samePodTemplate } from '../../api/quantity-forms.js'
 import { parseInt64 } from '../common/int64.js'
 
 export const podTemplateHashLabel = 'pod-template-hash'
@@ -30,7 +30,7 @@ export function findNewReplicaSet(deployment: Deployment, sets: readonly Replica
 
 /** Compares templates, ignoring the pod-template-hash label. */
 export function sameTemplate(a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean {
-  return sameJson(withDefaultGrpcServices(withoutHash(a)), withDefaultGrpcServices(withoutHash(b)))
+  return samePodTemplate(withDefaultGrpcServices(withoutHash(a)), withDefaultGrpcServices(withoutHash(b)))
 }
 
 export function withoutHash(template: PodTemplateSpec | undefined): PodTemplateSpec | undefined {

@@ -1,5 +1,5 @@
 import type { DaemonSet } from '../../../api/types/apps-v1.js'
-import { sameJson } from '../../../api/same-json.js'
+import { samePodTemplate } from '../../../api/quantity-forms.js'
 import type { Strategy } from '../strategy.js'
 
 const annotation = 'deprecated.daemonset.template.generation'
@@ -12,7 +12,7 @@ export const daemonSetStrategy: Strategy<DaemonSet> = {
   },
   prepareForUpdate(set, old) {
     const before = templateGeneration(old)
-    setTemplateGeneration(set, sameJson(set.spec?.template, old.spec?.template) ? before : before + 1)
+    setTemplateGeneration(set, samePodTemplate(set.spec?.template, old.spec?.template) ? before : before + 1)
   },
   prepareForStatusUpdate: (set, old) => setTemplateGeneration(set, templateGeneration(old)),
 }
