@@ -1,5 +1,7 @@
 import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdirSync, statSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:https'
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { parse, stringify } from 'yaml'
 import { processStart } from '../../base/node/process-start.js'
@@ -8,6 +10,7 @@ import { scratchDirectory } from '../../base/testdata/scratch.js'
 import { syncedPaths } from '../../base/testdata/synced-paths.js'
 import { resources } from '../../client/resources.js'
 import { testApiServer } from '../../client/testdata/api-server.js'
+import { createLeaf } from '../../pki/certificates.js'
 import { backupSettingsPath } from '../config/backups.js'
 import { loadInit } from '../config/load.js'
 import { situation } from '../etcd/testdata/model/situations.js'
@@ -15,7 +18,7 @@ import { nodeFiles } from '../machine/node-files.js'
 import { ensureObjects } from '../objects/ensure.js'
 import { endpointObjects } from '../endpoint/objects.js'
 import { kubeadmConfigObjects } from '../objects/kubeadm-config.js'
-import { runBackup } from './backup.js'
+import { hostIo, runBackup } from './backup.js'
 import { backupsDirectory, listBackups } from './directory.js'
 import { neededBytes } from './disk-space.js'
 import { backupStatusPath, parseBackupStatus } from './status.js'
@@ -181,6 +184,32 @@ describe.skipIf(process.platform !== 'linux')('a backup', () => {
     expect(synced).toContainEqual(expect.stringContaining('files.tgz'))
   })
 
+  it("reads from this node's API server and etcd, and not from the control plane endpoint", async () => {
+    const { files } = await initNode(clusterText('controlPlaneEndpoint: 127.0.0.1:1'))
+    const ca = { cert: files.read('/etc/kubernetes/pki/ca.crt'), key: files.read('/etc/kubernetes/pki/ca.key') }
+    const pair = await createLeaf(ca, { commonName: 'api', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs: Date.now() })
+    const server = createServer(pair, (_, response) => response.end()).listen(0, '127.0.0.1')
+    onTestFinished(() => void server.close())
+    await once(server, 'listening')
+    const manifest = files.read(manifestPath('kube-apiserver'))
+    files.write(manifestPath('kube-apiserver'), manifest.replace('192.168.50.11:6443', `127.0.0.1:${server.address().port}`))
+    const io = hostIo({ files, clock: realClock() })
+    const client = io.client()
+    onTestFinished(() => client.close())
+
+    expect(await client.raw({ method: 'GET', path: '/version', signal: AbortSignal.timeout(20_000) })).toMatchObject({ status: 200 })
+    expect(io.survey().host.clientUrl).toBe('https://192.168.50.11:2379')
+  })
+
+  it.each([
+    ['is reset', (files) => files.remove('/var/lib/kubelet/config.yaml'), 'NotANode'],
+    ['gets another key', (files) => files.write('/etc/kubernetes/pki/sa.key', 'PRIVATE KEY'), 'BackupFailed'],
+  ])('does not wait or repeat a step if the node %s during the snapshot', async (_, change, code) => {
+    const { files, run, host } = await node()
+    host.duringSnapshot = () => change(files)
+    await expect(run()).rejects.toMatchObject({ code })
+  })
+
   it('ignores the change of a file without keys', async () => {
     const { files, run, host } = await node()
     host.duringSnapshot = () => files.write('/etc/kubernetes/pki/notes', 'changed')
@@ -244,7 +273,7 @@ describe.skipIf(process.platform !== 'linux')('a backup', () => {
   })
 
   it('fails until its copy succeeds, and keeps only the latest attempt', async () => {
-    const { files, run, configure, status } = await node()
+    const { files, run, configure, status, host } = await node()
     const target = scratchDirectory()
     for (const [program, why] of [
       ['false', 'exited with 1'],
@@ -261,6 +290,7 @@ describe.skipIf(process.platform !== 'linux')('a backup', () => {
     await run()
     expect(nodeFiles(target).list('/')).toEqual(['backup.json', 'etcd.db', 'files.tgz', 'kubeadm.yaml'])
     expect(listBackups(files)).toMatchObject([{ isFinished: true }])
+    expect(host.lines.filter((line) => line.startsWith('Copied'))).toEqual(['Copied it with cp'])
     expect(status().error).toBeUndefined()
   })
 

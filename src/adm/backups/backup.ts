@@ -68,7 +68,7 @@ function updateStatus(files: NodeFiles, change: BackupStatus): void {
   files.write(backupStatusPath, backupStatusText({ ...parseBackupStatus(files.read(backupStatusPath)), ...change }))
 }
 
-function hostIo({ files, clock }: TaskContext): BackupIo {
+export function hostIo({ files, clock }: TaskContext): BackupIo {
   return {
     // The control plane endpoint could lead to another cluster than this node's etcd endpoints.
     client: () => clusterClient(files, [kubeconfigPath('admin')], { server: localUrl(ownEndpoint(files)), timeout: '1m0s' }),

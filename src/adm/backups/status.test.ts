@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { backupStatusPath, backupStatusText, parseBackupStatus } from './status.js'
+import { backupStatusPath, backupStatusText, backupTaskName, parseBackupStatus } from './status.js'
 
 const status = { succeededAt: '2027-01-08T12:00:00Z', lacksTest: true, history: 2, error: 'no quorum' }
 
@@ -15,3 +15,7 @@ it.each([undefined, '{', 'null', '[]', '{"succeededAt":1,"lacksTest":"yes","hist
     expect(Object.values(parseBackupStatus(text)).filter(Boolean)).toEqual([])
   },
 )
+
+it('keeps the name of the task that installed timers run', () => {
+  expect(backupTaskName).toBe('backup')
+})
