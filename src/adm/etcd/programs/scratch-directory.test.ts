@@ -1,6 +1,8 @@
-import { existsSync, readdirSync, statSync } from 'node:fs'
+import fs, { existsSync, readdirSync, statSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
+import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { afterEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { scratchDirectory } from '../../../base/testdata/scratch.js'
 import { withScratchDirectory } from './scratch-directory.js'
 
@@ -11,6 +13,19 @@ describe.skipIf(process.platform !== 'linux')('a scratch directory', () => {
     vi.stubEnv('TMPDIR', '')
     const [dir, mode] = await withScratchDirectory(0, async (path) => [path, statSync(path).mode & 0o777] as const)
     expect([dirname(dir), mode, existsSync(dir)]).toEqual(['/var/tmp', 0o700, false])
+  })
+
+  it("is in the system's temporary directory if /var/tmp is read-only", async () => {
+    vi.stubEnv('TMPDIR', '')
+    const access = vi.spyOn(fs, 'accessSync').mockImplementation(() => {
+      throw new Error('EROFS')
+    })
+    syncBuiltinESMExports()
+    onTestFinished(() => {
+      access.mockRestore()
+      syncBuiltinESMExports()
+    })
+    expect(await withScratchDirectory(0, async (path) => dirname(path))).toBe(tmpdir())
   })
 
   it('is removed if the process exits first', async () => {
