@@ -3,8 +3,11 @@
 /** A folder ends with a slash, and includes its subfolders. Prefer a folder, because it also covers the files that are added later. */
 export const criticalPaths = {
   "Deletes or overwrites a user's files": [
+    'src/adm/backups/backup.ts',
     'src/adm/backups/directory.ts',
+    'src/adm/backups/disk-space.ts',
     'src/adm/backups/retention.ts',
+    'src/adm/backups/snapshot.ts',
     'src/adm/machine/backup.ts',
     'src/adm/phases/reset/backups.ts',
     'src/adm/phases/reset/etcd-member.ts',
