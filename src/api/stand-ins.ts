@@ -11,3 +11,6 @@ export const standInAnnotation = `${simulationPrefix}stand-in`
 export function hasStandIn(object: KubeObject | undefined): boolean {
   return object?.metadata.annotations?.[standInAnnotation] === 'true'
 }
+
+/** It replaces the URL of a copied webhook that runs alongside each API server, as those of managed control planes do. */
+export const controlPlaneUrl = 'https://control-plane.stand-in.invalid'

@@ -33,6 +33,7 @@ it.each([
   ['Validating', 'Fail'],
   ['Validating', 'Ignore'],
   ['Mutating', 'Fail'],
+  ['Mutating', 'Ignore'],
 ])("a %s webhook with the policy %s stops a client's request, but no controller or node", async (type, failurePolicy) => {
   const { client, createSecret } = await copyOf([configuration(type, '*/*', { failurePolicy })], { nodes: [{ name: 'a', labels }] })
   await expect(createSecret()).rejects.toThrow(/cannot call webhook "guard.example.com".*permissive: true/)
@@ -40,8 +41,10 @@ it.each([
   await vi.waitFor(async () => expect(await statusOf()).toMatchObject({ readyReplicas: 1 }), 20_000)
 })
 
+const failingOpen = (clientConfig: object) => configuration('Mutating', '*', { failurePolicy: 'Ignore', clientConfig })
+
 it.each([
-  ['a mutating webhook that fails open', configuration('Mutating', '*', { failurePolicy: 'Ignore' }), {}],
+  ["a managed control plane's mutating webhook that fails open", failingOpen({ url: 'https://127.0.0.1:23443/mutate' }), {}],
   ['a webhook for other objects', configuration('Validating', '*', { objectSelector: { matchLabels: { app: 'other' } } }), {}],
   ['any webhook in a permissive copy', configuration('Validating', '*'), { permissive: true }],
 ])('%s admits a client', async (_, object, options) => {
@@ -54,6 +57,19 @@ it.each(['Validating', 'Mutating'])('a %s webhook for pods stops a new pod templ
   await expect(deploy()).rejects.toThrow('could deny or change its pods')
   await client.resource(resources.deployments).patch('default', 'web', { type: 'merge', body: { spec: { replicas: 2 } } })
   await vi.waitFor(async () => expect((await client.resource(resources.pods).list()).items).toHaveLength(2), 20_000)
+})
+
+it.each([true, false])('a mutating webhook that fails open stops a client only if its endpoint is ready (%s)', async (ready) => {
+  const ports = [{ port: 443 }]
+  const endpoints = [{ addresses: ['10.244.0.9'], conditions: { ready } }]
+  const metadata = { namespace: 'default', labels: { 'kubernetes.io/service-name': 'injector' } }
+  const { createSecret, deploy } = await copyOf([
+    failingOpen({ service: named('injector') }),
+    exported('v1', 'Service', 'injector', { spec: { ports } }, { namespace: 'default' }),
+    exported('discovery.k8s.io/v1', 'EndpointSlice', 'injector', { addressType: 'IPv4', ports, endpoints }, metadata),
+  ])
+  const outcome = ready ? { reason: { message: expect.stringContaining('cannot call webhook') } } : { status: 'fulfilled' }
+  expect(await Promise.allSettled([createSecret(), deploy()])).toMatchObject([outcome, outcome])
 })
 
 it('admits a client after it has deleted the configuration', async () => {

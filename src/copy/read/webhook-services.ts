@@ -27,7 +27,7 @@ export function unseenServicesOf(
       if (!namespace || !name || present.has(key) || isReallyMissing(namespace, configuration)) continue
       keys.add(key)
       const part = { subject: `Service ${key}` }
-      // A webhook that fails open admits a request either way, but a rehearsal reports the sidecars that it then misses.
+      // A webhook that fails open admits the controllers either way, but a rehearsal reports the sidecars that it then misses.
       const effect = webhook?.failurePolicy === 'Ignore' ? { ...part, limit: onlyInRehearsal } : part
       gaps.add(
         'Service',

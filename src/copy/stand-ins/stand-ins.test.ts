@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import type { UnknownObject } from '../../api/object.js'
-import { standInAnnotation } from '../../api/stand-ins.js'
+import { controlPlaneUrl, standInAnnotation } from '../../api/stand-ins.js'
 import { storageProvisionerAnnotation } from '../../api/well-known.js'
 import { attachmentName } from '../../controllers/attach-detach/names.js'
-import { controlPlaneUrl, withStandIns } from './stand-ins.js'
+import { withStandIns } from './stand-ins.js'
 
 const stored = (apiVersion: string, kind: string, metadata: object, rest: object = {}): UnknownObject => ({
   apiVersion,

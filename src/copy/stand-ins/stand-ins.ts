@@ -1,6 +1,6 @@
 /** Marks a copy's webhooks and storage, so that the API server, the simulated CSI controller and the fleet stand in for their servers. */
 import type { KubeObject, UnknownObject } from '../../api/object.js'
-import { hasStandIn, standInAnnotation } from '../../api/stand-ins.js'
+import { controlPlaneUrl, hasStandIn, standInAnnotation } from '../../api/stand-ins.js'
 import type { ValidatingWebhookConfiguration } from '../../api/types/admissionregistration-v1.js'
 import type { PersistentVolume, PersistentVolumeClaim, PersistentVolumeSpec } from '../../api/types/core-v1.js'
 import type { CSIDriver } from '../../api/types/storage-v1.js'
@@ -21,8 +21,6 @@ const inTreeDisks = [
 
 /** The top-level domain .invalid never resolves, so even a webhook that loses its mark reaches no server. */
 const otherUrl = 'https://stand-in.invalid'
-/** It replaces the URL of a webhook that runs alongside each API server, as those of managed control planes do. */
-export const controlPlaneUrl = 'https://control-plane.stand-in.invalid'
 const loopbackUrl = /^https:\/\/(?:localhost\.?|127(?:\.\d+){3}|\[::1])(?:[:/]|$)/
 
 /**

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
+import { controlPlaneUrl } from '../../api/stand-ins.js'
 import { hostnameLabel } from '../../api/well-known.js'
 import { inferredAnnotation } from '../../copy/seed/inferred.js'
-import { controlPlaneUrl } from '../../copy/stand-ins/stand-ins.js'
 import { Inventory } from '../inventory.js'
 import { scenariosOf } from '../scenarios.js'
 import { node } from '../testdata/clusters.js'

@@ -1,4 +1,5 @@
 /** Names the webhooks on which a result depends, and for which a copy cannot stand in. */
+import { controlPlaneUrl } from '../../api/stand-ins.js'
 import type { UnknownObject } from '../../api/object.js'
 import { labelSelectorOf } from '../../api/selectors/label.js'
 import type { ValidatingWebhook } from '../../api/types/admissionregistration-v1.js'
@@ -6,7 +7,6 @@ import type { Service } from '../../api/types/core-v1.js'
 import type { Omission } from '../../availability/rehearsal.js'
 import { objectsByKey } from '../../copy/copy.js'
 import { inferredAnnotation } from '../../copy/seed/inferred.js'
-import { controlPlaneUrl } from '../../copy/stand-ins/stand-ins.js'
 import { coversPodRequest } from '../admission/rules.js'
 import { isWebhookConfiguration } from '../explain/shared-services.js'
 import type { Inventory, Workload } from '../inventory.js'

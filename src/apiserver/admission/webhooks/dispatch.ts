@@ -12,7 +12,7 @@ import type { VersionedObjects, ViewedObjects } from '../policies/versioned-obje
 import type { WebhookCaller } from './caller.js'
 import { InvalidReviewResponse, readReviewResponse, denialOf, type ReviewResponse, reviewOf, reviewVersion } from './review.js'
 import { callStandIn } from './stand-in.js'
-import { decides, needsResponses, uncalledWebhook } from './uncalled.js'
+import { decides, needsResponses, uncalledWarning, uncalledWebhook } from './uncalled.js'
 import type { MatchedHook } from './webhook-source.js'
 
 export interface DispatchDeps {
@@ -94,7 +94,7 @@ export async function callHook(
   }
   if (hook.hasStandIn) {
     if (decides(hook) && needsResponses(request.user, deps.admission)) throw uncalledWebhook(request, hook, 'the request')
-    request.warn(`this cluster is a copy, and did not call webhook ${JSON.stringify(webhook.name)}, which could deny or change the request`)
+    request.warn(uncalledWarning(hook, 'the request'))
   }
   // A header cannot contain control characters.
   for (const warning of answer.warnings) if (!/\p{Cc}/u.test(warning)) request.warn(warning)

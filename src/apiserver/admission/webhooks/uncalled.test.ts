@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { decides, needsResponses, podRequestAfter, uncalledWebhook } from './uncalled.js'
+import { controlPlaneUrl } from '../../../api/stand-ins.js'
+import { decides, needsResponses, podRequestAfter, uncalledWarning, uncalledWebhook } from './uncalled.js'
 
 it.each([
   'system:apiserver',
@@ -24,13 +25,26 @@ it.each(['system:apiserver2', 'system:nodes2', 'quorate-rehearse2', 'kubernetes-
   expect(needsResponses({ name }, {})).toBe(true)
 })
 
+const selecting = (operator: string) => ({ matchExpressions: [{ key: 'a', operator }] })
+
 it.each([
-  [false, 'Fail', true],
-  [false, 'Ignore', true],
-  [true, 'Fail', true],
-  [true, 'Ignore', false],
-])('a webhook that mutates (%s) with the policy %s decides: %s', (mutates, failurePolicy, expected) => {
-  expect(decides({ mutates, webhook: { failurePolicy } })).toBe(expected)
+  [true, {}, false],
+  [true, { objectSelector: selecting('DoesNotExist'), namespaceSelector: selecting('NotIn') }, false],
+  [true, { objectSelector: { matchLabels: {} }, matchConditions: [] }, false],
+  [false, {}, true],
+  [true, { failurePolicy: 'Fail' }, true],
+  [true, { clientConfig: { service: { name: 'injector' } } }, true],
+  [true, { clientConfig: { url: 'https://stand-in.invalid' } }, true],
+  [true, { namespaceSelector: { matchLabels: { inject: 'true' } } }, true],
+  [true, { objectSelector: selecting('Exists') }, true],
+  [true, { objectSelector: { matchExpressions: [{ operator: 'NotIn' }, { operator: 'In' }] } }, true],
+  [true, { matchConditions: [{ name: 'a' }] }, true],
+])("a control plane's webhook that fails open and mutates (%s), changed by %j, decides: %s", (mutates, fields, expected) => {
+  expect(decides({ mutates, webhook: { failurePolicy: 'Ignore', clientConfig: { url: controlPlaneUrl }, ...fields } })).toBe(expected)
+})
+
+it('warns with the name of the webhook', () => {
+  expect(uncalledWarning({ webhook: { name: 'a.example.com' } }, 'its pods')).toMatch(/"a.example.com".*its pods/)
 })
 
 const template = { metadata: { labels: { app: 'web' } }, spec: { containers: [] } }
