@@ -27,8 +27,9 @@ import { warn } from './warn.js'
 
 export async function startCopy(from: CopySource, options: ClusterOptions): Promise<Runtime> {
   const copy = await readSource(from)
-  const seed = seedOf(copy)
-  const aheadMs = copy.takenAtMs - (options.clock ?? realClock()).now()
+  const startsAtMs = (options.clock ?? realClock()).now()
+  const seed = seedOf(copy, { startsAtMs })
+  const aheadMs = copy.takenAtMs - startsAtMs
   const objects = aheadMs > 0 ? seed.objects.map((object) => backdated(object, aheadMs)) : seed.objects
   const runtime = await startRuntime({ ...options, contents: { ...seed, objects } })
   try {

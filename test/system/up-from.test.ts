@@ -19,7 +19,8 @@ it('copies an export, and keeps the copy across a restart', { timeout: 120_000 }
   const quorate = (...args: string[]) =>
     must(process.execPath, [join(packageDir, 'bin/quorate.js'), ...args], { cwd: dir, env, timeoutMs: 90_000 })
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }))
-  const objects = exportOf('kubeadm')
+  // A CronJob could add a pod during the test.
+  const objects = exportOf('kubeadm').filter(({ kind }) => kind !== 'CronJob')
   const rules = [{ apiGroups: [''], apiVersions: ['v1'], resources: ['configmaps', 'pods/*', 'nodes/*'], operations: ['*'] }]
   const clientConfig = { url: 'https://guard.invalid' }
   const guard = {

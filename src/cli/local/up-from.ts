@@ -1,4 +1,5 @@
 /** Reads the source of `quorate up --from`, and plans the cluster that holds its copy. It creates no cluster. */
+import { isAtRest } from '../../api/at-rest.js'
 import { counted } from '../../base/counted.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { readFilesForCluster } from '../../copy/read/files.js'
@@ -29,12 +30,14 @@ export async function copyRequest(context: LocalContext, given: string | undefin
     ? await readFilesForCluster(source.from)
     : await readCopy(context, source, 'quorate-copy', (text) => work.progress.working(text))
   work.signal.throwIfAborted()
-  const seed = seedOf(copy)
+  const seed = seedOf(copy, { startsAtMs: context.clock.now() })
   const { hasNodes, ipFamily, controllers } = settingsOf(seed)
   checkNeeds(flags, { newNodes: !hasNodes || Boolean(flags.workers) })
   work.progress.done(escapeLine(`Read ${counted(copy.objects.length + copy.manifests.length, 'object')} from ${copy.source}`))
   if (!source.from) work.progress.done('Left out ConfigMaps, Secrets, RBAC objects, Leases and custom resources')
   work.progress.done('Replaced the values of environment variables, arguments and third-party annotations with placeholders')
+  if (seed.objects.some(isAtRest))
+    work.progress.done('Left out the load: autoscalers follow sim.quorate.dev/cpu and sim.quorate.dev/memory in pod templates')
   reportGaps(seed.gaps, { ...work, bestEffort: flags.bestEffort })
   if (startsOver && (await removeAbandonedCopy(context, name))) work.progress.done('Deleted the incomplete copy of an earlier command')
   const workers = flags.workers ?? (hasNodes ? 0 : undefined)

@@ -2,7 +2,6 @@
  * Creates a CronJob's Jobs on schedule, subject to its concurrency policy and starting deadline. It also maintains status.active and
  * enforces the history limits. timing.ts decides which run is due.
  */
-import { isAtRest } from '../../api/at-rest.js'
 import { CronError, namesZone, parseSchedule } from '../../api/cron/parse.js'
 import type { Schedule } from '../../api/cron/schedule.js'
 import { zoneNamed } from '../../api/cron/zone.js'
@@ -49,7 +48,7 @@ export function cronJobController(): Controller {
     },
     async reconcile(key, view) {
       const cronJob = view.lister<CronJob>(resources.cronJobs).get(key)
-      if (!cronJob || isAtRest(cronJob)) return
+      if (!cronJob) return
       // The cached status.active is stale. The pending watch event will requeue the key.
       if (Number(cronJob.metadata.resourceVersion) < (written.get(key) ?? 0)) return
       const text = `${cronJob.spec.timeZone ?? ''} ${cronJob.spec.schedule}`

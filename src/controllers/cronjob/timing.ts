@@ -1,4 +1,5 @@
 /** Computes which run of a CronJob is due and when to requeue. Times are in Unix milliseconds. */
+import { copiedAtAnnotation } from '../../api/at-rest.js'
 import type { Schedule } from '../../api/cron/schedule.js'
 import type { CronJob } from '../../api/types/batch-v1.js'
 
@@ -14,7 +15,7 @@ export type Due =
   | { readonly kind: 'never' }
 
 interface Missed {
-  /** The time from which runs count as missed: the last run, the creation, or the start of the deadline window. */
+  /** The time from which runs count as missed: the last run, the creation, the start of a copy, or the start of the deadline window. */
   readonly sinceMs: number
   readonly latestMs?: number
   readonly count: number
@@ -39,6 +40,9 @@ export function msUntilNext(cronJob: CronJob, schedule: Schedule, nowMs: number)
 /** Estimates the number of missed runs from the first interval, to avoid iterating over a year of one-minute runs. */
 function missedTimes(cronJob: CronJob, schedule: Schedule, nowMs: number, withDeadline: boolean): Missed | undefined {
   let sinceMs = Date.parse(cronJob.status?.lastScheduleTime ?? cronJob.metadata.creationTimestamp ?? '')
+  const copiedAtMs = Date.parse(cronJob.metadata.annotations?.[copiedAtAnnotation] ?? '')
+  // A later time comes from another clock, with a manifest that was exported from a copy.
+  if (copiedAtMs > sinceMs && copiedAtMs <= nowMs) sinceMs = copiedAtMs
   const deadline = cronJob.spec.startingDeadlineSeconds
   if (withDeadline && deadline !== undefined) sinceMs = Math.max(sinceMs, nowMs - deadline * 1000)
   const first = schedule.next(sinceMs)

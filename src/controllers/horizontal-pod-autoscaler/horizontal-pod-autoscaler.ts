@@ -2,7 +2,7 @@
  * Scales the target of each HorizontalPodAutoscaler according to its metrics and bounds, once every sync period. It uses only the scale
  * subresource, so it supports any kind that has one.
  */
-import { isAtRest } from '../../api/at-rest.js'
+import { isAtRest, isCopied } from '../../api/at-rest.js'
 import { ignoreNotFound } from '../../api/status.js'
 import type {
   HorizontalPodAutoscaler,
@@ -25,6 +25,7 @@ import { limitReplicas, historyMsMax, type ScalingHistory } from './limits.js'
 import { MetricFailure, type MetricProposal, proposalOf } from './metric-replicas.js'
 import type { Readiness, Tolerance } from './replicas.js'
 import { ScaleTargets } from './scale-targets.js'
+import { measuredDefaultUsage, scriptedUsage } from './scripted-usage.js'
 
 export interface AutoscalerOptions extends Readiness {
   readonly syncPeriodMs: number
@@ -94,6 +95,17 @@ interface Decision {
   readonly metrics?: readonly MetricStatus[]
 }
 
+interface Evaluation {
+  readonly highest?: MetricProposal
+  readonly metrics: readonly MetricStatus[]
+  /** True if a copied autoscaler read the default usage of a simulated pod, which is no reason to scale down. */
+  readonly lacksLoad?: boolean
+}
+
+const loadUnknownMessage =
+  'this cluster is a copy without the load of its source. To scale down, set the usage in the pod template, with the annotation ' +
+  'sim.quorate.dev/cpu or sim.quorate.dev/memory'
+
 /** One reconcile of one HorizontalPodAutoscaler. */
 class AutoscalerSync {
   readonly #autoscaler: HorizontalPodAutoscaler
@@ -108,7 +120,7 @@ class AutoscalerSync {
 
   async reconcileAutoscaler(): Promise<void> {
     const { view, targets } = this.#deps
-    const { scaleTargetRef, minReplicas = 1, maxReplicas } = this.#autoscaler.spec
+    const { scaleTargetRef } = this.#autoscaler.spec
     const namespace = this.#autoscaler.metadata.namespace ?? ''
     let scale: Scale
     try {
@@ -127,8 +139,7 @@ class AutoscalerSync {
     }
     this.#condition('AbleToScale', 'True', 'SucceededGetScale', "the HPA controller was able to get the target's current scale")
     const current = scale.spec?.replicas ?? 0
-    // A copy lacks the load of its source, but the limits hold at any load.
-    if (isAtRest(this.#autoscaler) && current >= minReplicas && current <= maxReplicas) return
+    if (this.#keepsSourceStatus(scale, current)) return
     const { replicas, reason, metrics } = await this.#decide(scale, current)
     const seen = { currentReplicas: current, currentMetrics: metrics?.length ? [...metrics] : undefined }
     if (replicas === undefined) return this.#write(seen)
@@ -139,6 +150,19 @@ class AutoscalerSync {
       desiredReplicas: replicas,
       lastScaleTime: timestamp(view.clock.now()),
     })
+  }
+
+  /** A copy lacks the load of its source, so a copied autoscaler waits for its first reason to act. */
+  #keepsSourceStatus(scale: Scale, current: number): boolean {
+    const { view, past } = this.#deps
+    if (!isAtRest(this.#autoscaler) || past.recommendations.length > 0) return false
+    const { metadata, spec, status } = this.#autoscaler
+    const { minReplicas = 1, maxReplicas, metrics = [] } = spec
+    const wasScaled = current !== (status?.desiredReplicas || current)
+    if (wasScaled || current < minReplicas || current > maxReplicas) return false
+    const selector = parseLabelSelector(scale.status?.selector ?? '')
+    const pods = view.lister<Pod>(resources.pods).list(metadata.namespace ?? '')
+    return !pods.some((pod) => selector.matches(pod.metadata.labels) && metrics.some((metric) => scriptedUsage(pod, metric).length > 0))
   }
 
   async #decide(scale: Scale, current: number): Promise<Decision> {
@@ -153,12 +177,13 @@ class AutoscalerSync {
     }
     if (current > maxReplicas) return { replicas: maxReplicas, reason: 'Current number of replicas above Spec.MaxReplicas' }
     if (current < minReplicas) return { replicas: minReplicas, reason: 'Current number of replicas below Spec.MinReplicas' }
-    const { highest, metrics } = await this.#computeReplicasForMetrics(scale, current)
+    const { highest, metrics, lacksLoad } = await this.#computeReplicasForMetrics(scale, current)
     if (!highest) return { replicas: undefined, reason: '', metrics }
     const { options } = this.#deps
+    const proposed = lacksLoad ? Math.max(highest.replicas, current) : highest.replicas
     const limited = limitReplicas({
       current,
-      proposed: highest.replicas,
+      proposed,
       min: minReplicas,
       max: maxReplicas,
       behavior: this.#autoscaler.spec.behavior,
@@ -166,14 +191,15 @@ class AutoscalerSync {
       past,
       nowMs: view.clock.now(),
     })
-    past.recommendations.push({ atMs: view.clock.now(), replicas: highest.replicas })
+    past.recommendations.push({ atMs: view.clock.now(), replicas: proposed })
     for (const { type, status, reason = '', message = '' } of limited.conditions) this.#condition(type, status, reason, message)
+    if (proposed > highest.replicas) this.#condition('AbleToScale', 'True', 'LoadUnknown', loadUnknownMessage)
     const reason = limited.replicas > current ? `${highest.name} above target` : 'All metrics below target'
     return { replicas: limited.replicas, reason, metrics }
   }
 
   /** Evaluates every metric and returns the highest proposal. If any metric fails, the target is not scaled down. */
-  async #computeReplicasForMetrics(scale: Scale, current: number): Promise<{ highest?: MetricProposal; metrics: MetricStatus[] }> {
+  async #computeReplicasForMetrics(scale: Scale, current: number): Promise<Evaluation> {
     const { view, options, targets } = this.#deps
     const selector = scale.status?.selector ?? ''
     const pods = this.#selectedPods(selector)
@@ -222,7 +248,7 @@ class AutoscalerSync {
       'ValidMetricFound',
       `the HPA was able to successfully calculate a replica count from ${highest.name}`,
     )
-    return { highest, metrics }
+    return { highest, metrics, lacksLoad: isCopied(this.#autoscaler) && metrics.some((metric) => measuredDefaultUsage(metric, pods)) }
   }
 
   /**

@@ -1,5 +1,4 @@
 /** Deletes a finished Job, its pods first, once ttlSecondsAfterFinished has passed since it finished (KEP-592). */
-import { isAtRest } from '../../api/at-rest.js'
 import { keyOf, splitKey } from '../../api/object.js'
 import { hasReason } from '../../api/status.js'
 import type { Job } from '../../api/types/batch-v1.js'
@@ -11,7 +10,7 @@ import type { Controller } from '../controller.js'
 export function expiresAtMs(job: Job): number | undefined {
   const seconds = job.spec?.ttlSecondsAfterFinished
   const finishedAt = finishedCondition(job)?.lastTransitionTime
-  if (seconds === undefined || finishedAt === undefined || job.metadata.deletionTimestamp || isAtRest(job)) return undefined
+  if (seconds === undefined || finishedAt === undefined || job.metadata.deletionTimestamp) return undefined
   return Date.parse(finishedAt) + seconds * 1000
 }
 

@@ -3,7 +3,6 @@ import { findCondition } from '../../api/conditions.js'
 import { formatIp } from '../../api/ip.js'
 import { controllerOf } from '../../api/owner.js'
 import { isPodFinished } from '../../api/pods/pod-state.js'
-import type { Job } from '../../api/types/batch-v1.js'
 import type { Container, ContainerStatus, Node, Pod } from '../../api/types/core-v1.js'
 import { kwokNodeAnnotation } from '../../api/well-known.js'
 import { timestamp } from '../../base/clock.js'
@@ -16,11 +15,6 @@ import { withHealthScript } from './health.js'
 const firstSpareAddress = 0xc6120001n
 
 export function seedPods(draft: Draft): void {
-  // A copied pod never finishes, so it would miss every deadline.
-  for (const object of [...draft.list<Job>('batch/v1/Job'), ...draft.list<Pod>('v1/Pod')]) {
-    const { activeDeadlineSeconds, ...spec } = object.spec ?? {}
-    if (activeDeadlineSeconds !== undefined) draft.put({ ...object, spec })
-  }
   for (const [index, pod] of draft.list<Pod>('v1/Pod').entries()) {
     const node = draft.get<Node>('v1/Node', pod.spec?.nodeName ?? '')
     if (!node?.metadata.annotations?.[kwokNodeAnnotation] || !pod.status?.phase || isPodFinished(pod)) continue

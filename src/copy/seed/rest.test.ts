@@ -1,18 +1,23 @@
 import { expect, it } from 'vitest'
-import { isAtRest } from '../../api/at-rest.js'
+import { isAtRest, isCopied } from '../../api/at-rest.js'
 import { atRest, releasedTo } from './rest.js'
 
-const copied = (kind, spec = {}) => atRest({ apiVersion: 'batch/v1', kind, metadata: { uid: 'a', generation: 3 }, spec })
-const objects = [copied('CronJob'), copied('Job', { ttlSecondsAfterFinished: 0 }), copied('Job')]
+const copied = (kind) => atRest({ kind, metadata: { uid: 'a', generation: 3 } })
+const autoscaler = copied('HorizontalPodAutoscaler')
 
 it.each([
-  [['*'], [true, true, false]],
-  [['cronjob-controller'], [false, true, false]],
-  [['ttl-after-finished-controller'], [true, false, false]],
+  [['*'], [true, false]],
+  [['horizontal-pod-autoscaler-controller'], [false, false]],
 ])('with the controllers %j, these objects rest: %j', (controllers, expected) => {
-  expect(releasedTo(controllers, objects).map(isAtRest)).toEqual(expected)
+  const objects = releasedTo(controllers, [autoscaler, copied('CronJob')])
+  expect(objects.map(isAtRest)).toEqual(expected)
+  expect(objects.map(isCopied)).toEqual(expected)
 })
 
-it.each([{ generation: 4 }, { uid: 'b' }])('an object with %j no longer rests', (changes) => {
-  expect(isAtRest({ metadata: { ...copied('CronJob').metadata, ...changes } })).toBe(false)
+it.each([
+  [{ generation: 4 }, true],
+  [{ uid: 'b' }, false],
+])('an autoscaler with %j no longer rests, and is the copied one: %s', (changes, expected) => {
+  const changed = { metadata: { ...autoscaler.metadata, ...changes } }
+  expect([isAtRest(changed), isCopied(changed)]).toEqual([false, expected])
 })

@@ -1,6 +1,6 @@
 /**
- * Turns a copy into the first contents of a simulated cluster, in which nothing moves until someone acts. Changes that were under way in
- * the source, such as a rollout or a deletion, continue.
+ * Turns a copy into the first contents of a simulated cluster, which starts as its source was. Changes that were under way in the source,
+ * such as a rollout or a deletion, continue.
  */
 import type { UnknownObject } from '../../api/object.js'
 import { uncopiedOwnersAnnotation } from '../../api/well-known.js'
@@ -18,6 +18,7 @@ import { seedReplicaSets } from './replica-sets.js'
 import { atRest } from './rest.js'
 import { seedRevisions } from './revisions.js'
 import { selectObjects } from './select.js'
+import { removeDeadlines, resumeTime } from './time.js'
 import { seedVolumes } from './volumes.js'
 
 /** A Seed is plain data, so it can be passed to another thread. */
@@ -32,12 +33,14 @@ export interface Seed {
 export interface SeedOptions {
   /** Also keeps the admission policies that need an input that a copy lacks. The caller must skip and report them. */
   readonly keepsAllPolicies?: boolean
+  /** The time on the cluster's clock from which deadlines, TTLs and schedules continue. A rehearsal omits it, and has no deadlines. */
+  readonly startsAtMs?: number
 }
 
 /** The heap for an object's key and for the handle of its encoded bytes. */
 const writingBytesPerObject = 400
 
-export function seedOf(copy: ClusterCopy, { keepsAllPolicies = false }: SeedOptions = {}): Seed {
+export function seedOf(copy: ClusterCopy, { keepsAllPolicies = false, startsAtMs }: SeedOptions = {}): Seed {
   const { memory } = inputBudget(copy.source)
   const { objects, manifests, gaps } = selectObjects(keepsAllPolicies ? copy : withEvaluablePolicies(copy))
   checkPodLimit(copy.source, [...objects, ...manifests])
@@ -47,6 +50,8 @@ export function seedOf(copy: ClusterCopy, { keepsAllPolicies = false }: SeedOpti
   seedReplicaSets(draft)
   seedRevisions(draft)
   seedPods(draft)
+  if (startsAtMs === undefined) removeDeadlines(draft)
+  else resumeTime(draft, startsAtMs)
   inferWebhookServices(draft, copy.unseenServices ?? [])
   seedPrerequisites(draft, manifests, copy.listedKinds ?? [])
   const drafted = draft.all()

@@ -16,7 +16,9 @@ import { startRuntime } from './runtime.js'
 
 async function start(objects: UnknownObject[]) {
   const contents = seedOf({ source: 'test', takenAtMs: exportedAtMs, objects, manifests: [], gaps: [] })
-  const cluster = await clusterOf(await startRuntime({ contents, clock: new VirtualClock(exportedAtMs) }), {})
+  // As in a rehearsal, the seed has no deadlines and no CronJob runs.
+  const controllers = ['*', '-cronjob-controller']
+  const cluster = await clusterOf(await startRuntime({ contents, controllers, clock: new VirtualClock(exportedAtMs) }), {})
   onTestFinished(cluster.stop)
   return { ...cluster, contents, pods: async () => (await cluster.client.resource(resources.pods).list()).items }
 }
@@ -36,7 +38,7 @@ test.each<[Platform, string, RegExp]>([
   const objects = exportOf(platform).filter(({ kind = '' }) => kinds.test(kind))
   const original = structuredClone(objects)
   const cluster = await start(objects)
-  // Six minutes include a CronJob's run, the longest back-off and the collection of orphaned pods.
+  // Six minutes include the longest back-off and the collection of orphaned pods.
   await cluster.advance(kinds === anyKind ? '1h' : '6m')
 
   const pods = await cluster.pods()
@@ -57,27 +59,6 @@ test.each<[Platform, string, RegExp]>([
   await cluster.advance('1m')
   const added = (await cluster.pods()).filter(({ metadata }) => !metadata.uid?.startsWith('Pod-'))
   expect(added.map((pod) => [pod.metadata.generateName, pod.spec?.priority, isReady(pod)])).toEqual([['web-7d9-', 1000, true]])
-})
-
-test('a copy enforces the limits of an autoscaler, and acts on the CronJobs and Job TTLs that a user edits', async () => {
-  const shop = { namespace: 'shop' }
-  const objects = exportOf('eks')
-  const conditions = [{ type: 'Complete', status: 'True', lastTransitionTime: '2020-01-01T00:00:00Z' }]
-  const spec = { ...(objects.find(({ kind }) => kind === 'Job')?.spec as object), ttlSecondsAfterFinished: 1 }
-  const done = stored('batch/v1/Job', { ...shop, name: 'done' }, { spec, status: { conditions } })
-  const { client, advance, waitFor } = await start([...objects, done])
-  const edit = (changes: object) => ({ type: 'merge', body: { spec: changes } }) as const
-  const jobs = async () => (await client.resource(resources.jobs).list()).items.map(({ metadata }) => metadata.name)
-  await client.resource(resources.deployments).patch('shop', 'web', edit({ replicas: 10 }))
-  await advance('30s')
-  await waitFor('deployment/web', { spec: { replicas: 9 } }, shop)
-  expect(await jobs()).toEqual(['done', 'report-1'])
-
-  await client.resource(resources.cronJobs).patch('shop', 'report', edit({ schedule: '* * * * *' }))
-  await client.resource(resources.jobs).patch('shop', 'done', edit({ ttlSecondsAfterFinished: 2 }))
-  await advance('70s')
-  expect(await jobs()).not.toContain('done')
-  expect(await jobs()).toContainEqual(expect.stringMatching(/^report-\d{8}$/))
 })
 
 const schema = { openAPIV3Schema: { type: 'object' } }
