@@ -14,11 +14,11 @@ import { createCa } from '../../pki/certificates.js'
 import { clusterOf } from '../cluster.js'
 import { startRuntime } from './runtime.js'
 
-async function start(objects: UnknownObject[]) {
+async function start(objects: UnknownObject[], allowLocalPorts: number[] = []) {
   const contents = seedOf({ source: 'test', takenAtMs: exportedAtMs, objects, manifests: [], gaps: [] })
   // As in a rehearsal, the seed has no deadlines and no CronJob runs.
   const controllers = ['*', '-cronjob-controller']
-  const cluster = await clusterOf(await startRuntime({ contents, controllers, clock: new VirtualClock(exportedAtMs) }), {})
+  const cluster = await clusterOf(await startRuntime({ contents, controllers, allowLocalPorts, clock: new VirtualClock(exportedAtMs) }), {})
   onTestFinished(cluster.stop)
   return { ...cluster, contents, pods: async () => (await cluster.client.resource(resources.pods).list()).items }
 }
@@ -134,7 +134,7 @@ test.skipIf(process.platform === 'darwin')('a copy reaches every host at 127.0.0
     await once(server.listen(port, host), 'listening')
     port = (server.address() as AddressInfo).port
   }
-  const { client } = await start([])
+  const { client } = await start([], [port])
   await client.resource(resources.validatingWebhookConfigurations).create({
     metadata: { name: 'elsewhere' },
     webhooks: [
