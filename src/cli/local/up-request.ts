@@ -6,7 +6,7 @@ import { changesResult } from '../../component-base/ignored/ignored-settings.js'
 import { type Runtime, capabilitiesOf } from '../../local/capabilities.js'
 import type { LocalCluster } from '../../local/cluster.js'
 import { findCluster } from '../../local/clusters.js'
-import { firstImage, unmetPin } from '../../local/config/kind/node-image.js'
+import { firstImage, kubeadmVersionOfImage, unmetPin } from '../../local/config/kind/node-image.js'
 import type { KindPlan } from '../../local/config/kind/plan.js'
 import type { IgnoredField } from '../../local/config/kind/review.js'
 import { ignoredStoredSettings } from '../../local/config/kind/stored-settings.js'
@@ -157,7 +157,7 @@ function planTarget(file: KindFile, flags: UpFlags, target: Target, upstream: Up
     hasEngine: target.hasEngine,
     hasStackedEtcd,
     hasExternalEtcd: etcd === 'external',
-    image,
+    kubeadmVersion: kubeadmVersionOfImage(image),
     // As in kind, --image replaces the images of the file.
     versionChosenWith: versionChoice(flags) ?? (image ? '--image' : undefined),
   }

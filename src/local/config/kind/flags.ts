@@ -75,7 +75,7 @@ async function reviewTogether(component: string, args: readonly PatchedArg[], re
   for (const arg of args) {
     const { name, value, field } = arg
     const found = [...needRuntime, ...ignored].find(({ setting }) => setting === `--${name}` || setting === `--${name}=${value}`)
-    if (found) review.ignore(field, found.reason, (name === 'feature-gates' && gateImpact(value, review)) || found.impact)
+    if (found) review.ignore(field, found.reason, (name === 'feature-gates' && gateImpact(value)) || found.impact)
     else review.applied.add(field)
     if (found?.impact === changesResult) unusable.push(arg)
     if (exception && name === 'allow-privileged') review.ignore(`${field} (for the add-ons)`, exception.reason, exception.impact)
@@ -104,7 +104,7 @@ export async function obstacleOf(component: string, arg: Arg, review: Review): P
   // Other flags may be valid only together, such as those of OIDC, so only their syntax is checked alone.
   const reason = lists.has(name) || !flags.has(name) ? errors[0] : undefined
   if (reason === undefined) return undefined
-  const ofGate = name === 'feature-gates' && gateImpact(value, review)
+  const ofGate = name === 'feature-gates' && gateImpact(value)
   if (ofGate) return { reason: 'Kubernetes has removed this gate, and always behaves as its value asks', impact: ofGate }
   const removedIn = name === 'feature-gates' && removedGates.get(value.replace(/=.*/s, ''))
   if (removedIn) return { reason: `Kubernetes removed this gate in v1.${removedIn}, and does not start with it`, impact: changesResult }

@@ -39,8 +39,6 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
   error: [
     ['sim', { featureGates: { PodLevelResources: false } }],
     ['sim', { featureGates: { Typo: true } }],
-    ['sim', { featureGates: { EphemeralContainers: true } }],
-    ['sim', kubelet({ featureGates: { EphemeralContainers: true } })],
     ['sim', { featureGates: { EphemeralContainers: false } }],
     ['sim', { networking: { disableDefaultCNI: true } }],
     ['sim', { networking: { apiServerAddress: '0.0.0.0' } }],
@@ -115,6 +113,8 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['sim', unnamedVolume('/etc/localtime')],
     ['sim', etcdDirectory('/tmp/etcd')],
     ['sim', mounted('worker', { containerPath: '/data' })],
+    ['sim', { featureGates: { EphemeralContainers: true } }],
+    ['sim', kubelet({ featureGates: { EphemeralContainers: true } })],
     ['sim', { networking: { kubeProxyMode: 'none', dnsSearch: [] } }],
     ['sim', { networking: { kubeProxyMode: 'ipvs' } }],
     ['sim', port({})],
@@ -221,9 +221,9 @@ it.each<[KindConfig, string | undefined]>([
     expect((await planKindCluster(config, runtime, 'f.yaml')).layout.settings?.kubeProxyMode).toBe(expected)
 })
 
-it('names the version that removed a gate, which only an older image may pin', async () => {
-  const reasonWith = async (image?: string) =>
-    (await planKindCluster({ featureGates: { EphemeralContainers: true } }, 'sim', 'f.yaml', undefined, { image })).ignored[0]?.reason
-  expect(await reasonWith()).toContain('removed this gate in v1.27')
-  expect(await reasonWith('kindest/node:v1.26.3')).toContain('always behaves as its value asks')
+it('names the version that removed a gate whose value it cannot honor', async () => {
+  const reasonFor = async (value: boolean) =>
+    (await planKindCluster({ featureGates: { EphemeralContainers: value } }, 'sim', 'f.yaml')).ignored[0]?.reason
+  expect(await reasonFor(false)).toContain('removed this gate in v1.27')
+  expect(await reasonFor(true)).toContain('always behaves as its value asks')
 })

@@ -74,8 +74,7 @@ function reviewKubeletField({ path, value, field }: Omit<PatchField, 'kind'>, re
   const needsContainers = withoutContainers(path, value, review)
   for (const { setting, reason, impact } of ignored) {
     const gate = setting.slice('featureGates.'.length)
-    const actual =
-      path === 'featureGates' && isRecord(value) ? gateImpact(`${gate}=${String(value[gate])}`, review) : needsContainers?.impact
+    const actual = path === 'featureGates' && isRecord(value) ? gateImpact(`${gate}=${String(value[gate])}`) : needsContainers?.impact
     review.ignore(`${field}${setting.slice(path.length)}`, reason, actual ?? impact)
   }
   if (ignored.length > 0) return

@@ -3,6 +3,7 @@ import { kubernetesVersion } from '../../../api/version.js'
 import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
 import { imageVersion, satisfies } from '../../upstream/version.js'
 import type { KindConfig } from './config-file.js'
+import { type KubeadmVersion, kubeadmVersionFor } from './kubeadm-documents.js'
 import type { PatchField } from './patches.js'
 import type { IgnoredField } from './review.js'
 
@@ -10,6 +11,12 @@ import type { IgnoredField } from './review.js'
 export function firstImage({ nodes = [] }: KindConfig): string | undefined {
   const withImage = nodes.filter(({ image }) => image)
   return (withImage.find(({ role }) => role !== 'worker') ?? withImage[0])?.image
+}
+
+/** A file's patches were written for the version of its image, even if the cluster runs another one. */
+export function kubeadmVersionOfImage(image: string | undefined): KubeadmVersion | undefined {
+  const version = image && imageVersion(image)
+  return version ? kubeadmVersionFor(version) : undefined
 }
 
 /** Returns the versions that the nodes' images and the patches of a file pin, but that the cluster does not run. */

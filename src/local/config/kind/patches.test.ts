@@ -32,12 +32,11 @@ describe('the API version of a patch', () => {
   ])('must be the one that kind writes for the image %s, or else for the release %s', async (image, upstream, value) => {
     const result = await plan({ kubeadmConfigPatches: everyVersion, nodes: [image ? { image } : {}] }, {}, upstream)
     expect(flagsIn(result)).toEqual([`event-ttl=${value}`])
-    expect(result.ignored.filter(({ reason }) => reason.includes('kind skips it'))).toHaveLength(2)
+    expect(result.ignored.filter(({ reason }) => /kind skips it|sets the same field/.test(reason))).toHaveLength(2)
   })
 
   it.each([
-    [undefined, 'v1beta3', undefined],
-    ['node:v1.35.0', 'v1beta3', ['event-ttl=1h']],
+    [undefined, 'v1beta3', ['event-ttl=1h']],
     [undefined, 'v1beta2', undefined],
     ['node:v1.36.0', 'v1beta3', undefined],
   ])('with the image %s, a lone patch for %s gives %j', async (image, version, flags) => {

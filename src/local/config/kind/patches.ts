@@ -20,21 +20,31 @@ export interface PatchField {
   readonly value: unknown
   /** The place in the file, for messages. */
   readonly field: string
+  /** The API version of a merge patch. */
+  readonly apiVersion?: unknown
 }
 
 export interface PatchedArg extends Arg {
   readonly field: string
 }
 
+const olderVersion = 'kubeadm.k8s.io/v1beta3'
+
 /** The fields of these objects are taken one by one. */
 const sections = new Set(['apiServer', 'controllerManager', 'scheduler', 'nodeRegistration', 'networking'])
 
 /** `prefix` is the path of the object that has the patches, with a dot at its end, or empty for the cluster. */
 export function patchFields({ kubeadmConfigPatches = [] }: Patched, prefix: string, review: Review): PatchField[] {
-  return kubeadmConfigPatches.flatMap((text, index) => {
+  const fields = kubeadmConfigPatches.flatMap((text, index) => {
     const place = `${prefix}kubeadmConfigPatches[${index}]`
     return parsePatch(text, place, review).flatMap((document) => fieldsOf(document, place, review))
   })
+  const newer = new Set(fields.flatMap(({ kind, path, apiVersion }) => (apiVersion === 'kubeadm.k8s.io/v1beta4' ? `${kind} ${path}` : [])))
+  return fields.flatMap((each) =>
+    each.apiVersion === olderVersion && newer.has(`${each.kind} ${each.path}`)
+      ? review.ignore(each.field, 'a patch for v1beta4 sets the same field', asInKind)
+      : each,
+  )
 }
 
 /** As in kind, a patch can hold several documents. */
@@ -58,13 +68,14 @@ function fieldsOf(document: Readonly<Record<string, unknown>>, place: string, re
   if (typeof kind !== 'string') return review.ignore(place, 'it matches no document. Add a kind, such as ClusterConfiguration', asInKind)
   const all = entriesOf(fields).map(([path, value]) => ({ kind, path, value, field: `${place}.${path}` }))
   if (!generatedDocument(kind, {})) return review.ignore(place, `kind writes no ${kind}`, asInKind)
-  const version = review.kubeadmVersion
+  const isUnpinnedOlder = apiVersion === olderVersion && review.kubeadmVersion === 'v1beta4' && !review.isPinned
+  const version = isUnpinnedOlder ? 'v1beta3' : review.kubeadmVersion
   const mismatch = versionMismatch(kind, apiVersion, version)
   if (mismatch) return review.ignore(place, mismatch, asInKind)
   return all.flatMap((each) =>
     apiVersion && version === 'v1beta4' && isFlagsPath(each.path) && isRecord(each.value)
       ? review.ignore(each.field, 'kind skips a map of flags in a patch for v1beta4. List objects with a name and a value', asInKind)
-      : each,
+      : { ...each, apiVersion },
   )
 }
 

@@ -1,7 +1,6 @@
 /** Turns a kind configuration into the options of `up`. Every field is honored, reported as ignored, or rejected. */
 import { kubernetesVersion } from '../../../api/version.js'
 import { checkArgs } from '../../../component-base/components/check-args.js'
-import { imageVersion, minorOf } from '../../upstream/version.js'
 import { dnsDomainOf, kubeletArgsOf, type Layout } from '../layout/settings.js'
 import { controlPlanesMax } from '../quorum.js'
 import { controlPlaneSettings } from './cluster-fields.js'
@@ -16,7 +15,7 @@ import { validateKubelets } from './kubelet-validation.js'
 import { reviewLabMounts } from './lab-mounts.js'
 import { networkingOf, withPatchedSubnets } from './networking.js'
 import { nodeSettings } from './node-fields.js'
-import { firstImage, unmetPins } from './node-image.js'
+import { firstImage, kubeadmVersionOfImage, unmetPins } from './node-image.js'
 import { mergedFields, type PatchField, patchFields } from './patches.js'
 import { reviewAuditLog, reviewProcessMounts } from './process-mounts.js'
 import { proxySettings } from './proxy-fields.js'
@@ -53,10 +52,9 @@ export async function planKindCluster(
   upstreamVersion?: string,
   options?: ReviewOptions,
 ): Promise<KindPlan> {
-  // A file was written for the version of its image, even if the cluster runs another one.
-  const pinned = imageVersion(options?.image ?? '') ?? imageVersion(firstImage(config) ?? '')
-  const kubeadmVersion = options?.kubeadmVersion ?? kubeadmVersionFor(pinned ?? upstreamVersion ?? kubernetesVersion)
-  const review = new Review(runtime, upstreamVersion, { ...options, kubeadmVersion, pinnedMinor: pinned ? minorOf(pinned) : undefined })
+  const pinned = options?.kubeadmVersion ?? kubeadmVersionOfImage(firstImage(config))
+  const kubeadmVersion = pinned ?? kubeadmVersionFor(upstreamVersion ?? kubernetesVersion)
+  const review = new Review(runtime, upstreamVersion, { ...options, kubeadmVersion, isPinned: pinned !== undefined })
   const containerd = containerdSettings(config, review)
   const { controlPlanes, workers, clusterPatches } = await readNodes(config, review)
   const ofKind = (kind: string): PatchField[] =>

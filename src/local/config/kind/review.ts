@@ -14,10 +14,8 @@ export interface IgnoredField extends Explanation {
 export interface ReviewOptions {
   /** Defaults to the version for the file's node image, or else for the Kubernetes version that the cluster runs. */
   readonly kubeadmVersion?: KubeadmVersion | undefined
-  /** The node image of --image, which replaces those of the file. */
-  readonly image?: string | undefined
-  /** The minor version of Kubernetes in the tag of the node image. */
-  readonly pinnedMinor?: number | undefined
+  /** Whether a node image has decided that version. */
+  readonly isPinned?: boolean
   /** Whether the cluster exists, and must start again with the file that created it. */
   readonly exists?: boolean
   readonly hasEngine?: boolean
@@ -39,8 +37,8 @@ export class Review {
   readonly upstreamVersion: string | undefined
   /** The version of kubeadm's API that patches must have, if they name one. */
   readonly kubeadmVersion: KubeadmVersion
-  /** The minor version of Kubernetes in the tag of the node image. */
-  readonly pinnedMinor: number | undefined
+  /** Whether a node image has decided that version. Otherwise, the file may be written for a kind that still uses v1beta3. */
+  readonly isPinned: boolean
   /** Whether the cluster exists, and must start again with the file that created it. */
   readonly exists: boolean
   /** Whether the nodes are containers of Docker or Podman, which then publishes their ports and binds their mounts. */
@@ -60,13 +58,13 @@ export class Review {
   constructor(
     runtime: Runtime,
     upstreamVersion?: string,
-    { kubeadmVersion = 'v1beta4', pinnedMinor, exists = false, hasEngine = false, hasExternalEtcd = false }: ReviewOptions = {},
+    { kubeadmVersion = 'v1beta4', isPinned = false, exists = false, hasEngine = false, hasExternalEtcd = false }: ReviewOptions = {},
   ) {
     this.runtime = runtime
     this.capabilities = capabilitiesOf[runtime]
     this.upstreamVersion = upstreamVersion
     this.kubeadmVersion = kubeadmVersion
-    this.pinnedMinor = pinnedMinor
+    this.isPinned = isPinned
     this.exists = exists
     this.hasEngine = hasEngine
     this.hasExternalEtcd = hasExternalEtcd
