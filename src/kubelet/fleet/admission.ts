@@ -18,28 +18,22 @@ type OwnSysctls = (node: string) => readonly string[] | undefined
 
 export class FleetAdmission {
   readonly #alwaysAllowed: readonly string[]
-  readonly #defaultSysctls: Set<string>
+  readonly #defaultSysctls: readonly string[]
   readonly #ownSysctls: OwnSysctls
 
   constructor({ permissive, allowedUnsafeSysctls }: AdmissionSettings, ownSysctls: OwnSysctls) {
     this.#alwaysAllowed = permissive ? namespacedSysctls : []
-    this.#defaultSysctls = new Set(allowedUnsafeSysctls)
+    this.#defaultSysctls = allowedUnsafeSysctls ?? []
     this.#ownSysctls = ownSysctls
   }
 
-  /** A running pod proves that the kubelets with the default settings allow its sysctls, so its replacement must run too. */
-  observed({ spec, status }: Pod): void {
-    if (status?.phase !== 'Running' || this.#ownSysctls(spec?.nodeName ?? '')) return
-    for (const { name } of spec?.securityContext?.sysctls ?? []) this.#defaultSysctls.add(name)
-  }
-
-  /** Returns the reason to reject a pod, if any. */
-  failure(pod: Pod, node: Node | undefined): PodFailure | undefined {
+  /** Returns the reason to reject a pod, if any. In a copy, every node also allows `sourceSysctls`. */
+  failure(pod: Pod, node: Node | undefined, sourceSysctls: readonly string[] = []): PodFailure | undefined {
     const sysctls = this.#ownSysctls(pod.spec?.nodeName ?? '') ?? this.#defaultSysctls
     const pressures = node ? adoptedStates(node).filter(({ type, status }) => type !== 'Ready' && status === 'True') : []
     return (
       pressureRejection(pod, new Set(pressures.map(({ type }) => type))) ??
-      sysctlFailure(pod, [...this.#alwaysAllowed, ...sysctls]) ??
+      sysctlFailure(pod, [...this.#alwaysAllowed, ...sourceSysctls, ...sysctls]) ??
       (node?.status?.features && supplementalGroupsFailure(pod, node.status))
     )
   }

@@ -24,6 +24,8 @@ export interface FleetNode {
   readonly allocatable?: Readonly<Record<string, string>>
   /** Sets the unsafe sysctls that pods on the node may use. A pattern can end in `*`. */
   readonly allowedUnsafeSysctls?: readonly string[]
+  /** Sets the free memory, as a quantity or a percentage, below which the node evicts pods with scripted usage. It does not lower `allocatable`. */
+  readonly evictionHard?: { readonly 'memory.available'?: string }
   /** If true, the node registers as cordoned. */
   readonly unschedulable?: boolean
   /** If true, the node is powered off. It sends no heartbeats and runs no containers. */
@@ -64,7 +66,7 @@ export function describeNode(
   identity: FleetIdentity,
   addresses = new NodeAddresses(identity.ipFamilies),
 ): NodeDescription {
-  const { name, ip, stopped: _, allowedUnsafeSysctls: __, ...rest } = node
+  const { name, ip, stopped: _, allowedUnsafeSysctls: __, evictionHard: ___, ...rest } = node
   return {
     ...rest,
     name,

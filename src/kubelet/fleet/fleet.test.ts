@@ -224,8 +224,9 @@ test('a pod waits for the ConfigMaps and Secrets that it names: FailedMount, Cre
   const { clock, client } = await start([{ name: 'worker-1' }])
   const pods = client.resource<Pod>(resources.pods)
   const volumes = [{ name: 'config', configMap: { name: 'app' } }]
+  const volumeMounts = [{ name: 'config', mountPath: '/config' }]
   const env = [{ name: 'TOKEN', valueFrom: { secretKeyRef: { name: 'app', key: 'token' } } }]
-  await pods.create(podOn('worker-1', 'app', {}, { volumes, containers: [{ name: 'main', image: 'a', env }] }))
+  await pods.create(podOn('worker-1', 'app', {}, { volumes, containers: [{ name: 'main', image: 'a', env, volumeMounts }] }))
   await turns(clock)
   await clock.advance(2_000)
   await turns(clock)
@@ -471,4 +472,86 @@ test('the log counts the pod events beyond the rate limit', async () => {
   await clock.advance(20_000)
 
   expect(warnings).toEqual(['Dropped events because simulated pods exceeded their rate limit'])
+})
+
+async function outcomeOf(pod: Pod, clock: VirtualClock, ms = 2_000): Promise<string | undefined> {
+  const pods = api.client.resource<Pod>(resources.pods)
+  await pods.create(pod)
+  await clock.advance(ms)
+  const { status } = await pods.get('default', pod.metadata.name ?? '')
+  const [container] = status?.containerStatuses ?? []
+  return status?.reason ?? container?.lastState?.terminated?.reason ?? container?.state?.waiting?.reason ?? status?.phase
+}
+
+test('a pod on a kwok node that mounts only the root CA costs no request', async () => {
+  const { clock, client } = await start([])
+  await client.resource<Node>(resources.nodes).create({ metadata: { name: 'fake', annotations: { 'kwok.x-k8s.io/node': 'fake' } } })
+  const paths: string[] = []
+  transport.intercept = ({ path }) => void paths.push(path)
+
+  expect(await outcomeOf(podOn('fake'), clock)).toBe('Running')
+  expect(paths.filter((path) => path.includes('configmaps'))).toEqual([])
+})
+
+const storedRecord: ConfigMap = {
+  metadata: { namespace: 'kube-system', name: 'quorate-copy-source-v1' },
+  data: { references: 'secret/default/db\nsecret/default/db/password', sysctls: 'kernel.sem' },
+}
+
+test.each([
+  ['only the entries of its record', storedRecord, ['Running', 'CreateContainerConfigError', 'Running', 'SysctlForbidden']],
+  ['everything without a record', undefined, ['Running', 'Running', 'Running', 'Running']],
+])('a copy that starts again excuses %s', async (_, record, expected) => {
+  const { clock, client } = await start([])
+  await fleet.stop()
+  if (record) await client.resource(resources.configMaps).create(record)
+  fleet = startOn(transport, clock, [{ name: 'a' }], 0, { copy: 'recorded' })
+  await fleet.ready
+  const specs = [
+    ...['db', 'other'].map((name) => ({ containers: [{ name: 'main', image: 'a', envFrom: [{ secretRef: { name } }] }] })),
+    ...['kernel.sem', 'net.core.somaxconn'].map((name) => ({ securityContext: { sysctls: [{ name, value: '1' }] } })),
+  ]
+  const outcomes = []
+  for (const [at, spec] of specs.entries()) outcomes.push(await outcomeOf(podOn('a', `pod-${at}`, {}, spec), clock))
+
+  expect(outcomes).toEqual(expected)
+})
+
+const using = (memory: string, more = {}) => ({ annotations: { 'sim.quorate.dev/memory': memory, ...more } })
+const limited = (memory: string) => ({ containers: [{ name: 'main', image: 'a', resources: { limits: { memory } } }] })
+
+test.each([
+  ['above its limit', using('65Mi'), limited('64Mi'), 'OOMKilled'],
+  ['above its limit, with a later exit', using('65Mi', { 'sim.quorate.dev/exit-after': '1h' }), limited('64Mi'), 'OOMKilled'],
+  ["above its pod's limit", using('65Mi'), { resources: { limits: { memory: '64Mi' } } }, 'OOMKilled'],
+  ['at its limit', using('64Mi'), limited('64Mi'), 'Running'],
+  ['without a limit or a threshold', using('7.9Gi'), {}, 'Running'],
+  ['that is not scripted', {}, limited('8Mi'), 'Running'],
+])('a container with a memory usage %s', async (_, metadata, spec, outcome) => {
+  const { clock } = await start([{ name: 'a' }])
+
+  expect(await outcomeOf(podOn('a', 'web', metadata, spec), clock, 15_000)).toBe(outcome)
+})
+
+test.each<[string, Partial<FleetNode>]>([
+  ['a quantity', { evictionHard: { 'memory.available': '2Gi' } }],
+  ['a percentage', { evictionHard: { 'memory.available': '25%' } }],
+  ['a reservation', { evictionHard: { 'memory.available': '1Gi' }, allocatable: { cpu: '4', memory: '6Gi', pods: '110' } }],
+])('a node evicts its largest scripted pod and has MemoryPressure for five minutes (%s)', async (_, settings) => {
+  const { clock, client } = await start([{ name: 'a', ...settings }])
+  const pressure = async () =>
+    (await client.resource<Node>(resources.nodes).get('', 'a')).status?.conditions?.find(({ type }) => type === 'MemoryPressure')?.status
+  await outcomeOf(podOn('a', 'plain'), clock)
+  expect([await outcomeOf(podOn('a', 'large', using('6Gi')), clock, 15_000), await pressure()]).toEqual(['Running', 'False'])
+
+  await outcomeOf(podOn('a', 'small', using('1Mi')), clock, 40_000)
+  const { items } = await client.resource<Pod>(resources.pods).list()
+  expect(items.map(({ metadata, status }) => `${metadata.name} ${status?.reason ?? status?.phase}`)).toEqual([
+    'large Evicted',
+    'plain Running',
+    'small Running',
+  ])
+  expect(await pressure()).toBe('True')
+  await clock.advance(300_000)
+  expect(await pressure()).toBe('False')
 })

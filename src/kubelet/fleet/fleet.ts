@@ -21,9 +21,11 @@ import { References } from '../volumes/references.js'
 import { PodWorkers } from '../worker/pod-workers.js'
 import { endWrites, WriteQueue } from '../write-queue.js'
 import { type AdmissionSettings, FleetAdmission } from './admission.js'
+import { type CopySource, readCopySource, unknownSource } from './copy-source.js'
 import { describeFake, describeNode, type FleetIdentity, type FleetNode, type KwokPower } from './fleet-node.js'
 import { AttachedVolumes } from './attached-volumes.js'
 import { ignoredKwokReason, ignoredKwokSettings } from './kwok-settings.js'
+import { MemoryPressure } from './memory-pressure.js'
 import { NodeAddresses } from './node-addresses.js'
 import { NodeChanges } from './node-changes.js'
 
@@ -54,8 +56,11 @@ export interface FleetOptions extends ComponentDeps, AdmissionSettings {
   readonly reportMs?: number
   /** The domain in the FQDN of a pod. */
   readonly clusterDomain?: string
-  /** If true, references and sysctls are checked as in a permissive cluster, because a copy lacks its source's Secrets and settings. */
-  readonly isCopy?: boolean
+  /**
+   * Set in a copy, which lacks its source's Secrets and settings. With 'recorded', pods are excused the references and sysctls that the
+   * copy's record lists. With 'unchecked', they are excused all.
+   */
+  readonly copy?: 'recorded' | 'unchecked' | undefined
   /** Times the heartbeats of the nodes. Defaults to `clock`. */
   readonly heartbeatClock?: Clock | undefined
 }
@@ -110,6 +115,9 @@ class RunningFleet implements Fleet {
   readonly #wereOff = new Set<string>()
   /** The timers of the wait for a podCIDR, by node name. */
   readonly #networkWaits = new Map<string, Cancel>()
+  /** The eviction loops of the running nodes that have a memory threshold, by node name. */
+  readonly #pressures = new Map<string, MemoryPressure>()
+  #source: CopySource | undefined
   #registering: () => void = () => undefined
 
   constructor(options: FleetOptions) {
@@ -118,8 +126,8 @@ class RunningFleet implements Fleet {
     this.#identity = { ...identity, runtimeVersion: `sim://${version}` }
     this.#addresses = new NodeAddresses(identity.ipFamilies, (ip) => this.#nodes.lister.by('ip', ip))
     this.#wanted = new Map(options.nodes.map((node) => [node.name, node]))
-    const lenience = { permissive: options.permissive || options.isCopy }
-    this.#admission = new FleetAdmission({ ...options, ...lenience }, (name) => this.#wanted.get(name)?.allowedUnsafeSysctls)
+    this.#source = options.copy && unknownSource
+    this.#admission = new FleetAdmission(options, (name) => this.#wanted.get(name)?.allowedUnsafeSysctls)
     this.runtime = new SimRuntime({
       clock,
       version,
@@ -147,9 +155,13 @@ class RunningFleet implements Fleet {
       pods: client.resource<Pod>(resources.pods),
       eventAllowance,
       restartMsMax: options.restartMsMax,
-      references: new References(client, lenience),
+      references: new References(client, {
+        permissive: options.permissive,
+        isOnKwokNode: ({ spec }) => this.keeper.get(spec?.nodeName ?? '')?.registers === false,
+        isUsedInSource: options.copy && ((need, pod) => this.#source?.uses(need, pod) === true),
+      }),
       recorder,
-      admissionCheck: (pod) => this.#admission.failure(pod, this.node(pod.spec?.nodeName ?? '')),
+      admissionCheck: (pod) => this.#admission.failure(pod, this.node(pod.spec?.nodeName ?? ''), this.#source?.sysctls),
       areVolumesReady: (pod) => volumes.areReady(pod),
       onForget: ({ uid, pod }) => {
         const restored = this.#pods.lister.get(keyOf(pod))
@@ -191,6 +203,7 @@ class RunningFleet implements Fleet {
   }
 
   async #begin(informers: { start(): void; synced(): Promise<void> }): Promise<void> {
+    if (this.#options.copy === 'recorded') this.#source = await readCopySource(this.#options.client, this.#options, this.#ending.signal)
     this.#nodes.addHandler({
       onAdd: (node) => this.#nodeSeen(node),
       onUpdate: (node, old) => this.#nodeSeen(node, old),
@@ -222,11 +235,26 @@ class RunningFleet implements Fleet {
     this.#wanted = new Map(nodes.map((node) => [node.name, node]))
     for (const { name, registers } of [...this.keeper.records()])
       if (registers && (!this.#wanted.has(name) || this.#wanted.get(name)?.stopped)) this.#drop(name)
+    for (const [name, pressure] of this.#pressures) {
+      const node = this.#wanted.get(name)
+      if (!node?.stopped && node?.evictionHard?.['memory.available'] === pressure.threshold) continue
+      pressure.stop()
+      this.#pressures.delete(name)
+    }
     for (const { name, ip } of nodes) if (ip) this.#addresses.claim(name, ip.split(','))
     for (const node of nodes) {
       if (node.stopped) this.#wereOff.add(node.name)
-      else this.#run(describeNode(node, this.#identity, this.#addresses))
+      else this.#run({ ...describeNode(node, this.#identity, this.#addresses), ...this.#conditionsOf(node) })
     }
+  }
+
+  #conditionsOf({ name, evictionHard }: FleetNode): Pick<NodeRecord['description'], 'conditions'> {
+    const threshold = evictionHard?.['memory.available']
+    if (threshold === undefined) return {}
+    const { runtime, workers, keeper } = this
+    const pressure = this.#pressures.get(name) ?? new MemoryPressure(name, threshold, { ...this.#options, runtime, workers, keeper })
+    this.#pressures.set(name, pressure)
+    return { conditions: pressure.conditions }
   }
 
   #run(description: NodeRecord['description']): void {
@@ -257,7 +285,7 @@ class RunningFleet implements Fleet {
     const record = new NodeRecord(description, {
       registers,
       recordsEvents: registers,
-      checksReferences: registers,
+      checksReferences: registers || !(this.#options.permissive || this.#options.copy === 'unchecked'),
       rebooted: this.#wereOff.delete(registers ? name : (this.node(name)?.metadata.uid ?? '')),
       now: () => clock.now(),
       networkDueMs: registers ? clock.now() + podCidrWaitMs : 0,
@@ -309,11 +337,11 @@ class RunningFleet implements Fleet {
     const record = this.keeper.get(pod.spec?.nodeName ?? '')
     const keepsAddress = !record?.registered && !isTerminalPhase(pod.status?.phase)
     this.runtime.reserveAddresses(pod.metadata.uid ?? '', keepsAddress ? podIpsIn(pod.status) : [])
-    this.#admission.observed(pod)
     // Admission needs the Node.
     if (!record?.registered) return
     this.#warnOfKwok('Pod', pod, old)
     this.workers.observed(pod, record)
+    this.#pressures.get(record.name)?.observed(pod)
   }
 
   #warnOfKwok(kind: 'Node' | 'Pod', object: KubeObject, old: KubeObject | undefined): void {
@@ -329,6 +357,7 @@ class RunningFleet implements Fleet {
   async stop(): Promise<void> {
     this.#ending.abort(new Error('the fleet has been stopped'))
     for (const cancel of this.#networkWaits.values()) cancel()
+    for (const pressure of this.#pressures.values()) pressure.stop()
     this.workers.stop()
     this.keeper.stop()
     this.runtime.stop()

@@ -1,6 +1,7 @@
 /** Parses the file that lists a fleet's nodes. */
 import type { Shape } from '../../api/codec/config-shape.js'
 import { parseShapedFile } from '../../api/codec/yaml/shaped-file.js'
+import { isThreshold } from '../nodes/allocatable.js'
 import type { FleetNode, KwokPower } from './fleet-node.js'
 import type { Logger } from '../../base/logger.js'
 
@@ -14,9 +15,16 @@ export const nodeShape: Shape = {
     capacity: { map: 'any' },
     allocatable: { map: 'any' },
     allowedUnsafeSysctls: { list: 'string' },
+    evictionHard: { fields: { 'memory.available': 'string' } },
     unschedulable: 'boolean',
     stopped: 'boolean',
   },
+}
+
+/** Returns the error for the first node with an invalid eviction threshold, if any. */
+export function thresholdError(nodes: readonly FleetNode[]): string | undefined {
+  const node = nodes.find(({ evictionHard }) => !isThreshold(evictionHard?.['memory.available'] ?? '0'))
+  return node && `evictionHard of node ${node.name} is invalid. Specify a quantity such as 500Mi, or a percentage such as 10%.`
 }
 
 const kwokShape: Shape = { fields: { name: 'string', uid: 'string', state: 'string' } }
@@ -38,6 +46,8 @@ export function parseFleetNodes(text: string, file: string, logger: Logger): Nod
   })
   if (!Array.isArray(nodes) || !nodes.every((node) => typeof (node as FleetNode)?.name === 'string'))
     throw new Error(`${file}: a "nodes" list is required, and each entry must have a name`)
+  const invalid = thresholdError(nodes as FleetNode[])
+  if (invalid) throw new Error(`${file}: ${invalid}`)
   const halted = (kwokNodes ?? []) as KwokPower[]
   if (!halted.every((node) => node?.name && node.uid && (node.state === 'killed' || node.state === 'paused')))
     throw new Error(`${file}: each entry of "kwokNodes" must have a name, a uid, and the state "killed" or "paused"`)

@@ -1,4 +1,4 @@
-import { quantityMilliValue, quantityValue } from '../../api/quantity.js'
+import { isQuantity, quantityMilliValue, quantityValue } from '../../api/quantity.js'
 
 /** Computes Node Allocatable, which is the capacity minus the system and kubelet reservations and the hard eviction thresholds. */
 export interface MachineCapacity {
@@ -55,6 +55,11 @@ export function nodeResources(machine: MachineCapacity, reservations: Reservatio
       pods: String(pods),
     },
   }
+}
+
+/** Returns whether the text is a quantity or a percentage, which an eviction threshold must be. */
+export function isThreshold(text: string): boolean {
+  return /^\d*\.?\d+%$/.test(text) || (isQuantity(text) && !text.startsWith('-'))
 }
 
 /** Converts a quantity or a percentage of the capacity to bytes. "100%" disables a threshold. */

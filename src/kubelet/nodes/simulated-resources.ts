@@ -17,12 +17,17 @@ export const reservationFields: ReadonlySet<string> = new Set<keyof GivenReserva
   'localStorageCapacityIsolation',
 ])
 
+/** Returns the hard eviction thresholds that apply, by signal. */
+export function hardThresholds({ evictionHard, mergeDefaultEvictionSettings }: GivenReservations): Readonly<Record<string, string>> {
+  const defaults = mergeDefaultEvictionSettings ? { ...kubeletFields.evictionHard.default, 'nodefs.available': '0%' } : {}
+  return { ...defaults, ...evictionHard }
+}
+
 /** Returns undefined if the whole capacity is allocatable because no field is set. */
 export function simulatedResources(capacity: NodeResources['capacity'], given: GivenReservations): NodeResources | undefined {
   if (!Object.keys(given).some((field) => reservationFields.has(field))) return undefined
   const { cpu, memory, pods, 'ephemeral-storage': storage, ...others } = capacity
   const hugePages = Object.entries(others).filter(([name]) => name.startsWith('hugepages-'))
-  const defaultEviction = given.mergeDefaultEvictionSettings ? { ...kubeletFields.evictionHard.default, 'nodefs.available': '0%' } : {}
   const resources = nodeResources(
     {
       cpus: quantityMilliValue(cpu) / 1_000,
@@ -35,7 +40,7 @@ export function simulatedResources(capacity: NodeResources['capacity'], given: G
       podsPerCore: given.podsPerCore ?? 0,
       kubeReserved: given.kubeReserved ?? {},
       systemReserved: given.systemReserved ?? {},
-      evictionHard: { ...defaultEviction, ...given.evictionHard },
+      evictionHard: hardThresholds(given),
       localStorageCapacityIsolation: given.localStorageCapacityIsolation ?? true,
     },
   )

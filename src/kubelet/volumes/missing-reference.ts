@@ -43,7 +43,8 @@ export function withoutSimulationAdvice(message: string): string {
   return message.split(adviceStart)[0] ?? ''
 }
 
-/** Returns the message of the event that a permissive kubelet records instead. */
-export function ignoredText(use: string, why: string): string {
-  return `The simulated pod starts without the data for ${use}, because the cluster is permissive. A real pod would wait: ${why}`
+/** Returns the message of the event that a permissive cluster or a copy records instead. */
+export function ignoredText(use: string, why: string, isPermissive: boolean | undefined): string {
+  const cause = isPermissive ? 'the cluster is permissive' : "the copy's source can have it"
+  return `The simulated pod starts without the data for ${use}, because ${cause}. A real pod would wait: ${why}`
 }

@@ -18,6 +18,20 @@ test.each([
   expect((await node.eventsOf('app')).find(({ type }) => type === 'Warning')?.message ?? '').toMatch(warning)
 })
 
+const mounting = { name: 'user', image: 'app', volumeMounts: [{ name: 'tls', mountPath: '/tls' }] }
+
+test.each([
+  ['no container', {}, 'Running'],
+  ['a container', { containers: [mounting] }, 'Pending'],
+  ['an init container', { initContainers: [mounting] }, 'Pending'],
+])('a pod whose missing Secret %s mounts', async (_, spec, phase) => {
+  const node = await SimKubelet.start((options) => new SimRuntime(options), { simulation: {} })
+  onTestFinished(() => node.stop())
+  const volumes = [{ name: 'tls', secret: { secretName: 'tls' } }]
+  await node.run('app', { containers: [{ name: 'main', image: 'app' }], volumes, ...spec })
+  expect((await node.get('app')).status?.phase).toBe(phase)
+})
+
 test('a new pod waits for a Secret that was deleted after another pod had used it', async () => {
   const node = await SimKubelet.start((options) => new SimRuntime(options), { simulation: {} })
   onTestFinished(() => node.stop())
@@ -34,7 +48,8 @@ test('pods that start together share requests, but not one that was sent before 
   let requests = 0
   const get = async () => (++requests === 1 ? { metadata: {} } : undefined)
   const references = new References({ resource: () => ({ get }) } as never)
-  const pod = { metadata: { namespace: 'default' }, spec: { containers: [], volumes: [{ name: 'db', secret: { secretName: 'db' } }] } }
+  const containers = [{ name: 'main', volumeMounts: [{ name: 'db', mountPath: '/db' }] }]
+  const pod = { metadata: { namespace: 'default' }, spec: { containers, volumes: [{ name: 'db', secret: { secretName: 'db' } }] } }
   const results = await Promise.allSettled([1, 2, 3].map(() => references.mount(pod, () => undefined)))
   expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'rejected'])
   expect(requests).toBe(2)

@@ -3,8 +3,9 @@ import { ignoreNotFound } from '../../api/status.js'
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { checkSubPaths, hasSubPathExpr } from '../pods/sub-path.js'
-import { checkInlineVolumes } from './inline-volumes.js'
-import { ignoredText, kindNames, MissingReference } from './missing-reference.js'
+import { checkInlineVolumes, doubtfulVolumes } from './inline-volumes.js'
+import { ignoredText, kindNames, MissingReference, rootCaConfigMap } from './missing-reference.js'
+import { usedVolumes } from './pod-volumes.js'
 
 /**
  * Checks that a simulated pod's ConfigMaps and Secrets exist. Volumes are checked before the pod starts, and environment sources before
@@ -28,10 +29,21 @@ export interface ReferencesOptions {
   readonly permissive?: boolean | undefined
   /** Selects the pods to check, on a node that also runs real ones. Defaults to all pods. */
   readonly isSimulated?: (pod: Pod) => boolean
+  /** Selects the pods on Nodes with kwok's annotation. There can be very many, so only a check that can stop one costs a request. */
+  readonly isOnKwokNode?: (pod: Pod) => boolean
+  /** Set in a copy. Returns whether a copied workload uses the object and these keys, so that a pod starts without them. */
+  readonly isUsedInSource?: ((need: Need, pod: Pod) => boolean) | undefined
 }
 
 /** The keys of an object, or undefined if it does not exist. */
 type Keys = Promise<readonly string[] | undefined>
+
+interface Problem {
+  readonly why: string
+  readonly isExcused: boolean
+}
+
+const isRootCa = ({ kind, name }: Need): boolean => kind === 'configmap' && name === rootCaConfigMap
 
 export class References {
   readonly #client: Client
@@ -44,34 +56,62 @@ export class References {
     this.#options = options
   }
 
-  /** Returns whether the pod's references are checked here. The runtime of a real pod reads the objects itself. */
-  covers(pod: Pod): boolean {
-    return this.#options.isSimulated?.(pod) ?? true
+  /** Returns whether `mount` has anything to check. */
+  checksVolumes(pod: Pod): boolean {
+    if (!this.#covers(pod)) return false
+    return this.#toCheck(volumeNeeds(pod), pod).length > 0 || (this.#isStrict && doubtfulVolumes(pod).length > 0)
   }
 
-  /** Rejects with a RuntimeError whose reason is FailedMount. If permissive, passes an event message to `ignored` instead. */
+  /** Returns whether `environment` has anything to check. */
+  checksEnvironment(pod: Pod, container: Container): boolean {
+    if (!this.#covers(pod)) return false
+    return this.#toCheck(environmentNeeds(container), pod).length > 0 || (this.#isStrict && hasSubPathExpr(container))
+  }
+
+  /** The runtime of a real pod reads the objects itself. A pod can arrive on a kwok node as Running, without the objects that it once had. */
+  #covers(pod: Pod): boolean {
+    const { isSimulated, isOnKwokNode } = this.#options
+    return (isSimulated?.(pod) ?? true) && !(pod.status?.phase === 'Running' && isOnKwokNode?.(pod))
+  }
+
+  /** A copy can lack CSIDrivers, and the objects that define the variables of a `subPathExpr`. */
+  get #isStrict(): boolean {
+    return !this.#options.permissive && !this.#options.isUsedInSource
+  }
+
+  /** Nearly every pod mounts the root CA, which a cluster publishes automatically. */
+  #toCheck<T extends Need>(needs: T[], pod: Pod): T[] {
+    return this.#options.isOnKwokNode?.(pod) ? needs.filter((need) => !isRootCa(need) && !this.#isExcused(need, pod)) : needs
+  }
+
+  #isExcused(need: Need, pod: Pod): boolean {
+    const { permissive, isUsedInSource } = this.#options
+    return permissive === true || (isUsedInSource !== undefined && (isRootCa(need) || isUsedInSource(need, pod)))
+  }
+
+  /** Rejects with a RuntimeError whose reason is FailedMount. For an excused reference, passes an event message to `ignored` instead. */
   async mount(pod: Pod, ignored: (message: string) => void): Promise<void> {
-    if (!this.#options.permissive) await checkInlineVolumes(pod, this.#client)
-    for (const need of volumeNeeds(pod)) {
+    if (this.#isStrict) await checkInlineVolumes(pod, this.#client)
+    for (const need of this.#toCheck(volumeNeeds(pod), pod)) {
       const keyText = (key: string) => `references non-existent ${need.kind === 'secret' ? 'secret' : 'config'} key: ${key}`
-      const why = await this.#problemOf(need, pod, keyText)
-      if (why === undefined) continue
-      if (!this.#options.permissive)
-        throw new MissingReference('FailedMount', `MountVolume.SetUp failed for volume "${need.volume}" : ${why}`, need)
-      ignored(ignoredText(`volume "${need.volume}"`, why))
+      const problem = await this.#problemOf(need, pod, keyText)
+      if (!problem) continue
+      if (!problem.isExcused)
+        throw new MissingReference('FailedMount', `MountVolume.SetUp failed for volume "${need.volume}" : ${problem.why}`, need)
+      ignored(ignoredText(`volume "${need.volume}"`, problem.why, this.#options.permissive))
     }
   }
 
   /** Like `mount`, for a container's environment and with the reason CreateContainerConfigError. */
   async environment(pod: Pod, container: Container, ignored: (message: string) => void): Promise<void> {
-    for (const need of environmentNeeds(container)) {
+    for (const need of this.#toCheck(environmentNeeds(container), pod)) {
       const keyText = (key: string) => `couldn't find key ${key} in ${kindNames[need.kind]} ${pod.metadata.namespace}/${need.name}`
-      const why = await this.#problemOf(need, pod, keyText)
-      if (why === undefined) continue
-      if (!this.#options.permissive) throw new MissingReference('CreateContainerConfigError', why, need)
-      ignored(ignoredText('its environment', why))
+      const problem = await this.#problemOf(need, pod, keyText)
+      if (!problem) continue
+      if (!problem.isExcused) throw new MissingReference('CreateContainerConfigError', problem.why, need)
+      ignored(ignoredText('its environment', problem.why, this.#options.permissive))
     }
-    if (hasSubPathExpr(container) && !this.#options.permissive) await this.#checkSubPaths(pod, container)
+    if (hasSubPathExpr(container) && this.#isStrict) await this.#checkSubPaths(pod, container)
   }
 
   /** The variables of a `subPathExpr` can come from any source of the environment, including an optional one. */
@@ -81,11 +121,13 @@ export class References {
     checkSubPaths(pod, container, (kind, name) => keys.get(`${kind}/${name}`))
   }
 
-  async #problemOf(need: Need, pod: Pod, keyText: (key: string) => string): Promise<string | undefined> {
+  async #problemOf(need: Need, pod: Pod, keyText: (key: string) => string): Promise<Problem | undefined> {
     const keys = await this.#keysOf(need, pod)
-    if (!keys) return `${need.kind} "${need.name}" not found`
-    const missing = need.keys.find((key) => !keys.includes(key))
-    return missing === undefined ? undefined : keyText(missing)
+    // An object that only the source has can have any key.
+    if (!keys) return { why: `${need.kind} "${need.name}" not found`, isExcused: this.#isExcused({ ...need, keys: [] }, pod) }
+    const missing = need.keys.filter((key) => !keys.includes(key))
+    const problems = missing.map((key) => ({ why: keyText(key), isExcused: this.#isExcused({ ...need, keys: [key] }, pod) }))
+    return problems.find(({ isExcused }) => !isExcused) ?? problems[0]
   }
 
   #keysOf(need: Need, pod: Pod): Keys {
@@ -112,9 +154,9 @@ export class References {
   }
 }
 
-/** Returns the required ConfigMaps and Secrets of a pod's volumes. */
-export function volumeNeeds({ spec }: Pod): VolumeNeed[] {
-  return (spec?.volumes ?? []).flatMap((volume) => needsOf(volume).map((need) => ({ ...need, volume: volume.name })))
+/** Returns the required ConfigMaps and Secrets of the volumes that a pod's containers use. */
+export function volumeNeeds(pod: Pod): VolumeNeed[] {
+  return usedVolumes(pod).flatMap(({ volume }) => needsOf(volume).map((need) => ({ ...need, volume: volume.name })))
 }
 
 type Items = readonly { readonly key: string }[] | undefined

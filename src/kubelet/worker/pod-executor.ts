@@ -4,13 +4,10 @@ import type { Container } from '../../api/types/core-v1.js'
 import { currentAttempt } from '../pods/containers.js'
 import type { ContainerStart, ContainerStop, PodActions } from '../pods/plan.js'
 import type { PodFailure, Waiting } from '../pods/status.js'
-import { hasSubPathExpr } from '../pods/sub-path.js'
 import { allocatedPod } from '../resize/resize.js'
 import { RuntimeError, type SandboxOptions } from '../runtime.js'
 import { ignoredReferenceReason, withSimulationAdvice } from '../volumes/missing-reference.js'
 import { attachLimitExceeded } from '../volumes/pod-resources.js'
-import { environmentNeeds, volumeNeeds } from '../volumes/references.js'
-import { doubtfulVolumes } from '../volumes/inline-volumes.js'
 import { keepWaiting, knownStatus } from './api-pod.js'
 import { graceMsOf, type StopReason, stopMessages } from './container-stop.js'
 import { showReplacedAsWaiting } from './image-change.js'
@@ -126,8 +123,7 @@ export class PodExecutor {
   #mount(record: PodRecord, nowMs: number): boolean {
     const { references, clock } = this.#options
     const { pod, host } = record
-    if (!references?.covers(pod) || !host.checksReferences) return true
-    if (volumeNeeds(pod).length === 0 && doubtfulVolumes(pod).length === 0) return true
+    if (!host.checksReferences || !references?.checksVolumes(pod)) return true
     const failure = record.startFailures?.get(mountKey)
     if (failure && failure.retryAtMs > nowMs) {
       scheduleSync(record, failure.retryAtMs)
@@ -156,8 +152,7 @@ export class PodExecutor {
     if (record.busy?.has(name)) return
     if (after !== undefined) record.backoff?.restarted(name, after, nowMs)
     record.stopping?.delete(name)
-    const readsObjects = environmentNeeds(container).length > 0 || hasSubPathExpr(container)
-    const checks = references?.covers(record.pod) && record.host.checksReferences && readsObjects
+    const checks = record.host.checksReferences && references?.checksEnvironment(record.pod, container)
     const run = () => runtime.startContainer(allocatedPod(record.pod, record.resize), container, attempt)
     const ignored = (message: string) => this.#events.recordContainerEvent(name, record, ignoredReferenceReason, message, true)
     const start = references && checks ? () => references.environment(record.pod, container, ignored).then(run) : run

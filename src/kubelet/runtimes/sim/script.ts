@@ -46,19 +46,23 @@ export interface ScriptDefaults {
   readonly jobDurationMs: number
 }
 
+/** The default run time of a container that fails. */
+const failureMs = 1_000
+
 export function scriptOf(pod: Pod, container: Container, init: boolean, defaults: ScriptDefaults): ContainerScript {
   const annotations = pod.metadata.annotations
   const text = (key: string) => annotations?.[`${simulationPrefix}${container.name}.${key}`] ?? annotations?.[`${simulationPrefix}${key}`]
   const isEphemeral = pod.spec?.ephemeralContainers?.some(({ name }) => name === container.name) ?? false
   // Pod-wide failure keys apply only to app containers. An init or ephemeral container must be named in the key.
   const ownText = (key: string) => (init || isEphemeral ? annotations?.[`${simulationPrefix}${container.name}.${key}`] : text(key))
-  const oom = isTrue(ownText('oom'))
+  const [cpu, memory] = [quantityOf(text('cpu')), quantityOf(text('memory'))]
+  const exceedsLimit = memory !== undefined && exceedsMemoryLimit(pod, container, quantityValue(memory))
+  const oom = exceedsLimit || isTrue(ownText('oom'))
   const code = integerOf(ownText('exit-code'))
-  const failures = integerOf(ownText('failures'))
+  const failures = exceedsLimit ? undefined : integerOf(ownText('failures'))
   const exits = oom || code !== undefined || failures !== undefined
   const runsToEnd = init ? !isSidecar(container) : !isEphemeral && runsToCompletion(pod)
-  const exitAfterMs = timeOf(ownText('exit-after')) ?? (runsToEnd ? (init ? 0 : defaults.jobDurationMs) : exits ? 1_000 : undefined)
-  const [cpu, memory] = [quantityOf(text('cpu')), quantityOf(text('memory'))]
+  const exitAfterMs = timeOf(ownText('exit-after')) ?? (runsToEnd ? (init ? 0 : defaults.jobDurationMs) : exits ? failureMs : undefined)
   const hook = (key: string, handler: LifecycleHandler | undefined) =>
     handler && hookOf(container, handler, { durationMs: timeOf(text(`${key}-delay`)), error: ownText(`${key}-error`) })
   const passesStartup = probeError(container, container.startupProbe) === undefined
@@ -67,7 +71,7 @@ export function scriptOf(pod: Pod, container: Container, init: boolean, defaults
     startDelayMs: timeOf(text('start-delay')) ?? defaults.startDelayMs,
     passesStartup,
     readyAfterMs: canBeReady ? (timeOf(ownText('ready-after')) ?? 0) : Number.POSITIVE_INFINITY,
-    exitAfterMs,
+    exitAfterMs: exceedsLimit ? Math.min(exitAfterMs ?? failureMs, failureMs) : exitAfterMs,
     exitCode: oom ? 137 : (code ?? (failures === undefined ? 0 : 1)),
     isExitScripted: exits || ownText('exit-after') !== undefined,
     oom,
@@ -83,6 +87,17 @@ export function scriptOf(pod: Pod, container: Container, init: boolean, defaults
     cpuMillis: cpu === undefined ? undefined : quantityMilliValue(cpu),
     memoryBytes: memory === undefined ? undefined : quantityValue(memory),
   }
+}
+
+/** A limit of 0 means no limit. */
+function exceedsMemoryLimit({ spec }: Pod, { resources }: Container, bytes: number): boolean {
+  const limits = [resources?.limits?.memory, spec?.resources?.limits?.memory].map((limit) => quantityValue(limit))
+  return limits.some((limit) => limit > 0 && bytes > limit)
+}
+
+/** Returns whether an annotation sets the memory usage of any of the pod's containers. */
+export function scriptsMemory({ metadata }: Pod): boolean {
+  return Object.keys(metadata.annotations ?? {}).some((key) => key.startsWith(simulationPrefix) && /[./]memory$/.test(key))
 }
 
 interface ValueRule {

@@ -513,6 +513,13 @@ export class SimRuntime implements Runtime {
       .map((container) => statsOf(container.name, container.id, container.startedAtMs ?? nowMs, container.script, nowMs))
   }
 
+  /** Returns the memory usage of the pod's running containers whose annotations set it. */
+  scriptedMemory(uid: string): { readonly name: string; readonly memoryBytes: number }[] {
+    return (this.#pods.get(uid)?.containers ?? []).flatMap(({ name, state, script: { memoryBytes } }) =>
+      state === 'running' && memoryBytes !== undefined ? { name, memoryBytes } : [],
+    )
+  }
+
   images(): readonly RuntimeImage[] {
     return [...this.#images].map((name) => ({ names: [name], sizeBytes: imageSizeBytes }))
   }

@@ -43,7 +43,7 @@ test.each<[string, Partial<Container>, Partial<PodSpec>?]>([
   ['Cwd must be an absolute path', { workingDir: 'app' }],
   ['executable file not found', { command: [''] }],
   ['container absent not found', { env: [{ name: 'CPU', valueFrom: cpuOf('absent') }] }],
-  ['volume "info" : container absent not found', {}, cpuFile('absent')],
+  ['volume "info" : container absent not found', { volumeMounts: [{ name: 'info', mountPath: '/info' }] }, cpuFile('absent')],
   ['no volume plugin matched', { volumeMounts: [{ name: 'code', mountPath: '/code' }] }, gitRepo],
   ['breaks non-root policy', { securityContext: { runAsNonRoot: true, runAsUser: 0 } }],
   ['InvalidImageName', { image: 'App' }],
@@ -59,9 +59,10 @@ test.each<[Partial<Container>, Partial<PodSpec>?]>([
   [limit('4Mi')],
   [limit('0')],
   [{}, gitRepo],
+  [{}, cpuFile('absent')],
   [{ workingDir: '/app', command: ['app', ''] }],
   [{ workingDir: 'C:\\app' }],
-  [{ env: [{ name: 'CPU', valueFrom: cpuOf('main') }] }, cpuFile('main')],
+  [{ env: [{ name: 'CPU', valueFrom: cpuOf('main') }], volumeMounts: [{ name: 'info', mountPath: '/info' }] }, cpuFile('main')],
 ])('a pod with %j becomes ready', async (container, spec) => {
   expect(await run(container, spec)).toMatchObject({ isReady: true, warnings: [] })
 })

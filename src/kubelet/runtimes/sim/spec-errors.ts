@@ -11,6 +11,7 @@ import { findPort, portNotFound } from '../../pods/containers.js'
 import { nonRootError } from '../../pods/non-root.js'
 import { checkSubPaths } from '../../pods/sub-path.js'
 import { RuntimeError } from '../../runtime.js'
+import { usedVolumes } from '../../volumes/pod-volumes.js'
 import { hostnameError } from './hostname.js'
 
 /** runc needs a few MiB to start any process. The exact amount depends on the node, so only limits up to this one fail. */
@@ -21,7 +22,8 @@ const isHopeless = (limitBytes: number): boolean => limitBytes > 0 && limitBytes
 
 /** Returns the error that keeps a pod from getting its sandbox. */
 export function sandboxError(pod: Pod, clusterDomain: string): RuntimeError | undefined {
-  for (const { name, downwardAPI, projected } of pod.spec?.volumes ?? []) {
+  for (const { volume } of usedVolumes(pod)) {
+    const { name, downwardAPI, projected } = volume
     const sources = [downwardAPI, ...(projected?.sources ?? []).map((source) => source.downwardAPI)]
     const files = sources.flatMap((source) => source?.items ?? [])
     const why = unknownContainer(pod, files)
