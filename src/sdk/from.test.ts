@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import type { Pod, PodSpec } from '../api/types/core-v1.js'
 import { VirtualClock } from '../base/virtual-clock.js'
 import { resources } from '../client/resources.js'
 import { exportOf } from '../copy/testdata/exports.js'
@@ -80,3 +81,40 @@ test.each([[''], [[]], [7], [null], [Promise.resolve('a')], [{ contxt: 'prod' }]
     await expect(startCluster({ from: from as never })).rejects.toThrow(TypeError)
   },
 )
+
+test.each(['its own nodes', 'the default node'])('a copy with %s excuses only the references and sysctls of its source', async (nodes) => {
+  const reading = (name: string, key = 'a') => ({
+    containers: [{ name: 'app', image: 'app', env: [{ name: 'A', valueFrom: { secretKeyRef: { name, key } } }] }],
+  })
+  const setting = (name: string) => ({ containers: [{ name: 'app', image: 'app' }], securityContext: { sysctls: [{ name, value: '1' }] } })
+  const labels = { app: 'copied' }
+  const template = (spec: object) => ({ metadata: { labels }, spec })
+  const workloads = [{ ...setting('kernel.sem'), ...reading('absent') }, reading('keyless')].map((spec, at) => ({
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { ...shop, name: `copied-${at}` },
+    spec: { selector: { matchLabels: labels }, template: template(spec) },
+  }))
+  const keyless = { apiVersion: 'v1', kind: 'Secret', metadata: { ...shop, name: 'keyless' } }
+  const from = fileWith([...(nodes === 'its own nodes' ? exportOf('gke') : []), keyless, ...workloads])
+  const cluster = await start({ from, clock: new VirtualClock() })
+  const pods = cluster.client.resource<Pod>(resources.pods)
+  await cluster.advance('10s')
+  const { items } = await pods.list({ ...shop, labelSelector: 'app=copied' })
+  expect(items.map(({ status }) => status?.phase)).toEqual(['Running', 'Running'])
+
+  const cases: [PodSpec, string, string?][] = [
+    [reading('absent', 'b'), 'Running'],
+    [reading('absent'), 'CreateContainerConfigError', 'default'],
+    [reading('other'), 'CreateContainerConfigError'],
+    [reading('keyless', 'b'), 'CreateContainerConfigError'],
+    [setting('kernel.sem'), 'Running'],
+    [setting('net.core.somaxconn'), 'SysctlForbidden'],
+  ]
+  for (const [at, [spec, outcome, namespace = 'shop']] of cases.entries()) {
+    await pods.create({ metadata: { namespace, name: `new-${at}` }, spec })
+    await cluster.advance('5s')
+    const { status } = await pods.get(namespace, `new-${at}`)
+    expect([at, status?.reason ?? status?.containerStatuses?.[0]?.state?.waiting?.reason ?? status?.phase]).toEqual([at, outcome])
+  }
+})

@@ -16,6 +16,7 @@ import { readFilesForCluster } from '../copy/read/files.js'
 import { readLiveCopy } from '../copy/read/live.js'
 import { applyManifests } from '../copy/seed/apply.js'
 import { seedOf } from '../copy/seed/seed.js'
+import { withSourceRecord } from '../copy/seed/source-record.js'
 import { omissionMessages, sortGaps } from '../copy/sort-gaps.js'
 import { kubeconfigFiles } from '../local/api/kubeconfig-merge.js'
 import { thisPlatform } from '../local/home/platform.js'
@@ -27,10 +28,10 @@ import { warn } from './warn.js'
 
 export async function startCopy(from: CopySource, options: ClusterOptions): Promise<Runtime> {
   const copy = await readSource(from)
-  const seed = seedOf(copy)
+  const seed = withSourceRecord(seedOf(copy), copy.takenAtMs)
   const aheadMs = copy.takenAtMs - (options.clock ?? realClock()).now()
   const objects = aheadMs > 0 ? seed.objects.map((object) => backdated(object, aheadMs)) : seed.objects
-  const runtime = await startRuntime({ ...options, contents: { ...seed, objects } })
+  const runtime = await startRuntime({ ...options, contents: { ...seed, objects }, hasSourceRecord: true })
   try {
     const rejected = await applyManifests(runtime.clientAs(masterUser('admin'), 'admin'), seed.manifests)
     const sorted = sortGaps([...seed.gaps, ...rejected], ['cluster'])

@@ -166,11 +166,35 @@ test.each(['kwok', 'configured'])('a %s node runs no pod that a real kubelet ref
     expect(items.find(({ involvedObject }) => involvedObject.name === name)?.message).toContain(why)
 })
 
-test('an unsafe sysctl is allowed if a running pod has it', async () => {
+test('an unsafe sysctl stays forbidden although a running pod has it', async () => {
   await start()
   await createRunningPod('old', 'a', '192.0.2.77', unsafeSysctl)
   await createNode('a')
   await createPod('new', 'a', unsafeSysctl)
+  await cluster.advance('1s')
+  expect(isReady(await pods().get('default', 'old'))).toBe(true)
+  expect((await pods().get('default', 'new')).status?.reason).toBe('SysctlForbidden')
+})
+
+const needsSecret = { containers: [{ name: 'app', image: 'app', envFrom: [{ secretRef: { name: 'db' } }] }] }
+
+test('a new pod waits for its Secret, and a pod that is already Running does not', async () => {
+  await start()
+  await createPod('old', 'a', needsSecret)
+  await pods().patch('default', 'old', { type: 'merge', body: { status: { phase: 'Running' } } }, { subresource: 'status' })
+  await createNode('a')
+  await createPod('new', 'a', needsSecret)
+  await cluster.advance('5s')
+  expect((await pods().list()).items.filter(isReady).map(({ metadata }) => metadata.name)).toEqual(['old'])
+  await cluster.client.resource(resources.secrets).create({ metadata: { namespace: 'default', name: 'db' } })
+  await cluster.advance('15s')
+  expect(isReady(await pods().get('default', 'new'))).toBe(true)
+})
+
+test('a pod does not wait for its Secret in a permissive cluster', async () => {
+  await start({ permissive: true })
+  await createNode('a')
+  await createPod('new', 'a', needsSecret)
   await cluster.advance('1s')
   expect(isReady(await pods().get('default', 'new'))).toBe(true)
 })

@@ -9,7 +9,7 @@ import type { Client } from '../client/client.js'
 import { resources } from '../client/resources.js'
 import { controllerAliases, controllerNames, selectControllers } from '../controllers/names.js'
 import type { FleetNode } from '../kubelet/fleet/fleet-node.js'
-import { nodeShape } from '../kubelet/fleet/nodes-file.js'
+import { nodeShape, thresholdError } from '../kubelet/fleet/nodes-file.js'
 import { checkShape, suggestion } from './check-shape.js'
 import type { Logger } from './logger.js'
 
@@ -119,6 +119,8 @@ export function checkNodes(what: string, nodes: readonly FleetNode[]): void {
     if (problem) throw new TypeError(`${what}: nodes[${at}].name is invalid: ${JSON.stringify(name)}: ${problem}`)
     names.add(name)
   }
+  const invalid = thresholdError(nodes)
+  if (invalid) throw new TypeError(`${what}: ${invalid}`)
 }
 
 /** A simulated kubelet would try forever to register a Node that the API server rejects. */

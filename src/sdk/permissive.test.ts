@@ -14,7 +14,8 @@ import { startCluster } from './cluster.js'
 const service = { namespace: 'default', name: 'backend', port: 443 }
 const labels = { app: 'backend' }
 const containers = [{ name: 'main', image: 'backend' }]
-const needsSecret = { volumes: [{ name: 'tls', secret: { secretName: 'tls' } }] }
+const mounting = [{ name: 'main', image: 'backend', volumeMounts: [{ name: 'tls', mountPath: '/tls' }] }]
+const needsSecret = { containers: mounting, volumes: [{ name: 'tls', secret: { secretName: 'tls' } }] }
 const advice = '.*--runtime cri.*--permissive'
 const soon = { timeout: 15_000, interval: 20 }
 
@@ -162,7 +163,7 @@ it.each([
 
 describe.each<[string, Partial<PodSpec>]>([
   ['a volume', needsSecret],
-  ['a projected source', { volumes: [{ name: 'tls', projected: { sources: [{ configMap: { name: 'tls' } }] } }] }],
+  ['a projected source', { containers: mounting, volumes: [{ name: 'tls', projected: { sources: [{ configMap: { name: 'tls' } }] } }] }],
   [
     'a variable',
     { containers: [{ name: 'main', image: 'a', env: [{ name: 'A', valueFrom: { configMapKeyRef: { name: 'settings', key: 'a' } } }] }] },

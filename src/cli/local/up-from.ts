@@ -3,6 +3,7 @@ import { counted } from '../../base/counted.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import { readFilesForCluster } from '../../copy/read/files.js'
 import { seedOf } from '../../copy/seed/seed.js'
+import { withSourceRecord } from '../../copy/seed/source-record.js'
 import { settingsOf } from '../../copy/seed/settings.js'
 import { findCluster, removeAbandonedCopy } from '../../local/clusters.js'
 import { copyNeedsNewCluster } from '../../local/config/layout/differences.js'
@@ -29,7 +30,7 @@ export async function copyRequest(context: LocalContext, given: string | undefin
     ? await readFilesForCluster(source.from)
     : await readCopy(context, source, 'quorate-copy', (text) => work.progress.working(text))
   work.signal.throwIfAborted()
-  const seed = seedOf(copy)
+  const seed = withSourceRecord(seedOf(copy), copy.takenAtMs)
   const { hasNodes, ipFamily, controllers } = settingsOf(seed)
   checkNeeds(flags, { newNodes: !hasNodes || Boolean(flags.workers) })
   work.progress.done(escapeLine(`Read ${counted(copy.objects.length + copy.manifests.length, 'object')} from ${copy.source}`))

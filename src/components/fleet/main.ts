@@ -75,6 +75,11 @@ const definitions: readonly FlagDefinition[] = [
   { name: 'node-lease-duration-seconds', type: 'int', default: '40', help: "Duration of each node's Lease, in seconds." },
   { name: 'node-status-report-frequency', type: 'duration', default: '5m', help: 'Time between the reports of an unchanged node status.' },
   { name: 'cluster-domain', type: 'string', default: 'cluster.local', help: "Domain in a pod's fully qualified name." },
+  {
+    name: 'copy',
+    type: 'bool',
+    help: 'Start pods without the Secrets, ConfigMaps and sysctl settings that the copied workloads use. "quorate up --from" sets it.',
+  },
   permissivePodsFlag,
   verbosityFlag,
   loggingFormatFlag,
@@ -171,6 +176,7 @@ async function start(
     reportMs: flags.durationMs('node-status-report-frequency'),
     clusterDomain: flags.string('cluster-domain'),
     permissive: flags.bool(permissivePodsFlag.name),
+    copy: flags.bool('copy') ? 'recorded' : undefined,
   })
   const serving = port > 0 ? await serveApi(flags, running, client, deps) : undefined
   if (file) follow(file, given, listed, running, deps)

@@ -52,6 +52,8 @@ const limits = { maxRequestsInFlight: 400, maxMutatingRequestsInFlight: 200, max
 export interface RuntimeOptions extends ClusterOptions, Pick<ApiServerOptions, 'intercept' | 'admission'> {
   /** The cluster's first contents. The runtime writes the objects, and leaves the manifests to its caller. */
   readonly contents?: Seed | undefined
+  /** If true, the nodes excuse only the references and sysctls that `withSourceRecord` has recorded. Otherwise they excuse all. */
+  readonly hasSourceRecord?: boolean
   readonly controllerOptions?: Partial<ControllerOptions>
   /**
    * If true, nothing writes Events or heartbeats, and the API server rarely repeats its periodic checks. Those are most of the work of a
@@ -158,7 +160,7 @@ export class Runtime {
       client,
       nodes: this.#nodes,
       permissive,
-      isCopy: contents !== undefined,
+      copy: contents && (this.#options.hasSourceRecord ? 'recorded' : 'unchecked'),
       ipFamilies: this.#ipFamilies,
       localPorts: localPortsOf(this.#options),
     })

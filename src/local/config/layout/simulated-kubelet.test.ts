@@ -74,6 +74,16 @@ it("lowers a worker's allocatable resources by the reservations, whose maps its 
 })
 
 it.each([
+  [{ evictionHard: { 'memory.available': '1Gi', 'nodefs.available': '1%' } }, { 'memory.available': '1Gi' }],
+  [{ mergeDefaultEvictionSettings: true }, { 'memory.available': '100Mi' }],
+  [{ evictionHard: { 'nodefs.available': '1%' } }, undefined],
+])('gives a worker the memory threshold of %j', async (kubelet, evictionHard) => {
+  const cluster = await clusterOf([JSON.stringify({ kind: 'KubeletConfiguration', ...kubelet })])
+
+  expect(workerKubelets(cluster)().evictionHard).toEqual(evictionHard)
+})
+
+it.each([
   [{ nodeLeaseDurationSeconds: 8 }, '--node-lease-duration-seconds=8'],
   [{ nodeStatusUpdateFrequency: '4s' }, '--node-status-report-frequency=4000ms'],
   [{ nodeStatusUpdateFrequency: '4s', nodeStatusReportFrequency: '1m' }, '--node-status-report-frequency=60000ms'],

@@ -6,8 +6,13 @@ import { table } from '../../../components/kubelet/flags.js'
 import { isCipherSuite, isTlsVersion } from '../../../components/tls-limits.js'
 import { defaultReportMs, type GivenFrequencies, statusPeriodMs } from '../../../kubelet/configuration/status-period.js'
 import { defaultCapacity, type FleetNode } from '../../../kubelet/fleet/fleet-node.js'
-import type { NodeResources } from '../../../kubelet/nodes/allocatable.js'
-import { reservationFields, simulatedResources } from '../../../kubelet/nodes/simulated-resources.js'
+import { isThreshold, type NodeResources } from '../../../kubelet/nodes/allocatable.js'
+import {
+  type GivenReservations,
+  hardThresholds,
+  reservationFields,
+  simulatedResources,
+} from '../../../kubelet/nodes/simulated-resources.js'
 import type { StoredLayout } from './differences.js'
 import type { ClusterSettings, NodeSettings } from './settings.js'
 
@@ -70,12 +75,13 @@ export function fleetKubeletFlags(settings: ClusterSettings | undefined): string
 /** Returns a function that gives a worker's own settings. As in a kubelet, a flag replaces the field of the KubeletConfiguration. */
 export function workerKubelets(
   cluster: StoredLayout,
-): (worker?: NodeSettings) => Pick<FleetNode, 'capacity' | 'allocatable' | 'allowedUnsafeSysctls'> {
+): (worker?: NodeSettings) => Pick<FleetNode, 'capacity' | 'allocatable' | 'allowedUnsafeSysctls' | 'evictionHard'> {
   const { allowedUnsafeSysctls = [] } = fieldsOf(cluster.settings)
   // A worker without a list of its own would also allow the sysctls of the pods that run on other nodes.
   const differsByNode = [...cluster.controlPlanes, ...cluster.workers].some(({ settings }) => flaggedSysctls(settings))
   return (worker) => ({
     ...workerResources(cluster.settings, worker),
+    ...workerEviction(cluster.settings, worker),
     allowedUnsafeSysctls: differsByNode ? (flaggedSysctls(worker) ?? allowedUnsafeSysctls) : undefined,
   })
 }
@@ -84,10 +90,19 @@ export function workerKubelets(
 export function workerResources(settings: ClusterSettings | undefined, worker: NodeSettings = {}): Partial<NodeResources> {
   const { maxPods } = fieldsOf(settings)
   const capacity = maxPods ? { pods: String(maxPods), ...worker.capacity } : worker.capacity
+  return simulatedResources({ ...defaultCapacity, ...capacity }, reservationsOf(settings, worker)) ?? { capacity }
+}
+
+/** Memory is the only scripted usage that can meet a threshold. */
+function workerEviction(settings: ClusterSettings | undefined, worker: NodeSettings = {}): Pick<FleetNode, 'evictionHard'> {
+  const threshold = hardThresholds(reservationsOf(settings, worker))['memory.available']
+  return threshold && isThreshold(threshold) ? { evictionHard: { 'memory.available': threshold } } : {}
+}
+
+function reservationsOf(settings: ClusterSettings | undefined, worker: NodeSettings): GivenReservations {
   const argv = worker.kubeletArgs?.map(({ name, value }) => `--${name}=${value}`)
   const fields = settings?.kubelet ?? {}
-  const given = argv ? withFlags(fields, parseFlags(table, argv), table.definitions) : fields
-  return simulatedResources({ ...defaultCapacity, ...capacity }, given) ?? { capacity }
+  return argv ? withFlags(fields, parseFlags(table, argv), table.definitions) : fields
 }
 
 function flaggedSysctls({ kubeletArgs = [] }: NodeSettings = {}): string[] | undefined {

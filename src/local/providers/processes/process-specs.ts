@@ -146,12 +146,13 @@ function fleetSpec(context: LocalContext, { state, paths }: ProcessCluster): Pro
       `--ip-families=${familiesOf(state.settings).join(',')}`,
       ...(kubeletVersion ? [`--kubelet-version=${kubeletVersion}`] : []),
       ...fleetKubeletFlags(state.settings),
-      ...simulationFlags(state),
+      ...(state.settings?.permissive ? [`--${permissiveSimulation}`] : []),
+      ...(state.settings?.copy ? ['--copy'] : []),
     ],
   )
 }
 
-/** Returns the flags of the processes that simulate pods. */
+/** Returns the flags of the kubelet on a control plane node, which does not read a copy's record of its source. */
 function simulationFlags({ settings }: ClusterState): string[] {
   return settings?.permissive || settings?.copy ? [`--${permissiveSimulation}`] : []
 }
