@@ -133,6 +133,9 @@ it.skipIf(why !== undefined)(`renews, boots and is rebuilt (skipped: ${why ?? 'n
 
   await on('cp-2', `${setUpCopying.replace('vault.example.com', 'worker-1')}\n${takeBackup}`)
   for (const node of nodes) await lab.quorate('kill', node)
+  // A killed host's network namespace keeps the virtual IP for a few seconds, and `init` would find it in use.
+  const findHolder = `ip neighbor flush ${virtualIp}; curl -s -m 5 https://${virtualIp} || true; ip neighbor show ${virtualIp}`
+  await vi.waitFor(async () => expect(await on('worker-2', findHolder)).not.toContain('lladdr'), soon)
   for (const host of spares) await on(host, `scp -rp 'worker-1:0*-cp-2' /root`)
   const inBackup = (host: string, script: string) => on(host, `cd "$(ls -d /root/0*-cp-2 | tail -n 1)"\n${script}`)
   adminHost = 'worker-2'
