@@ -1,6 +1,6 @@
 /** Upstream's side: kubeadm on empty hosts, behind keepalived and HAProxy. No component of Quorate runs in it. */
 import { writeYaml } from '../../src/api/codec/yaml/write-yaml.js'
-import { sharedDiskSettings } from '../../src/local/config/shared-disk.js'
+import { sharedDiskSettings } from '../../src/adm/kubelet/shared-disk.js'
 import { virtualIpOf } from '../../src/local/providers/hosts/addresses.js'
 import type { Host } from '../../src/local/providers/hosts/driver.js'
 import { kubeadmApi } from '../../src/local/providers/hosts/kubeadm-config.js'
