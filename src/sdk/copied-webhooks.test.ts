@@ -43,8 +43,12 @@ it.each([
 
 const failingOpen = (clientConfig: object) => configuration('Mutating', '*', { failurePolicy: 'Ignore', clientConfig })
 
+it("a managed control plane's mutating webhook that fails open stops a client", async () => {
+  const { createSecret, deploy } = await copyOf([failingOpen({ url: 'https://127.0.0.1:23443/mutate' })])
+  for (const request of [createSecret, deploy]) await expect(request()).rejects.toThrow('cannot call webhook')
+})
+
 it.each([
-  ["a managed control plane's mutating webhook that fails open", failingOpen({ url: 'https://127.0.0.1:23443/mutate' }), {}],
   ['a webhook for other objects', configuration('Validating', '*', { objectSelector: { matchLabels: { app: 'other' } } }), {}],
   ['any webhook in a permissive copy', configuration('Validating', '*'), { permissive: true }],
 ])('%s admits a client', async (_, object, options) => {

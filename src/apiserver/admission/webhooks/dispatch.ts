@@ -12,7 +12,7 @@ import type { VersionedObjects, ViewedObjects } from '../policies/versioned-obje
 import type { WebhookCaller } from './caller.js'
 import { InvalidReviewResponse, readReviewResponse, denialOf, type ReviewResponse, reviewOf, reviewVersion } from './review.js'
 import { callStandIn } from './stand-in.js'
-import { decides, needsResponses, uncalledWarning, uncalledWebhook } from './uncalled.js'
+import { needsResponses, uncalledWarning, uncalledWebhook } from './uncalled.js'
 import type { MatchedHook } from './webhook-source.js'
 
 export interface DispatchDeps {
@@ -93,8 +93,8 @@ export async function callHook(
     throw internalError(`failed calling webhook ${JSON.stringify(webhook.name)}: ${why}`)
   }
   if (hook.hasStandIn) {
-    if (decides(hook) && needsResponses(request.user, deps.admission)) throw uncalledWebhook(request, hook, 'the request')
-    request.warn(uncalledWarning(hook, 'the request'))
+    if (needsResponses(request.user, deps.admission)) throw uncalledWebhook(request, hook, 'the request')
+    if (deps.admission.simulated?.isPermissive) request.warn(uncalledWarning(hook))
   }
   // A header cannot contain control characters.
   for (const warning of answer.warnings) if (!/\p{Cc}/u.test(warning)) request.warn(warning)

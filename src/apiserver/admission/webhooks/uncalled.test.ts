@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
-import { controlPlaneUrl } from '../../../api/stand-ins.js'
-import { decides, needsResponses, podRequestAfter, uncalledWarning, uncalledWebhook } from './uncalled.js'
+import { needsResponses, podRequestAfter, uncalledWarning, uncalledWebhook } from './uncalled.js'
 
 it.each([
   'system:apiserver',
@@ -25,26 +24,8 @@ it.each(['system:apiserver2', 'system:nodes2', 'quorate-rehearse2', 'kubernetes-
   expect(needsResponses({ name }, {})).toBe(true)
 })
 
-const selecting = (operator: string) => ({ matchExpressions: [{ key: 'a', operator }] })
-
-it.each([
-  [true, {}, false],
-  [true, { objectSelector: selecting('DoesNotExist'), namespaceSelector: selecting('NotIn') }, false],
-  [true, { objectSelector: { matchLabels: {} }, matchConditions: [] }, false],
-  [false, {}, true],
-  [true, { failurePolicy: 'Fail' }, true],
-  [true, { clientConfig: { service: { name: 'injector' } } }, true],
-  [true, { clientConfig: { url: 'https://stand-in.invalid' } }, true],
-  [true, { namespaceSelector: { matchLabels: { inject: 'true' } } }, true],
-  [true, { objectSelector: selecting('Exists') }, true],
-  [true, { objectSelector: { matchExpressions: [{ operator: 'NotIn' }, { operator: 'In' }] } }, true],
-  [true, { matchConditions: [{ name: 'a' }] }, true],
-])("a control plane's webhook that fails open and mutates (%s), changed by %j, decides: %s", (mutates, fields, expected) => {
-  expect(decides({ mutates, webhook: { failurePolicy: 'Ignore', clientConfig: { url: controlPlaneUrl }, ...fields } })).toBe(expected)
-})
-
 it('warns with the name of the webhook', () => {
-  expect(uncalledWarning({ webhook: { name: 'a.example.com' } }, 'its pods')).toMatch(/"a.example.com".*its pods/)
+  expect(uncalledWarning({ webhook: { name: 'a.example.com' } })).toContain('did not call webhook "a.example.com"')
 })
 
 const template = { metadata: { labels: { app: 'web' } }, spec: { containers: [] } }

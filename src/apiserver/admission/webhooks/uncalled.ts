@@ -1,12 +1,12 @@
 /**
  * Decides what happens to a request that a copied webhook would have seen. A copy cannot know the webhook's response, so a client's request
- * fails. The cluster's own components are admitted, because they only keep running the objects that the source has already admitted.
+ * fails, whatever the failurePolicy. The cluster's own components are admitted, because they only keep running the objects that the source
+ * has already admitted.
  */
 import { sameJson } from '../../../api/same-json.js'
-import { controlPlaneUrl } from '../../../api/stand-ins.js'
 import type { StatusError } from '../../../api/status.js'
 import type { PodTemplateSpec } from '../../../api/types/core-v1.js'
-import type { LabelSelector } from '../../../api/types/meta-v1.js'
+import { type Warning, warning } from '../../../base/warning.js'
 import type { UserInfo } from '../../authn/authenticator.js'
 import type { AdmissionRequest } from '../admission.js'
 import { type AdmissionDeps, admissionForbidden, resourceText } from '../plugin.js'
@@ -21,24 +21,12 @@ export function needsResponses({ name }: UserInfo, { simulated }: Pick<Admission
   return !ownUser.test(name) && !simulated?.isPermissive
 }
 
-/**
- * Returns whether a client's request fails without the webhook's response. The failurePolicy applies only to a failed call, so it does not
- * excuse a webhook. The exception is a managed control plane's own mutation of all objects, such as EKS's pod identity webhook: no copy of
- * such a cluster could run a new pod otherwise.
- */
-export function decides({ webhook, mutates }: Hook): boolean {
-  const { clientConfig, failurePolicy, namespaceSelector, objectSelector, matchConditions = [] } = webhook
-  if (!mutates || failurePolicy !== 'Ignore' || clientConfig.url !== controlPlaneUrl) return true
-  return requiresLabel(namespaceSelector) || requiresLabel(objectSelector) || matchConditions.length > 0
-}
-
-function requiresLabel({ matchLabels = {}, matchExpressions = [] }: LabelSelector = {}): boolean {
-  return Object.keys(matchLabels).length > 0 || matchExpressions.some(({ operator }) => operator === 'In' || operator === 'Exists')
-}
-
 /** Returns the warning for a request that is admitted without the webhook's response. */
-export function uncalledWarning({ webhook }: Hook, subject: string): string {
-  return `this cluster is a copy, and did not call webhook ${JSON.stringify(webhook.name)}, which could deny or change ${subject}`
+export function uncalledWarning({ webhook }: Hook): Warning {
+  const name = JSON.stringify(webhook.name)
+  return warning(`this cluster is a copy, and did not call webhook ${name}, which could deny or change the request`, {
+    chosenWith: '--permissive',
+  })
 }
 
 /** `subject` is the thing that the webhook would have seen. */

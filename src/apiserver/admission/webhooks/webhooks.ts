@@ -18,7 +18,7 @@ import { type Mutator, runMutators } from '../reinvocation.js'
 import type { WebhookCaller } from './caller.js'
 import { callHook, type Call, type DispatchDeps, shouldCallHook } from './dispatch.js'
 import { failureOf } from './stand-in.js'
-import { decides, needsResponses, podRequestAfter, uncalledWarning, uncalledWebhook } from './uncalled.js'
+import { needsResponses, podRequestAfter, uncalledWebhook } from './uncalled.js'
 import { type MatchedHook, WebhookSource } from './webhook-source.js'
 import { withoutLoneSurrogates } from '../../../api/codec/json-text.js'
 
@@ -55,9 +55,7 @@ function afterCheckOfPods(
       // If the webhook is down, its failurePolicy applies to each pod, as in the source.
       if (!hook.hasStandIn || (await failureOf(hook.webhook.clientConfig, admission.access))) continue
       // A condition can fail on a field that the template lacks and the pod will have.
-      if (!(await shouldCallHook(matched, ofPod, deps).catch(() => true))) continue
-      if (decides(hook)) throw uncalledWebhook(request, hook, 'its pods')
-      request.warn(uncalledWarning(hook, 'its pods'))
+      if (await shouldCallHook(matched, ofPod, deps).catch(() => true)) throw uncalledWebhook(request, hook, 'its pods')
     }
   }
   return check().then(next)
