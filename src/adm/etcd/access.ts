@@ -4,7 +4,7 @@
  */
 import { QuorateError } from '../../base/errors.js'
 import type { ChannelTls } from '../../base/node/grpc/channel.js'
-import { apiServerFlag } from '../machine/installed.js'
+import { apiServerFlags } from '../machine/installed.js'
 import type { NodeFiles } from '../machine/node-files.js'
 import { manifestDirectory } from '../manifests/manifests.js'
 import { ownMember } from './own-member.js'
@@ -49,7 +49,7 @@ export function usesEtcd(files: NodeFiles): boolean {
 }
 
 function ofApiServer(files: NodeFiles): EtcdAccessFlags | undefined {
-  const [endpoints, ...tls] = ['etcd-servers', 'etcd-cafile', 'etcd-certfile', 'etcd-keyfile'].map((name) => apiServerFlag(files, name))
+  const [endpoints, ...tls] = apiServerFlags(files, 'etcd-servers', 'etcd-cafile', 'etcd-certfile', 'etcd-keyfile')
   return endpoints === undefined ? undefined : named(endpoints, tls)
 }
 

@@ -41,10 +41,10 @@ export function installedEndpoint(files: NodeFiles): ApiEndpoint | undefined {
   return advertiseAddress ? { advertiseAddress, bindPort: Number(port) } : undefined
 }
 
-/** Returns a flag of this host's API server, which is a static pod or a systemd service. */
-export function apiServerFlag(files: NodeFiles, name: string): string | undefined {
-  const flags = files.read(manifestPath('kube-apiserver')) ?? files.read(componentUnitPath('kube-apiserver'))
-  return flagIn(flags ?? '', name)
+/** Returns the values of flags of this host's API server, which is a static pod or a systemd service. */
+export function apiServerFlags(files: NodeFiles, ...names: readonly string[]): (string | undefined)[] {
+  const text = files.read(manifestPath('kube-apiserver')) ?? files.read(componentUnitPath('kube-apiserver')) ?? ''
+  return names.map((name) => flagIn(text, name))
 }
 
 /** Returns the endpoint of the container runtime that the kubelet uses. */

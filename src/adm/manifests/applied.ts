@@ -13,7 +13,7 @@ import type { NodeFiles } from '../machine/node-files.js'
 export const appliedDirectory = `${stateDirectory}/applied`
 const configurationPath = `${appliedDirectory}/configuration.json`
 export const appliedKubeletPath = `${appliedDirectory}/kubelet-configuration.json`
-const formatVersion = 1
+export const formatVersion = 1
 
 export interface AppliedPod {
   /** The pod as the configuration describes it. */
@@ -59,15 +59,21 @@ export function recordedConfiguration(files: NodeFiles): ClusterConfiguration | 
   return read<{ cluster: ClusterConfiguration }>(files, configurationPath)?.cluster
 }
 
+/** Returns undefined if the record is damaged or has a later format. */
+export function parseApplied<T>(text: string): T | undefined {
+  try {
+    const record: unknown = JSON.parse(text)
+    return isRecord(record) && record.formatVersion === formatVersion ? (record as T) : undefined
+  } catch {
+    return undefined
+  }
+}
+
 function read<T>(files: NodeFiles, path: string): T | undefined {
   const text = files.read(path)
   if (text === undefined) return undefined
-  try {
-    const record: unknown = JSON.parse(text)
-    if (isRecord(record) && record.formatVersion === formatVersion) return record as T
-  } catch {
-    // The error below covers this case.
-  }
+  const record = parseApplied<T>(text)
+  if (record) return record
   throw new QuorateError('FileUnreadable', `${path} cannot be read: it is damaged, or a later release wrote it`, {
     remedy: 'Remove the file, then run the command again. The upgrade then keeps every setting that the configuration does not have.',
   })

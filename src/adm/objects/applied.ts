@@ -4,12 +4,11 @@
  */
 import type { KubeObject } from '../../api/object.js'
 import { QuorateError } from '../../base/errors.js'
-import { isRecord } from '../../base/record.js'
 import { sh } from '../../base/shell-word.js'
 import type { Document } from '../../kubelet/configuration/read.js'
+import { formatVersion, parseApplied } from '../manifests/applied.js'
 
 export const appliedAnnotation = 'upgrade.quorate.dev/applied'
-const formatVersion = 1
 
 /** The record of an addon's Deployment or DaemonSet. */
 export interface AppliedWorkload {
@@ -38,12 +37,8 @@ export function withRecord<T extends KubeObject>(object: T, record: Applied): T 
 export function recordOf<T extends Applied>({ kind = '', metadata }: KubeObject): T | undefined {
   const value = metadata.annotations?.[appliedAnnotation]
   if (value === undefined) return undefined
-  try {
-    const record: unknown = JSON.parse(Buffer.from(value, 'base64').toString())
-    if (isRecord(record) && record.formatVersion === formatVersion) return record as T
-  } catch {
-    // The error below covers this case.
-  }
+  const record = parseApplied<T>(Buffer.from(value, 'base64').toString())
+  if (record) return record
   const object = `${kind.toLowerCase()}/${metadata.name}`
   throw new QuorateError(
     'BadConfig',

@@ -32,6 +32,8 @@ interface Attempt extends Update {
   otherUid?: string
   /** Undefined if the request has already passed admission. */
   admission?: AdmissionRequest
+  /** The old object with the new one's forms of equal quantities, if any differ. */
+  compared?: UnknownObject
   allocation?: Allocation | undefined
   /** Undefined after a conflict. */
   stored?: Stored
@@ -88,16 +90,18 @@ function mutate(attempt: Attempt): void | Promise<void> {
   return attempt.admission && deps.admission.mutate(attempt.admission)
 }
 
-function prepare({ deps, request, object, old: stored, admission }: Attempt): void {
+function prepare(attempt: Attempt): void {
+  const { deps, request, object, old: stored, admission } = attempt
   const { served, subresource, form } = request
   const old = asSeenByWrite(served, stored)
   if (admission?.object) form?.into(object, admission.object)
   dropDuplicateOwners(object.metadata, request.warnings)
   if (served.info.typeId !== 'custom') keepNullGrpcServices(served.info.kind, object, old)
   prepareForUpdate(request, object, old, strategyContext(deps, request))
+  const compared = asCompared(served, old, object)
+  if (compared !== old) attempt.compared = compared
   // A status update never increases the generation, so that a controller does not trigger itself.
-  const generation =
-    subresource === 'status' ? old.metadata.generation : nextGeneration(object, asCompared(served, old, object), served.stored.strategy)
+  const generation = subresource === 'status' ? old.metadata.generation : nextGeneration(object, compared, served.stored.strategy)
   if (generation !== undefined) object.metadata.generation = generation
 }
 
@@ -108,9 +112,9 @@ async function allocate(attempt: Attempt): Promise<void> {
     attempt.allocation = await strategy.beforeWrite(object, old, strategyContext(deps, request))
 }
 
-function validate({ deps, request, object, old, otherUid }: Attempt): void | Promise<void> {
+function validate({ deps, request, object, old, compared, otherUid }: Attempt): void | Promise<void> {
   const reportedUid = request.subresource === 'status' && ignoresMetadata(request.served.info) ? undefined : otherUid
-  return assertValid(deps, request, object, asCompared(request.served, old, object), reportedUid)
+  return assertValid(deps, request, object, compared ?? old, reportedUid)
 }
 
 function addWarnings({ request: { served, subresource, warnings }, object, old }: Attempt): void {

@@ -7,7 +7,7 @@ import { clusterDataIn } from '../../etcd/data-directory.js'
 import { hostSurvey, ownHost } from '../../etcd/host-survey.js'
 import { ownMember } from '../../etcd/own-member.js'
 import type { SurveyOptions } from '../../etcd/survey.js'
-import { apiServerFlag } from '../../machine/installed.js'
+import { apiServerFlags } from '../../machine/installed.js'
 import type { NodeFiles } from '../../machine/node-files.js'
 import { blocked, type Departure } from './etcd-member.js'
 import { otherApiServers } from './other-api-servers.js'
@@ -39,7 +39,7 @@ export function etcdDataDir(files: NodeFiles): string | undefined {
 
 /** Returns the path of the API server's encryption configuration, if it has one. */
 export function encryptionFileOf(files: NodeFiles): string | undefined {
-  return apiServerFlag(files, 'encryption-provider-config')
+  return apiServerFlags(files, 'encryption-provider-config')[0]
 }
 
 /** Calls `planDeparture` or `leaveCluster` for this host's member. */

@@ -6,7 +6,7 @@ import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
 import { kubeconfigPath } from '../../kubeconfigs/kubeconfigs.js'
 import { clusterClient } from '../../machine/cluster-client.js'
-import { apiServerFlag } from '../../machine/installed.js'
+import { apiServerFlags } from '../../machine/installed.js'
 import type { NodeFiles } from '../../machine/node-files.js'
 
 const responseTimeoutMs = 3_000
@@ -17,7 +17,7 @@ const responseTimeoutMs = 3_000
  */
 export async function otherApiServers(files: NodeFiles): Promise<string[]> {
   const own = [
-    apiServerFlag(files, 'advertise-address'),
+    ...apiServerFlags(files, 'advertise-address'),
     ...Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ address }) => address)),
   ]
   const slice = await query(files, undefined, (client, signal) =>
