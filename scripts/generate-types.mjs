@@ -1,6 +1,6 @@
 // Writes src/api/types/<package>.ts from the OpenAPI v2 type facts: one module a Go package, one interface a type.
 // usage: node scripts/generate-types.mjs FACTS_DIR
-import { readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
@@ -34,6 +34,20 @@ function place(id) {
   }
 }
 
+/**
+ * Returns whether each field of a module's current interfaces is required, by "Interface.field". Kubernetes moves its markers between
+ * releases without changing the JSON, and following them would only break the programs that compile against these types.
+ */
+function requiredIn(module) {
+  const file = join(outDir, `${module}.ts`)
+  const interfaces = (existsSync(file) ? readFileSync(file, 'utf8') : '').matchAll(/^export interface (\w+) \{\n([^]*?)^\}/gm)
+  return new Map(
+    [...interfaces].flatMap(([, name, body]) =>
+      [...body.matchAll(/^ {2}(\S+?)(\??):/gm)].map(([, key, mark]) => [`${name}.${key}`, !mark]),
+    ),
+  )
+}
+
 const modules = new Map()
 for (const [id, schema] of Object.entries(definitions)) {
   const { module, name } = place(id)
@@ -42,6 +56,7 @@ for (const [id, schema] of Object.entries(definitions)) {
 }
 
 for (const [module, { types, imports }] of modules) {
+  const wasRequired = requiredIn(module)
   const reference = (target) => {
     const to = place(target)
     if (to.module === module) return to.name
@@ -71,7 +86,7 @@ for (const [module, { types, imports }] of modules) {
     const isKind = schema['x-kubernetes-group-version-kind'] && schema.properties.metadata?.$ref?.endsWith('ObjectMeta')
     const fields = Object.entries(schema.properties).map(([field, property]) => {
       const key = /^[A-Za-z_$][\w$]*$/.test(field) ? field : `'${field}'`
-      const always = required.has(field) || (isKind && field === 'metadata')
+      const always = wasRequired.get(`${name}.${key}`) ?? (required.has(field) || (isKind && field === 'metadata'))
       return `  ${key}${always ? '' : '?'}: ${typeOf(property)}`
     })
     return `export interface ${name} {\n${fields.join('\n')}\n}\n`

@@ -1,5 +1,5 @@
 /** The Kubernetes release whose API Quorate serves. After changing it, follow "Updating Kubernetes" in CONTRIBUTING.md. */
-export const kubernetesVersion = 'v1.37.0'
+export const kubernetesVersion = 'v1.38.0'
 /** The minor version of that release: 37 for v1.37.0. */
 export const kubernetesMinor = Number(kubernetesVersion.split('.')[1])
 export const packageVersion = process.env.QUORATE_VERSION ?? '0.0.0-dev'

@@ -2,6 +2,7 @@
 import type { PersistentVolumeClaim, PodTemplateSpec } from './core-v1.js'
 import type { LabelSelector, ListMeta, ObjectMeta, Time } from './meta-v1.js'
 import type { RawExtension } from './runtime.js'
+import type { WorkloadPodGroupDisruptionMode, WorkloadPodGroupResourceClaim, WorkloadPodGroupSchedulingConstraints, WorkloadPodGroupSchedulingPolicy } from './scheduling-v1.js'
 import type { IntOrString } from './util-intstr.js'
 
 export interface ControllerRevision {
@@ -92,12 +93,20 @@ export interface DeploymentList {
   metadata?: ListMeta
 }
 
+export interface DeploymentSchedulingConfiguration {
+  disruptionMode?: WorkloadPodGroupDisruptionMode
+  resourceClaims?: WorkloadPodGroupResourceClaim[]
+  schedulingConstraints?: WorkloadPodGroupSchedulingConstraints
+  schedulingPolicy?: WorkloadPodGroupSchedulingPolicy
+}
+
 export interface DeploymentSpec {
   minReadySeconds?: number
   paused?: boolean
   progressDeadlineSeconds?: number
   replicas?: number
   revisionHistoryLimit?: number
+  scheduling?: DeploymentSchedulingConfiguration
   selector: LabelSelector
   strategy?: DeploymentStrategy
   template: PodTemplateSpec

@@ -28,10 +28,10 @@ export interface TokenRequest {
 }
 
 export interface TokenRequestSpec {
+  attestations?: Record<string, string[]>
   audiences?: string[]
   boundObjectRef?: BoundObjectReference
   expirationSeconds?: number
-  attestations?: Record<string, string[]>
 }
 
 export interface TokenRequestStatus {

@@ -59,10 +59,10 @@ export interface HorizontalPodAutoscalerBehavior {
 export interface HorizontalPodAutoscalerCondition {
   lastTransitionTime?: Time
   message?: string
+  observedGeneration?: number
   reason?: string
   status: string
   type: string
-  observedGeneration?: number
 }
 
 export interface HorizontalPodAutoscalerList {

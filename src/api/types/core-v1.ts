@@ -99,6 +99,10 @@ export interface CephFSVolumeSource {
   user?: string
 }
 
+export interface CgroupOptions {
+  mountMode?: 'ReadOnly' | 'ReadWrite'
+}
+
 export interface CinderPersistentVolumeSource {
   fsType?: string
   readOnly?: boolean
@@ -190,10 +194,10 @@ export interface ConfigMapProjection {
 
 export interface ConfigMapVolumeSource {
   defaultMode?: number
+  defaultUser?: number
   items?: KeyToPath[]
   name?: string
   optional?: boolean
-  defaultUser?: number
 }
 
 export interface Container {
@@ -201,6 +205,7 @@ export interface Container {
   command?: string[]
   env?: EnvVar[]
   envFrom?: EnvFromSource[]
+  hostCgroupNamespace?: boolean
   image?: string
   imagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never'
   lifecycle?: Lifecycle
@@ -323,14 +328,14 @@ export interface DownwardAPIVolumeFile {
 
 export interface DownwardAPIVolumeSource {
   defaultMode?: number
-  items?: DownwardAPIVolumeFile[]
   defaultUser?: number
+  items?: DownwardAPIVolumeFile[]
 }
 
 export interface EmptyDirVolumeSource {
   medium?: string
-  sizeLimit?: Quantity
   mode?: number
+  sizeLimit?: Quantity
 }
 
 export interface EndpointAddress {
@@ -392,6 +397,7 @@ export interface EphemeralContainer {
   command?: string[]
   env?: EnvVar[]
   envFrom?: EnvFromSource[]
+  hostCgroupNamespace?: boolean
   image?: string
   imagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never'
   lifecycle?: Lifecycle
@@ -466,6 +472,12 @@ export interface ExecAction {
   command?: string[]
 }
 
+export interface ExtraNodeAllocatableResource {
+  containerName: string
+  limits: Record<string, Quantity>
+  requests?: Record<string, Quantity>
+}
+
 export interface FCVolumeSource {
   fsType?: string
   lun?: number
@@ -510,9 +522,9 @@ export interface GCEPersistentDiskVolumeSource {
 }
 
 export interface GRPCAction {
+  mode?: 'Plaintext' | 'TLS'
   port: number
   service?: string
-  mode?: 'Plaintext' | 'TLS'
 }
 
 export interface GitRepoVolumeSource {
@@ -539,8 +551,8 @@ export interface HTTPGetAction {
   httpHeaders?: HTTPHeader[]
   path?: string
   port: IntOrString
-  scheme?: 'HTTP' | 'HTTPS'
   protocol?: 'HTTP1' | 'HTTP2'
+  scheme?: 'HTTP' | 'HTTPS'
 }
 
 export interface HTTPHeader {
@@ -733,25 +745,6 @@ export interface NodeAffinity {
   requiredDuringSchedulingIgnoredDuringExecution?: NodeSelector
 }
 
-export interface NodeAllocatableMappedResources {
-  name: string
-  quantity: Quantity
-}
-
-export interface NodeAllocatableOverheadResources {
-  name: string
-  perContainer?: Quantity
-  perPod?: Quantity
-}
-
-export interface NodeAllocatableResourceClaimStatus {
-  containers?: string[]
-  resourceClaimName: string
-  resources: Record<string, Quantity>
-  mapping?: NodeAllocatableMappedResources[]
-  overhead?: NodeAllocatableOverheadResources[]
-}
-
 export interface NodeCondition {
   lastHeartbeatTime?: Time
   lastTransitionTime?: Time
@@ -797,6 +790,7 @@ export interface NodeRuntimeHandler {
 }
 
 export interface NodeRuntimeHandlerFeatures {
+  cgroupNamespaces?: boolean
   recursiveReadOnlyMounts?: boolean
   userNamespaces?: boolean
 }
@@ -821,10 +815,10 @@ export interface NodeSpec {
   externalID?: string
   podCIDR?: string
   podCIDRs?: string[]
+  podPreemptionPolicy?: NodePodPreemptionPolicy
   providerID?: string
   taints?: Taint[]
   unschedulable?: boolean
-  podPreemptionPolicy?: NodePodPreemptionPolicy
 }
 
 export interface NodeStatus {
@@ -858,9 +852,9 @@ export interface NodeSystemInfo {
   machineID: string
   operatingSystem: string
   osImage: string
+  runningInUserNamespace?: boolean
   swap?: NodeSwapStatus
   systemUUID: string
-  runningInUserNamespace?: boolean
 }
 
 export interface ObjectFieldSelector {
@@ -929,9 +923,9 @@ export interface PersistentVolumeClaimStatus {
   capacity?: Record<string, Quantity>
   conditions?: PersistentVolumeClaimCondition[]
   currentVolumeAttributesClassName?: string
+  healthStatus?: VolumeHealthStatus
   modifyVolumeStatus?: ModifyVolumeStatus
   phase?: 'Bound' | 'Lost' | 'Pending'
-  healthStatus?: VolumeHealthStatus
 }
 
 export interface PersistentVolumeClaimTemplate {
@@ -1031,8 +1025,8 @@ export interface PodCertificateProjection {
   keyType: string
   maxExpirationSeconds?: number
   signerName: string
-  userAnnotations?: Record<string, string>
   user?: number
+  userAnnotations?: Record<string, string>
 }
 
 export interface PodCondition {
@@ -1124,6 +1118,7 @@ export interface PodSpec {
   dnsPolicy?: 'ClusterFirst' | 'ClusterFirstWithHostNet' | 'Default' | 'None'
   enableServiceLinks?: boolean
   ephemeralContainers?: EphemeralContainer[]
+  evictionResponders?: EvictionResponder[]
   hostAliases?: HostAlias[]
   hostIPC?: boolean
   hostNetwork?: boolean
@@ -1137,6 +1132,7 @@ export interface PodSpec {
   nodeSelector?: Record<string, string>
   os?: PodOS
   overhead?: Record<string, Quantity>
+  podNetwork?: 'Default' | 'Isolated'
   preemptionPolicy?: 'Never' | 'PreemptLowerPriority'
   priority?: number
   priorityClassName?: string
@@ -1158,7 +1154,6 @@ export interface PodSpec {
   tolerations?: Toleration[]
   topologySpreadConstraints?: TopologySpreadConstraint[]
   volumes?: Volume[]
-  evictionResponders?: EvictionResponder[]
 }
 
 export interface PodStatus {
@@ -1167,11 +1162,11 @@ export interface PodStatus {
   containerStatuses?: ContainerStatus[]
   ephemeralContainerStatuses?: ContainerStatus[]
   extendedResourceClaimStatus?: PodExtendedResourceClaimStatus
+  extraNodeAllocatableResources?: ExtraNodeAllocatableResource[]
   hostIP?: string
   hostIPs?: HostIP[]
   initContainerStatuses?: ContainerStatus[]
   message?: string
-  nodeAllocatableResourceClaimStatuses?: NodeAllocatableResourceClaimStatus[]
   nominatedNodeName?: string
   observedGeneration?: number
   phase?: 'Failed' | 'Pending' | 'Running' | 'Succeeded' | 'Unknown'
@@ -1183,7 +1178,7 @@ export interface PodStatus {
   resourceClaimStatuses?: PodResourceClaimStatus[]
   resources?: ResourceRequirements
   startTime?: Time
-  volumeHealth?: PodVolumeHealth[]
+  volumeStatuses?: PodVolumeStatus[]
 }
 
 export interface PodTemplate {
@@ -1205,9 +1200,9 @@ export interface PodTemplateSpec {
   spec?: PodSpec
 }
 
-export interface PodVolumeHealth {
-  healthConditions?: VolumeHealthCondition[]
-  lastTransitionTime?: Time
+export interface PodVolumeStatus {
+  healthStatus?: VolumeHealthStatus
+  hostPhase?: 'HostMounted' | 'Pending' | 'Unmounting'
   name: string
 }
 
@@ -1243,8 +1238,8 @@ export interface Probe {
 
 export interface ProjectedVolumeSource {
   defaultMode?: number
-  sources?: VolumeProjection[]
   defaultUser?: number
+  sources?: VolumeProjection[]
 }
 
 export interface QuobyteVolumeSource {
@@ -1416,7 +1411,8 @@ export interface ScopedResourceSelectorRequirement {
 
 export interface SeccompProfile {
   localhostProfile?: string
-  type: 'Localhost' | 'RuntimeDefault' | 'Unconfined'
+  oci?: SecurityProfileOCI
+  type: 'Localhost' | 'OCI' | 'RuntimeDefault' | 'Unconfined'
 }
 
 export interface Secret {
@@ -1460,16 +1456,17 @@ export interface SecretReference {
 
 export interface SecretVolumeSource {
   defaultMode?: number
+  defaultUser?: number
   items?: KeyToPath[]
   optional?: boolean
   secretName?: string
-  defaultUser?: number
 }
 
 export interface SecurityContext {
   allowPrivilegeEscalation?: boolean
   appArmorProfile?: AppArmorProfile
   capabilities?: Capabilities
+  cgroupOptions?: CgroupOptions
   privileged?: boolean
   procMount?: 'Default' | 'Unmasked'
   readOnlyRootFilesystem?: boolean
@@ -1479,6 +1476,16 @@ export interface SecurityContext {
   seLinuxOptions?: SELinuxOptions
   seccompProfile?: SeccompProfile
   windowsOptions?: WindowsSecurityContextOptions
+}
+
+export interface SecurityProfileOCI {
+  baseProfile?: SecurityProfileOCIBase
+  ref: string
+}
+
+export interface SecurityProfileOCIBase {
+  localhostProfile?: string
+  type: 'Localhost' | 'RuntimeDefault'
 }
 
 export interface Service {
@@ -1680,7 +1687,7 @@ export interface VolumeDevice {
 export interface VolumeHealthCondition {
   message?: string
   reason: string
-  status: 'DataLoss' | 'Degraded' | 'Inaccessible'
+  status: 'DataLoss' | 'Degraded' | 'Healthy' | 'Inaccessible' | 'Unknown'
 }
 
 export interface VolumeHealthStatus {
@@ -1689,6 +1696,7 @@ export interface VolumeHealthStatus {
 }
 
 export interface VolumeMount {
+  bindMountOptions?: string[]
   mountPath: string
   mountPropagation?: 'Bidirectional' | 'HostToContainer' | 'None'
   name: string
@@ -1696,7 +1704,6 @@ export interface VolumeMount {
   recursiveReadOnly?: string
   subPath?: string
   subPathExpr?: string
-  bindMountOptions?: string[]
 }
 
 export interface VolumeMountStatus {

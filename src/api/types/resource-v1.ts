@@ -41,12 +41,27 @@ export interface CapacityRequirements {
 }
 
 export interface Counter {
+  consumptionPolicy?: CapacityRequestPolicy
   value: Quantity
+}
+
+export interface CounterRequirement {
+  value?: Quantity
+  valueFrom?: CounterValueFrom
 }
 
 export interface CounterSet {
   counters: Record<string, Counter>
   name: string
+}
+
+export interface CounterSetConsumption {
+  counterSet: string
+  counters: Record<string, Quantity>
+}
+
+export interface CounterValueFrom {
+  capacityName: string
 }
 
 export interface Device {
@@ -59,11 +74,10 @@ export interface Device {
   capacity?: Record<string, DeviceCapacity>
   consumesCounters?: DeviceCounterConsumption[]
   name: string
-  nodeAllocatableResourceMappings?: Record<string, NodeAllocatableResourceMapping>
+  nodeAllocatableResources?: Record<string, NodeAllocatableResource>
   nodeName?: string
   nodeSelector?: NodeSelector
   taints?: DeviceTaint[]
-  nodeAllocatableResources?: Record<string, NodeAllocatableResource>
 }
 
 export interface DeviceAllocationConfiguration {
@@ -125,6 +139,7 @@ export interface DeviceClassList {
 export interface DeviceClassSpec {
   config?: DeviceClassConfiguration[]
   extendedResourceName?: string
+  extendedResourceRequest?: ExtendedResourceRequest
   selectors?: DeviceSelector[]
 }
 
@@ -135,9 +150,9 @@ export interface DeviceConstraint {
 }
 
 export interface DeviceCounterConsumption {
-  counterSet: string
-  counters: Record<string, Counter>
   compatibilityGroups?: string[]
+  counterSet: string
+  counters: Record<string, CounterRequirement>
 }
 
 export interface DeviceDerivedAttribute {
@@ -156,13 +171,14 @@ export interface DeviceRequestAllocationResult {
   bindingConditions?: string[]
   bindingFailureConditions?: string[]
   consumedCapacity?: Record<string, Quantity>
+  consumedCounters?: CounterSetConsumption[]
   device: string
   driver: string
   pool: string
   request: string
   shareID?: string
-  tolerations?: DeviceToleration[]
   skipNodeOperations?: ('*' | 'NodePrepareResources' | 'NodeUnprepareResources')[]
+  tolerations?: DeviceToleration[]
 }
 
 export interface DeviceSelector {
@@ -173,11 +189,11 @@ export interface DeviceSubRequest {
   allocationMode?: 'All' | 'ExactCount'
   capacity?: CapacityRequirements
   count?: number
+  derivedAttributes?: DeviceDerivedAttribute[]
   deviceClassName: string
   name: string
   selectors?: DeviceSelector[]
   tolerations?: DeviceToleration[]
-  derivedAttributes?: DeviceDerivedAttribute[]
 }
 
 export interface DeviceTaint {
@@ -212,6 +228,7 @@ export interface DeviceTaintRuleStatus {
 }
 
 export interface DeviceTaintSelector {
+  all?: boolean
   device?: string
   driver?: string
   pool?: string
@@ -230,10 +247,14 @@ export interface ExactDeviceRequest {
   allocationMode?: 'All' | 'ExactCount'
   capacity?: CapacityRequirements
   count?: number
+  derivedAttributes?: DeviceDerivedAttribute[]
   deviceClassName: string
   selectors?: DeviceSelector[]
   tolerations?: DeviceToleration[]
-  derivedAttributes?: DeviceDerivedAttribute[]
+}
+
+export interface ExtendedResourceRequest {
+  capacity?: CapacityRequirements
 }
 
 export interface NetworkDeviceData {
@@ -340,14 +361,9 @@ export interface ResourceSliceSpec {
   driver: string
   nodeName?: string
   nodeSelector?: NodeSelector
+  partitionTypeAttribute?: string
   perDeviceNodeSelection?: boolean
   pool: ResourcePool
   sharedCounters?: CounterSet[]
-  partitionTypeAttribute?: string
   skipNodeOperations?: ('*' | 'NodePrepareResources' | 'NodeUnprepareResources')[]
-}
-
-export interface NodeAllocatableResourceMapping {
-  allocationMultiplier?: Quantity
-  capacityKey?: string
 }

@@ -17,3 +17,37 @@ export interface PriorityClassList {
   kind?: string
   metadata?: ListMeta
 }
+
+export type WorkloadPodGroupAllDisruptionMode = Record<string, unknown>
+
+export type WorkloadPodGroupBasicSchedulingPolicy = Record<string, unknown>
+
+export interface WorkloadPodGroupDisruptionMode {
+  all?: WorkloadPodGroupAllDisruptionMode
+  single?: WorkloadPodGroupSingleDisruptionMode
+}
+
+export interface WorkloadPodGroupGangSchedulingPolicy {
+  minCount?: number
+}
+
+export interface WorkloadPodGroupResourceClaim {
+  name: string
+  resourceClaimName?: string
+  resourceClaimTemplateName?: string
+}
+
+export interface WorkloadPodGroupSchedulingConstraints {
+  topology?: WorkloadTopologyConstraint[]
+}
+
+export interface WorkloadPodGroupSchedulingPolicy {
+  basic?: WorkloadPodGroupBasicSchedulingPolicy
+  gang?: WorkloadPodGroupGangSchedulingPolicy
+}
+
+export type WorkloadPodGroupSingleDisruptionMode = Record<string, unknown>
+
+export interface WorkloadTopologyConstraint {
+  key: string
+}

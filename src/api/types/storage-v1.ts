@@ -46,6 +46,11 @@ export interface CSINodeDriver {
   topologyKeys?: string[]
 }
 
+export interface CSINodeDriverRegistration {
+  name: string
+  nodeID: string
+}
+
 export interface CSINodeList {
   apiVersion?: string
   items: CSINode[]
@@ -54,6 +59,7 @@ export interface CSINodeList {
 }
 
 export interface CSINodeSpec {
+  driverRegistrations?: CSINodeDriverRegistration[]
   drivers: CSINodeDriver[]
 }
 
@@ -108,7 +114,7 @@ export interface StorageHealthCondition {
   lastTransitionTime?: Time
   message?: string
   reason: string
-  status: 'StorageDegraded' | 'StorageUnreachable'
+  status: 'StorageDegraded' | 'StorageHealthUnknown' | 'StorageHealthy' | 'StorageUnreachable'
   volumeMode?: 'Block' | 'Filesystem'
 }
 
