@@ -34,3 +34,14 @@ it('accepts a type that refers to itself', () => {
   const crd = typeSchema('io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceDefinition')
   expect(withQuantityFormsOf(crd, { spec: { group: '1k' } }, { spec: { group: '1000' } })).toEqual({ spec: { group: '1k' } })
 })
+
+it('keeps a field that the schema lacks, and a value that is no string', () => {
+  const value = { unknown: '1k', overhead: { cpu: 1000 } }
+  expect(withQuantityFormsOf(podSpec, value, { unknown: '1000', overhead: { cpu: '1k' } })).toBe(value)
+  expect(withQuantityFormsOf(podSpec, { overhead: { cpu: '1k' } }, { overhead: { cpu: 1000 } })).toEqual({ overhead: { cpu: '1k' } })
+})
+
+it('does not read the fields that cannot have a quantity', () => {
+  const affinity = new Proxy({}, { ownKeys: () => expect.unreachable() })
+  expect(withQuantityFormsOf(podSpec, { affinity }, { affinity: {} }).affinity === affinity).toBe(true)
+})

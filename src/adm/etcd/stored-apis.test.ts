@@ -39,6 +39,8 @@ describe.skipIf(etcdMissing !== undefined)(`a snapshot (skipped: ${etcdMissing ?
     const readWith = async (value) => {
       await put('/registry/configmaps/kube-public/cluster-info', value)
       await put('/registry/configmaps/default/note', '/registry/masterleases/10.0.0.9')
+      await put('/registry/configmaps/kube-public/cluster-info-old', '{}')
+      await put('/registry/masterleases/', '{}')
       await saveSnapshot(file, { access: { endpoints: etcd.endpoints }, clock: realClock() })
       return readStoredApis(file)
     }
@@ -46,6 +48,7 @@ describe.skipIf(etcdMissing !== undefined)(`a snapshot (skipped: ${etcdMissing ?
     const servers = ['https://10.0.0.1:6443']
     expect(await readWith(JSON.stringify(clusterInfo))).toEqual({ servers, endpoint: cluster.server, caPem: 'CA' })
     expect(await readWith('k8s:enc:aescbc:v1:key:')).toEqual({ servers })
+    for (const data of [undefined, {}, { kubeconfig: '{}' }]) expect(await readWith(JSON.stringify({ data }))).toEqual({ servers })
     expect(await readWith(encodeProtobuf(schema, clusterInfo))).toEqual({ servers, endpoint: cluster.server, caPem: 'CA' })
   })
 })

@@ -17,6 +17,7 @@ import { type NodeFiles, nodeFiles } from '../../machine/node-files.js'
 import { recordConfiguration } from '../../manifests/applied.js'
 import { embeddedCertificate } from '../expiration.js'
 import { writePair } from '../pair-files.js'
+import { planRenewal } from './plan.js'
 import { parseRecord, recordPath } from './record.js'
 import { renewDueCertificates, type RenewingNode } from './renewal.js'
 import { kubeconfigReaders } from './restart.js'
@@ -51,16 +52,18 @@ async function newNode({ validityMs = yearMs, caDays = 3650 } = {}) {
   const takeTurn = vi.fn<RenewingNode['takeTurn']>(async () => ({ release }))
   const restart = vi.fn(async () => undefined)
   const waitForKubeconfigReaders = vi.fn(async () => undefined)
+  const printed: string[] = []
+  const print = (line: string) => void printed.push(line)
   const runAt = (lifetimes: number, through = files) => {
     const clock = new VirtualClock(startMs + lifetimes * validityMs)
-    const node = { files: through, clock, print: () => undefined, takeTurn, restartKubeconfigReaders: restart, waitForKubeconfigReaders }
+    const node = { files: through, clock, print, takeTurn, restartKubeconfigReaders: restart, waitForKubeconfigReaders }
     return renewDueCertificates(node, { certificatesDir: pki, validityMs })
   }
   const text = (path: string) => files.read(path) ?? ''
   /** Returns the end of the serving certificate, in lifetimes. */
   const end = () => (Date.parse(new X509Certificate(text(serving)).validTo) - startMs) / validityMs
   const kubeletPair = () => storedPair(files.locate('/var/lib/kubelet/pki'), 'kubelet-client')
-  return { files, ca, runAt, text, end, kubeletPair, takeTurn, release, restart, waitForKubeconfigReaders }
+  return { files, ca, runAt, text, end, kubeletPair, takeTurn, release, restart, waitForKubeconfigReaders, printed }
 }
 
 describe('the time of a renewal', () => {
@@ -84,6 +87,36 @@ describe('the time of a renewal', () => {
     expect(end()).toBe(1)
     await runAt(0.8)
     expect(end()).toBeCloseTo(1.8)
+  })
+
+  it('takes no turn while nothing is due', async () => {
+    const { runAt, takeTurn, printed } = await newNode()
+    await runAt(0.5)
+    expect([takeTurn.mock.calls, printed]).toEqual([[], []])
+  })
+
+  it('says why it has no turn, and nothing if it has one', async () => {
+    const { runAt, takeTurn, printed } = await newNode()
+    takeTurn.mockResolvedValueOnce(undefined).mockRejectedValueOnce(new Error('down'))
+    for (const lifetimes of [0.75, 0.8, 1.4]) await runAt(lifetimes)
+    expect(printed.filter((line) => line.startsWith('The renewal'))).toEqual([
+      'The renewal waits for the next run, because another node is renewing its certificates',
+      'The renewal cannot wait, although the API does not show whether another node is renewing: down',
+    ])
+  })
+
+  it('follows the certificate with the shortest lifetime', async () => {
+    const { files, ca } = await newNode()
+    const planAt = (nowMs: number) => planRenewal(files, { certificatesDir: pki, validityMs: yearMs }, nowMs)
+    expect(planAt(startMs).shortestLifetimeMs).toBe(yearMs)
+    const nowMs = startMs + 0.6 * yearMs
+    expect(planAt(nowMs).isUrgent).toBe(false)
+    writePair(
+      files,
+      `${pki}/apiserver`,
+      await createLeaf(ca, { commonName: 'api', usages: ['server'], nowMs: nowMs - 9 * dayMs, days: 10 }),
+    )
+    expect(planAt(nowMs)).toMatchObject({ isUrgent: true, shortestLifetimeMs: 10 * dayMs + 300_000 })
   })
 
   it("leaves the kubelet's certificate to the kubelet until it is overdue", async () => {
@@ -119,6 +152,14 @@ describe('a renewal', () => {
     expect(Date.parse(embeddedCertificate(text(scheduler))?.validTo ?? '')).toBe(startMs + 1.6 * yearMs)
     expect(statSync(files.locate(scheduler)).mode & 0o777).toBe(0o600)
     expect(release).toHaveBeenCalledOnce()
+  })
+
+  it('says that copies keep their date only for admin.conf', async () => {
+    const { files, runAt, text, printed } = await newNode()
+    files.write('/etc/kubernetes/admin.conf', text(scheduler))
+    await runAt(0.6)
+    expect(printed.filter((line) => line.includes('Copies of it'))).toEqual([expect.stringContaining('admin.conf until')])
+    expect(printed).toContain(`Renewed ${serving} until 2031-08-08T00:00:00Z`)
   })
 
   it('repeats an interrupted restart, even without a turn, and only once', async () => {
