@@ -220,6 +220,16 @@ it('a member that etcdctl restored after a true loss serves, and fences the old 
   expect(s.serving()).toBe('c')
 })
 
+it('a restore on a member that has yielded gives up all hosts of the lost cluster', async () => {
+  const s = await situation({ members: 'abcde' })
+  restoreWithEtcdctl(s.world, s.world.host('a'), 'backup')
+  expect(s.serving()).toBe('bcde')
+  s.off('bcde')
+  await s.on('a').restore('backup', { force: true })
+  s.boot('bcde')
+  expect(s.serving()).toBe('a')
+})
+
 it('a member that etcdctl restored behind a partition yields when that heals', async () => {
   const s = await situation()
   s.partition('c')

@@ -24,6 +24,17 @@ it.each([
   })
 })
 
+it.each([
+  ['has yielded to the cluster of its data', '2', true, 'abcde', 5],
+  ['has yielded to another cluster', '3', true, 'ac', 1],
+  ['was replaced', '2', undefined, 'ac', 1],
+])('takes the former members of a restored member that %s', (_, successorId, hasYielded, hosts, voters) => {
+  const [view] = cluster('1', 'a')
+  const replacement = { clusterId: '1', successorId, endpoint: urlOf('c'), hasYielded }
+  const history = historyOf({ ...view, replacement, membership: { clusterId: '2', endpoints: urls('abcde'), absent: [] } })
+  expect([[...new Set(history.formerEndpoints)].toSorted(), history.voters]).toEqual([urls(hosts), voters])
+})
+
 it('keeps no URL that is unsafe to print in a command', () => {
   expect(historyOf({ members: [{ clientUrls: ['https://a:2379/;x', urlOf('a')] }] }).formerEndpoints).toEqual(urls('a'))
 })

@@ -16,15 +16,19 @@ const namespaceKey = '/registry/namespaces/kube-system'
 
 /** Returns the history that a cluster passes on to its successor. */
 export function historyOf(view: StoredView): History {
-  const { recovery, replacement, reinstatement } = view
+  const { recovery, replacement, reinstatement, membership } = view
+  // A member that etcdctl restored lists only itself, but its data names the hosts of the cluster to which it has yielded.
+  const yieldedTo = replacement?.hasYielded && membership?.clusterId === replacement.successorId ? membership.endpoints : []
   const unfinished = recovery && !isWhole(view, recovery) ? recovery : undefined
   const members = clientUrlsOf([view])
   const retired = [recovery?.retiredEndpoints, unfinished ? [] : recovery?.formerEndpoints].flatMap((urls) => urls ?? [])
   return {
     replaced: [replacement?.successorId, recovery?.clusterId, recovery?.replaced, reinstatement?.replaced].flatMap((ids) => ids ?? []),
-    formerEndpoints: [members, replacement?.endpoint, unfinished?.formerEndpoints].flatMap((urls) => urls ?? []).filter(isEndpoint),
+    formerEndpoints: [members, replacement?.endpoint, yieldedTo, unfinished?.formerEndpoints]
+      .flatMap((urls) => urls ?? [])
+      .filter(isEndpoint),
     ...(retired.length > 0 ? { retiredEndpoints: retired } : {}),
-    voters: Math.max(votersOf(view).length, unfinished ? wholeSizeOf(unfinished) : 0),
+    voters: Math.max(votersOf(view).length, yieldedTo.length, unfinished ? wholeSizeOf(unfinished) : 0),
   }
 }
 
