@@ -9,6 +9,9 @@ export const upstreamModule = import.meta.dirname
 /** The directory for the binaries and other output. Git ignores it. */
 export const upstreamOutput = join(upstreamModule, '../../../.upstream')
 
+/** A release can need a newer Go than the installed one. The go command then downloads the version that go.mod names. */
+export const goVariables = { GOTOOLCHAIN: 'auto' }
+
 const packages = {
   agnhost: 'k8s.io/kubernetes/test/images/agnhost',
   describe: './describe',
@@ -54,7 +57,7 @@ export function binaryPath(name: UpstreamBinary): string {
 
 /** Runs the go command in the module, with its output on the terminal. */
 export function go(...args: readonly string[]): void {
-  const { status, error } = spawnSync('go', args, { cwd: upstreamModule, stdio: 'inherit' })
+  const { status, error } = spawnSync('go', args, { cwd: upstreamModule, stdio: 'inherit', env: { ...process.env, ...goVariables } })
   if (error) throw new Error(`cannot run go: ${error.message}. Install Go from https://go.dev/dl/.`)
   if (status !== 0) throw new Error(`"go ${args.join(' ')}" exited with status ${status}`)
 }
@@ -72,5 +75,5 @@ export function buildBinaries(names: readonly UpstreamBinary[]): void {
 
 /** Returns the directory with the source code of one of the module's dependencies. */
 export async function sourceDirectory(module: string): Promise<string> {
-  return (await must('go', ['list', '-m', '-f', '{{.Dir}}', module], { cwd: upstreamModule })).trim()
+  return (await must('go', ['list', '-m', '-f', '{{.Dir}}', module], { cwd: upstreamModule, env: goVariables })).trim()
 }

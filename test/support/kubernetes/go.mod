@@ -2,6 +2,8 @@ module quorate.dev/upstream
 
 go 1.27.0
 
+toolchain go1.27.3
+
 tool (
 	github.com/onsi/ginkgo/v2/ginkgo
 	go.etcd.io/etcd/etcdutl/v3

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { goVariables } from '../binaries.js'
 import { type Declaration, GoSource } from './go-source.js'
 
 export interface ServedKind {
@@ -44,7 +45,8 @@ const gateSpecs = /^\s*(?:\w+\.)?(\w+): +(\{Default:.*|\{\n(?:\s*(?:\{Version:|\
 /** Downloads a module of a minor version's first release, and returns its directory. */
 export function moduleDirectory(name: string, minor: number): string {
   const version = `v${name === 'kubernetes' ? 1 : 0}.${minor}.0`
-  const listed = execFileSync('go', ['mod', 'download', '-json', `k8s.io/${name}@${version}`], { cwd: tmpdir(), encoding: 'utf8' })
+  const env = { ...process.env, ...goVariables }
+  const listed = execFileSync('go', ['mod', 'download', '-json', `k8s.io/${name}@${version}`], { cwd: tmpdir(), env, encoding: 'utf8' })
   return (JSON.parse(listed) as { Dir: string }).Dir
 }
 
