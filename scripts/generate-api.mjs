@@ -36,7 +36,11 @@ function writeTypes(select, file) {
     .filter((id) => select(packageOf(id)))
     .sort()
   const packages = [...new Set(Object.keys(goTypes).map(packageOf))].sort()
-  const short = (id) => `${packages.indexOf(packageOf(id))}.${nameOf(id)}`
+  const short = (id) => {
+    if (!packages.includes(packageOf(id)))
+      throw new Error(`no Go type has the OpenAPI name ${id}. Correct test/support/kubernetes/describe.`)
+    return `${packages.indexOf(packageOf(id))}.${nameOf(id)}`
+  }
 
   const typeExpression = (type) => {
     // The value of a map cannot be a repeated field in protobuf, so it is a message of its own: { items: 1 }.

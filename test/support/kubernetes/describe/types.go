@@ -27,7 +27,12 @@ var opaque = map[string]bool{
 	"io.k8s.apimachinery.pkg.runtime.RawExtension": true,
 }
 
+// idOf returns a type's OpenAPI name, which stays the same when the type moves to another Go module.
 func idOf(t reflect.Type) string {
+	// A type without a name of its own inherits the method of an embedded one.
+	if named, ok := reflect.New(t).Interface().(interface{ OpenAPIModelName() string }); ok && strings.HasSuffix(named.OpenAPIModelName(), "."+t.Name()) {
+		return named.OpenAPIModelName()
+	}
 	path := strings.TrimPrefix(t.PkgPath(), "k8s.io/")
 	return "io.k8s." + strings.ReplaceAll(path, "/", ".") + "." + t.Name()
 }
