@@ -118,8 +118,6 @@ function onPodStatus(node: string, request: AdmissionRequest): void {
     throw admissionForbidden(request, `node "${node}" cannot update resource claim statuses`)
   if (!sameJson(pod?.status?.extendedResourceClaimStatus, old.status?.extendedResourceClaimStatus))
     throw admissionForbidden(request, `node "${node}" cannot update extended resource claim status`)
-  if (!sameJson(pod?.status?.nodeAllocatableResourceClaimStatuses ?? [], old.status?.nodeAllocatableResourceClaimStatuses ?? []))
-    throw admissionForbidden(request, `node "${node}" cannot update node allocatable resource claim statuses`)
 }
 
 function onEviction(node: string, request: AdmissionRequest, pods: { get(key: string): Pod | undefined }): void {

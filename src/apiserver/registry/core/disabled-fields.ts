@@ -2,85 +2,71 @@
 import type { UnknownObject } from '../../../api/object.js'
 import type { Strategy } from '../strategy.js'
 
-/** The path to each disabled field, which ends in the name of its feature gate. A step applies to every item of a list. */
+/**
+ * The path to each disabled field, which ends in the name of its feature gate. A step applies to every item of a list, and the step
+ * `*` stands for every key of a map.
+ */
 interface Fields {
   readonly [name: string]: Fields | string
 }
 
-const fileOwner = { user: 'AtomicWriteVolumeUserFields' }
-const files = { defaultUser: fileOwner.user, items: fileOwner }
-const handler = { httpGet: { protocol: 'H2CContainerProbe' } }
-const probe = { ...handler, grpc: { mode: 'GRPCContainerProbeTLS' } }
 const container = {
-  lifecycle: { stopSignal: 'ContainerStopSignals', postStart: handler, preStop: handler },
-  livenessProbe: probe,
-  readinessProbe: probe,
-  startupProbe: probe,
+  hostCgroupNamespace: 'CgroupNamespacesSupport',
+  securityContext: { cgroupOptions: 'CgroupOptions' },
   volumeMounts: { bindMountOptions: 'VolumeBindMountOptions' },
-}
-const projections = {
-  clusterTrustBundle: fileOwner,
-  configMap: files,
-  downwardAPI: files,
-  podCertificate: fileOwner,
-  secret: files,
-  serviceAccountToken: fileOwner,
 }
 const podSpec = {
   containers: container,
   ephemeralContainers: container,
   evictionResponders: 'EvictionRequestAPI',
   initContainers: container,
+  podNetwork: 'NetworkIsolatedPods',
   schedulingGroup: 'GenericWorkload',
-  volumes: {
-    configMap: files,
-    downwardAPI: files,
-    emptyDir: { mode: 'EmptyDirVolumeMode' },
-    projected: { defaultUser: fileOwner.user, sources: projections },
-    secret: files,
-  },
 }
 const containerStatus = { volumeMounts: { volumeStatus: 'ImageVolumeWithDigest' } }
 const podStatus = {
   containerStatuses: containerStatus,
   ephemeralContainerStatuses: containerStatus,
   initContainerStatuses: containerStatus,
-  nodeAllocatableResourceClaimStatuses: 'DRANodeAllocatableResources',
-  volumeHealth: 'CSIVolumeHealth',
+  // DynamicNodeLocalEphemeralVolumes, which also uses this list, is off too.
+  volumeStatuses: 'CSIVolumeHealth',
 }
 const template = { template: { spec: podSpec } }
 const workload = { spec: template }
-const job = { spec: { ...template, scheduling: 'WorkloadWithJob' } }
+const job = { spec: { ...template, podFailurePolicy: { rules: { name: 'PodFailurePolicyName' } }, scheduling: 'WorkloadWithJob' } }
 const deviceRequest = { derivedAttributes: 'DRADerivedAttributes' }
 const claimSpec = { devices: { requests: { exactly: deviceRequest, firstAvailable: deviceRequest } } }
-const nodeOperations = { skipNodeOperations: 'DRAOptionalNodeOperations' }
+const sharedCapacity = 'DRASharedConsumableCapacity'
 
 const disabledFields: Readonly<Record<string, Fields>> = {
-  '/nodes': { spec: { podPreemptionPolicy: 'InPlacePodVerticalScalingSchedulerPreemption' } },
+  '/nodes': { status: { runtimeHandlers: { features: { cgroupNamespaces: 'CgroupNamespacesSupport' } } } },
   '/persistentvolumeclaims': { status: { healthStatus: 'CSIVolumeHealth' } },
   '/pods': { spec: podSpec, status: podStatus },
   '/podtemplates': template,
   '/replicationcontrollers': workload,
   'apps/daemonsets': workload,
-  'apps/deployments': workload,
+  'apps/deployments': { spec: { ...template, scheduling: 'WorkloadWithDeployment' } },
   'apps/replicasets': workload,
   'apps/statefulsets': workload,
   'batch/cronjobs': { spec: { jobTemplate: job } },
   'batch/jobs': job,
   'coordination.k8s.io/leases': { spec: { preferredHolder: 'CoordinatedLeaderElection', strategy: 'CoordinatedLeaderElection' } },
-  'resource.k8s.io/resourceclaims': { spec: claimSpec, status: { allocation: { devices: { results: nodeOperations } } } },
+  'resource.k8s.io/deviceclasses': { spec: { extendedResourceRequest: 'DRAExtendedResourceCapacity' } },
+  'resource.k8s.io/resourceclaims': {
+    spec: claimSpec,
+    status: { allocation: { devices: { results: { consumedCounters: sharedCapacity } } } },
+  },
   'resource.k8s.io/resourceclaimtemplates': { spec: { spec: claimSpec } },
   'resource.k8s.io/resourceslices': {
     spec: {
-      ...nodeOperations,
       devices: {
-        consumesCounters: { compatibilityGroups: 'DRADeviceCompatibilityGroups' },
-        nodeAllocatableResources: 'DRANodeAllocatableResources',
+        consumesCounters: { compatibilityGroups: 'DRADeviceCompatibilityGroups', counters: { '*': { valueFrom: sharedCapacity } } },
       },
       partitionTypeAttribute: 'DRAPartitionableDevicesType',
+      sharedCounters: { counters: { '*': { consumptionPolicy: sharedCapacity } } },
     },
   },
-  'storage.k8s.io/csinodes': { status: { storageHealth: 'CSIVolumeHealth' } },
+  'storage.k8s.io/csinodes': { spec: { driverRegistrations: 'CSIControllerGetNodeInfo' }, status: { storageHealth: 'CSIVolumeHealth' } },
 }
 
 type Holder = Record<string, unknown>
@@ -94,26 +80,19 @@ function visit(value: unknown, fields: Fields, found: (gate: string, holder: Hol
   }
   const holder = value as Holder
   for (const name in fields) {
-    const member = holder[name]
+    const member = name === '*' ? Object.values(holder) : holder[name]
     const inner = fields[name] as Fields | string
     if (member === undefined) continue
     if (typeof inner === 'string') found(inner, holder, name)
-    else if (name === 'lifecycle') visitLifecycle(holder, inner, found)
     else visit(member, inner, found)
   }
-}
-
-/** Kubernetes removes a lifecycle that had nothing but a stop signal. */
-function visitLifecycle(owner: Holder, fields: Fields, found: Parameters<typeof visit>[2]): void {
-  const lifecycle = owner['lifecycle'] as Holder
-  const hadSignal = lifecycle['stopSignal'] !== undefined
-  visit(lifecycle, fields, found)
-  if (hadSignal && Object.keys(lifecycle).length === 0) delete owner['lifecycle']
 }
 
 function drop(object: UnknownObject, old: UnknownObject | undefined, fields: Fields): void {
   let usedGates: Set<string> | undefined
   visit(object, fields, (gate, holder, name) => {
+    // Validation rejects the other values. Dropping `Isolated` would connect a pod that asked for no network.
+    if (name === 'podNetwork' && holder[name] !== 'Default') return
     if (!usedGates) {
       const used = new Set<string>()
       visit(old, fields, (each) => used.add(each))
@@ -142,7 +121,8 @@ export function withoutDisabledFields(strategy: Strategy): Strategy {
     ...strategy,
     subresources,
     prepareForCreate(object, context) {
-      drop(object, undefined, rest)
+      // A Node is created with its status.
+      drop(object, undefined, fields)
       strategy.prepareForCreate?.(object, context)
     },
     prepareForUpdate(object, old, context) {
