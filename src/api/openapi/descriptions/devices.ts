@@ -84,8 +84,9 @@ export const devices = (): Descriptions => ({
     'A constraint on a set of allocated devices. Set either matchAttribute or distinctAttribute.',
     {
       requests,
-      matchAttribute: 'Attribute that must have the same value on all the devices, such as gpu.example.com/numa.',
-      distinctAttribute: 'Attribute that must have a different value on each device.',
+      matchAttribute:
+        'Attribute that must have the same value on all the devices, such as gpu.example.com/numa. Lists must all have a value in common.',
+      distinctAttribute: 'Attribute that must have a different value on each device. No two lists can have a value in common.',
     },
   ],
   DeviceClaimConfiguration: ['Device configuration that a ResourceClaim specifies.', { requests, opaque }],
@@ -107,9 +108,15 @@ export const devices = (): Descriptions => ({
     {
       selectors,
       config: 'Configuration to pass to the driver for every device that is allocated through this class.',
+      extendedResourceRequest:
+        'Additional settings for requests that are made through the extended resource. The feature is off, so the API server drops this field.',
       extendedResourceName:
         'Extended resource name, such as example.com/gpu, that containers can use to request devices of this class without a ResourceClaim of their own.',
     },
+  ],
+  ExtendedResourceRequest: [
+    'Settings for the device requests that are generated for an extended resource.',
+    { capacity: 'Capacity that each request needs from its device.' },
   ],
   ResourceClaimStatus: [
     'The observed state of a ResourceClaim.',
@@ -146,8 +153,9 @@ export const devices = (): Descriptions => ({
   DeviceRequestAllocationResult: [
     'One device that is allocated for a request.',
     {
-      skipNodeOperations: 'Driver calls that the kubelet omits for the devices. The feature is off, so the API server drops this field.',
-
+      skipNodeOperations: 'Driver calls that the kubelet skips for the device, as its ResourceSlice listed them at the time of allocation.',
+      consumedCounters:
+        'Amounts that the allocation consumes from shared counters. The feature is off, so the API server drops this field.',
       request: 'Name of the request that the device was allocated for. For a subrequest, the name has the form REQUEST/SUBREQUEST.',
       driver,
       pool,
@@ -190,14 +198,14 @@ export const devices = (): Descriptions => ({
       partitionTypeAttribute:
         'Attribute that names the partition type of a device. The feature is off, so the API server drops this field.',
 
-      skipNodeOperations: 'Driver calls that the kubelet omits for the devices. The feature is off, so the API server drops this field.',
-
+      skipNodeOperations:
+        'Driver calls that the kubelet skips for the devices: NodeUnprepareResources, with or without NodePrepareResources, or * for all. Such devices are allocated only on nodes that declare the DRAOptionalNodeOperations feature.',
       driver: `${driver} Immutable.`,
       pool: 'Resource pool that the slice belongs to.',
       nodeName: 'Name of the only node that can access the devices in the slice.',
       nodeSelector: 'Selects the nodes that can access the devices in the slice.',
       allNodes: 'Whether all nodes can access the devices in the slice.',
-      devices: 'Devices in the slice. The limit is 128 devices, or 64 if any device has taints or consumes counters.',
+      devices: 'Devices in the slice. The limit is 128 devices, or 64 if any device has taints, consumes counters or has a list attribute.',
       perDeviceNodeSelection: 'Whether each device specifies its own nodeName, nodeSelector or allNodes.',
       sharedCounters: 'Counter sets that the devices in the pool consume from. Cannot be combined with devices in the same slice.',
     },
@@ -270,7 +278,28 @@ export const devices = (): Descriptions => ({
     'A named set of counters that the devices in a pool share.',
     { name: 'Name of the counter set. Must be unique within the pool.', counters: 'Available amount of each counter, by counter name.' },
   ],
-  Counter: ['An amount of a resource that devices share.', { value: 'Amount of the counter.' }],
+  Counter: [
+    'An amount of a resource that devices share.',
+    {
+      value: 'Amount of the counter.',
+      consumptionPolicy: 'Amounts of the counter that one request can consume. The feature is off, so the API server drops this field.',
+    },
+  ],
+  CounterRequirement: [
+    'The amount that a device consumes from one counter.',
+    {
+      value: 'Fixed amount to consume.',
+      valueFrom: 'Source of an amount that depends on the request. The feature is off, so the API server drops this field.',
+    },
+  ],
+  CounterValueFrom: [
+    'Takes the consumed amount of a counter from a request.',
+    { capacityName: 'Name of the requested capacity whose amount is consumed.' },
+  ],
+  CounterSetConsumption: [
+    'The amounts that an allocation consumes from one counter set.',
+    { counterSet: 'Name of the counter set.', counters: 'Consumed amount of each counter, by counter name.' },
+  ],
   DeviceCounterConsumption: [
     'The amounts that a device consumes from one counter set.',
     {
@@ -312,7 +341,8 @@ export const devices = (): Descriptions => ({
   DeviceTaintRuleSpec: [
     'A taint and the devices that get it.',
     {
-      deviceSelector: 'Devices to taint. An empty selector matches every device, and an omitted selector matches none.',
+      deviceSelector:
+        'Devices to taint. An omitted selector matches none. An empty selector matches every device, but is deprecated in favor of all.',
       taint: 'Taint to add to the devices.',
     },
   ],
@@ -322,7 +352,12 @@ export const devices = (): Descriptions => ({
   ],
   DeviceTaintSelector: [
     'Selects the devices that match every field that is set.',
-    { driver: 'Name of the driver.', pool: 'Name of the pool.', device: 'Name of the device.' },
+    {
+      all: 'Whether to select every device in the cluster. If set, it must be true, and the other fields must be unset.',
+      driver: 'Name of the driver.',
+      pool: 'Name of the pool.',
+      device: 'Name of the device.',
+    },
   ],
   NodeAllocatableMapping: [
     'Maps a device allocation to an amount of a node resource.',

@@ -10,6 +10,7 @@ import {
   validateBinding,
   boundedList,
   boundedSet,
+  validateCapacities,
   validateConfiguration,
   validateDeviceName,
   validateDeviceToleration,
@@ -21,6 +22,7 @@ import {
   validateRequestReference,
   validateRequestReferences,
   validateShare,
+  validateSkippedOperations,
   validateUnique,
 } from './device-parts.js'
 
@@ -83,6 +85,8 @@ function validateAllocation(
     for (const [i, toleration] of (result.tolerations ?? []).entries())
       validateDeviceToleration(errors, `${at}.tolerations[${i}]`, toleration)
     validateShare(errors, `${at}.shareID`, result.shareID)
+    validateCapacities(errors, `${at}.consumedCapacity`, result.consumedCapacity)
+    validateSkippedOperations(errors, `${at}.skipNodeOperations`, result.skipNodeOperations)
   })
   boundedList(errors, `${path}.devices.config`, devices.config, 2 * listMax, (at, config) => {
     errors.word(`${at}.source`, config.source, configSources)

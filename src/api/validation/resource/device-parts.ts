@@ -1,5 +1,6 @@
 /** Validates the fields that ResourceClaims, DeviceClasses and ResourceSlices share. */
 import { repeatedIndexes } from '../../lists.js'
+import { amountOf } from '../../resource-usage/amount.js'
 import type { DeviceClaim, DeviceClassConfiguration, DeviceSelector, DeviceTaint, DeviceToleration } from '../../types/resource-v1.js'
 import { validateCsiDriverName } from '../core/volume-sources.js'
 import type { FieldErrors } from '../field-errors.js'
@@ -12,6 +13,7 @@ const identifierLengthMax = 32
 const parametersBytesMax = 10 * 1024
 const conditionsMax = 4
 const effects = new Set(['NoExecute', 'NoSchedule', 'None'])
+const nodeOperations = new Set(['*', 'NodePrepareResources', 'NodeUnprepareResources'])
 const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/
 
 /** DRA driver names follow the rules for CSI driver names. */
@@ -30,9 +32,9 @@ export function validateShare(errors: FieldErrors, path: string, id: string | un
 /** Validates an attribute or capacity name of the form "name" or "domain/name". */
 export function validateAttributeName(errors: FieldErrors, path: string, name: string, needsDomain = false): void {
   const parts = name.split('/')
-  if (needsDomain && parts.length !== 2)
+  if (parts.length > 2) return errors.invalid(path, name, 'must not contain more than one slash')
+  if (needsDomain && parts.length === 1)
     errors.invalid(path, name, 'a fully qualified name must be a domain and a name separated by a slash')
-  if (parts.length > 2) return
   const identifier = parts.at(-1) ?? ''
   if (parts.length === 2) {
     const [domain = ''] = parts
@@ -44,6 +46,26 @@ export function validateAttributeName(errors: FieldErrors, path: string, name: s
   }
   if (identifier.length > identifierLengthMax) errors.tooLong(path, identifierLengthMax)
   if (!isIdentifier(identifier)) errors.invalid(path, identifier, 'must be a C identifier')
+}
+
+export function validateNonNegativeAmount(errors: FieldErrors, path: string, amount: string | undefined): void {
+  if (amountOf(amount).nanos < 0n) errors.invalid(path, amount, 'must be greater than or equal to 0')
+}
+
+/** Validates the amounts that a request needs or an allocation consumes, by capacity name. */
+export function validateCapacities(errors: FieldErrors, path: string, capacities: Readonly<Record<string, string>> = {}): void {
+  const entries = Object.entries(capacities)
+  for (const [name] of entries) validateAttributeName(errors, path, name)
+  if (entries.length > listMax) return errors.tooMany(path, entries.length, listMax)
+  for (const [name, amount] of entries) validateNonNegativeAmount(errors, `${path}[${name}]`, amount)
+}
+
+/** Validates the driver calls that the kubelet skips for a device. */
+export function validateSkippedOperations(errors: FieldErrors, path: string, skipped: readonly string[] = []): void {
+  for (const [i, operation] of skipped.entries()) errors.optionalWord(`${path}[${i}]`, operation, nodeOperations)
+  validateUnique(errors, path, skipped)
+  if (skipped.includes('NodePrepareResources') && !skipped.includes('NodeUnprepareResources') && !skipped.includes('*'))
+    errors.invalid(path, skipped, 'NodePrepareResources cannot be skipped unless NodeUnprepareResources is also skipped')
 }
 
 /** Validates each item of a list. If there are more than `max`, it reports only that. */

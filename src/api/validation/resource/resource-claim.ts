@@ -18,6 +18,7 @@ import {
   validateAttributeName,
   boundedList,
   boundedSet,
+  validateCapacities,
   validateConfiguration,
   validateDeviceToleration,
   listMax,
@@ -76,6 +77,7 @@ function validateDevice(errors: FieldErrors, path: string, request: Omit<ExactDe
   if (!deviceClassName) errors.required(`${path}.deviceClassName`)
   else mustBeSubdomain(errors, `${path}.deviceClassName`, deviceClassName)
   validateSelectors(errors, `${path}.selectors`, selectors)
+  validateCapacities(errors, `${path}.capacity.requests`, request.capacity?.requests)
   if (allocationMode === 'ExactCount') {
     if (count <= 0) errors.invalid(`${path}.count`, count, 'must be greater than zero')
   } else if (allocationMode === 'All') {

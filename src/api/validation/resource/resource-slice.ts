@@ -2,7 +2,8 @@
 import { isNonNil } from '../../codec/emptied.js'
 import type {
   CapacityRequestPolicy,
-  Counter,
+  CounterRequirement,
+  CounterSet,
   Device,
   DeviceAttribute,
   DeviceCapacity,
@@ -22,21 +23,26 @@ import {
   boundedSet,
   validateDeviceName,
   validateDriverName,
+  validateNonNegativeAmount,
   validatePoolName,
+  validateSkippedOperations,
   validateTaint,
 } from './device-parts.js'
 
 const devicesMax = 128
-/** The lower limit if devices have taints or counters, which take more space. */
+/** The lower limit if devices have taints, counters or list attributes, which take more space. */
 const richDevicesMax = 64
 const propertiesMax = 32
+const attributeValuesMax = 48
+const listMembers = ['bools', 'ints', 'strings', 'versions'] as const
 const taintsMax = 16
 const valueBytesMax = 64
 const counterSetsMax = 8
 const countersMax = 32
 const consumptionsMax = 2
 const optionsMax = 10
-const number = '(?:0|[1-9]\\d*)'
+/** Up to 18 digits always fit into an int64. */
+const number = '(?:0|[1-9]\\d{0,17})'
 const release = `(?:${number}|\\d*[a-zA-Z-][0-9a-zA-Z-]*)`
 const version = new RegExp(
   `^${number}\\.${number}\\.${number}(?:-${release}(?:\\.${release})*)?(?:\\+[0-9a-zA-Z-]+(?:\\.[0-9a-zA-Z-]+)*)?$`,
@@ -53,20 +59,20 @@ function validateNodeSelection(errors: FieldErrors, path: string, { nodeName, no
   if (nodeName === '') errors.invalid(`${path}.nodeName`, nodeName, 'must be either unset or set to a non-empty string')
   else if (nodeName !== undefined) mustBeSubdomain(errors, `${path}.nodeName`, nodeName)
   if (nodeSelector) validateNodeSelector(errors, `${path}.nodeSelector`, nodeSelector)
+  const terms = nodeSelector?.nodeSelectorTerms ?? []
+  if (nodeSelector && terms.length !== 1)
+    errors.invalid(`${path}.nodeSelector.nodeSelectorTerms`, terms, 'must have exactly one node selector term')
   if (allNodes === false) errors.invalid(`${path}.allNodes`, allNodes, 'must be either unset or set to true')
   return [nodeName, nodeSelector, allNodes].filter(Boolean).length
 }
 
 function validateSlice(errors: FieldErrors, { spec }: ResourceSlice, old?: ResourceSlice): void {
-  const { driver, pool, nodeSelector, perDeviceNodeSelection, devices, sharedCounters } = spec ?? ({} as ResourceSliceSpec)
+  const { driver, pool, perDeviceNodeSelection, devices, sharedCounters } = spec ?? ({} as ResourceSliceSpec)
   validateDriverName(errors, 'spec.driver', driver)
   validatePoolName(errors, 'spec.pool.name', pool?.name)
   if ((pool?.resourceSliceCount ?? 0) <= 0)
     errors.invalid('spec.pool.resourceSliceCount', pool?.resourceSliceCount ?? 0, 'must be greater than zero')
   errors.nonNegative('spec.pool.generation', pool?.generation)
-  const terms = nodeSelector?.nodeSelectorTerms ?? []
-  if (nodeSelector && terms.length !== 1)
-    errors.invalid('spec.nodeSelector.nodeSelectorTerms', terms, 'must have exactly one node selector term')
   if (perDeviceNodeSelection === false)
     errors.invalid('spec.perDeviceNodeSelection', perDeviceNodeSelection, 'must be either unset or set to true')
   const places = validateNodeSelection(errors, 'spec', spec ?? {}) + (perDeviceNodeSelection ? 1 : 0)
@@ -75,47 +81,63 @@ function validateSlice(errors: FieldErrors, { spec }: ResourceSlice, old?: Resou
   else if (places > 1) errors.invalid('spec', undefined, `${detail}, but multiple fields are set`)
   if (spec && isNonNil(spec, 'sharedCounters') && isNonNil(spec, 'devices'))
     errors.invalid('spec', '', 'only one of `sharedCounters` or `devices` is allowed')
-  const isRich = devices?.some(({ taints, consumesCounters }) => taints?.length || consumesCounters?.length)
+  validateSkippedOperations(errors, 'spec.skipNodeOperations', spec?.skipNodeOperations)
+  // An unchanged list stays valid under the rules that accepted it.
+  const hasNewDevices = !old || !sameJson(devices, old.spec?.devices)
+  if (hasNewDevices) validateDevices(errors, devices)
+  if (hasNewDevices || perDeviceNodeSelection !== old.spec?.perDeviceNodeSelection)
+    for (const [i, device] of (devices ?? []).entries())
+      validateDevicePlace(errors, `spec.devices[${i}]`, device, perDeviceNodeSelection === true)
+  if (!old || !sameJson(sharedCounters, old.spec?.sharedCounters)) validateCounterSets(errors, sharedCounters, old?.spec?.sharedCounters)
+}
+
+function validateDevices(errors: FieldErrors, devices: readonly Device[] | undefined): void {
+  const isRich = ({ taints, consumesCounters, attributes = {} }: Device) =>
+    taints?.length || consumesCounters?.length || Object.values(attributes).some((attribute) => listsOf(attribute).length > 0)
   boundedSet(
     errors,
     'spec.devices',
     devices,
-    isRich ? richDevicesMax : devicesMax,
+    devices?.some(isRich) ? richDevicesMax : devicesMax,
     ({ name }) => name,
-    (at, device) => {
-      const before = old?.spec?.devices?.find(({ name }) => name === device.name)
-      validateDevice(errors, at, device, before, perDeviceNodeSelection === true)
-    },
+    (at, device) => validateDevice(errors, at, device),
   )
+}
+
+function validateCounterSets(errors: FieldErrors, sets: readonly CounterSet[] | undefined, old: readonly CounterSet[] = []): void {
   boundedSet(
     errors,
     'spec.sharedCounters',
-    sharedCounters,
+    sets,
     counterSetsMax,
     ({ name }) => name,
     (at, { name, counters }) => {
       validateCounters(errors, at, 'name', name, counters)
+      const before = old.find((each) => each.name === name)?.counters
+      for (const [key, { value }] of Object.entries(counters ?? {}))
+        if (value !== before?.[key]?.value) validateNonNegativeAmount(errors, `${at}.counters[${key}].value`, value)
     },
   )
 }
 
-function validateDevice(errors: FieldErrors, path: string, device: Device, old: Device | undefined, isPlacedAlone: boolean): void {
+function validateDevice(errors: FieldErrors, path: string, device: Device): void {
   const { attributes = {}, capacity = {}, taints, consumesCounters } = device
   validateDeviceName(errors, `${path}.name`, device.name)
   const properties = Object.keys(attributes).length + Object.keys(capacity).length
   if (properties > propertiesMax)
     errors.invalid(path, properties, `the total number of attributes and capacities must not exceed ${propertiesMax}`)
+  const values = Object.values(attributes).reduce((sum, attribute) => sum + valueCountOf(attribute), 0)
+  if (values > attributeValuesMax)
+    errors.invalid(path, values, `the total number of attribute values must not exceed ${attributeValuesMax}`)
   for (const [name, attribute] of Object.entries(attributes)) {
     validateAttributeName(errors, `${path}.attributes`, name)
     validateAttribute(errors, `${path}.attributes[${shortKey(name)}]`, attribute)
   }
-  if (!old || !sameJson(capacity, old.capacity ?? {}))
-    for (const [name, amount] of Object.entries(capacity)) {
-      validateAttributeName(errors, `${path}.capacity`, name)
-      validateCapacity(errors, `${path}.capacity[${shortKey(name)}]`, amount, device.allowMultipleAllocations === true)
-    }
-  if (!old || !sameJson(taints, old.taints))
-    boundedList(errors, `${path}.taints`, taints, taintsMax, (at, taint) => validateTaint(errors, at, taint))
+  for (const [name, amount] of Object.entries(capacity)) {
+    validateAttributeName(errors, `${path}.capacity`, name)
+    validateCapacity(errors, `${path}.capacity[${shortKey(name)}]`, amount, device.allowMultipleAllocations === true)
+  }
+  boundedList(errors, `${path}.taints`, taints, taintsMax, (at, taint) => validateTaint(errors, at, taint))
   boundedSet(
     errors,
     `${path}.consumesCounters`,
@@ -124,8 +146,18 @@ function validateDevice(errors: FieldErrors, path: string, device: Device, old: 
     ({ counterSet }) => counterSet,
     (at, { counterSet, counters }) => {
       validateCounters(errors, at, 'counterSet', counterSet, counters)
+      for (const [key, counter] of Object.entries(counters ?? {})) validateCounterRequirement(errors, `${at}.counters[${key}]`, counter)
     },
   )
+  validateBinding(errors, path, device)
+}
+
+function validateCounterRequirement(errors: FieldErrors, path: string, { value }: CounterRequirement): void {
+  if (value === undefined) errors.invalid(path, '', 'must specify one of: `value`, `valueFrom`')
+  else validateNonNegativeAmount(errors, `${path}.value`, value)
+}
+
+function validateDevicePlace(errors: FieldErrors, path: string, device: Device, isPlacedAlone: boolean): void {
   const isPlaced = device.nodeName !== undefined || device.nodeSelector !== undefined || device.allNodes !== undefined
   if (isPlacedAlone) {
     const places = validateNodeSelection(errors, path, device)
@@ -134,16 +166,41 @@ function validateDevice(errors: FieldErrors, path: string, device: Device, old: 
     else if (places > 1) errors.invalid(path, undefined, detail)
   } else if (isPlaced)
     errors.invalid(path, undefined, '`nodeName`, `nodeSelector` and `allNodes` can only be set if `perDeviceNodeSelection` is set to true')
-  validateBinding(errors, path, device)
 }
 
-function validateAttribute(errors: FieldErrors, path: string, { bool, int, string, version: release }: DeviceAttribute): void {
-  if ([bool, int, string, release].filter((value) => value !== undefined).length !== 1)
-    errors.invalid(path, '', 'exactly one value must be specified')
-  for (const [member, text] of [['string', string] as const, ['version', release] as const])
-    if (text !== undefined && utf8Length(text) > valueBytesMax) errors.tooLong(`${path}.${member}`, valueBytesMax)
-  if (release !== undefined && !version.test(release))
-    errors.invalid(`${path}.version`, release, 'must be a string compatible with semver.org spec 2.0.0')
+/** Returns the names of the attribute's lists that are set, including empty ones. */
+function listsOf(attribute: DeviceAttribute): (typeof listMembers)[number][] {
+  return listMembers.filter((member) => isNonNil(attribute, member))
+}
+
+function scalarCountOf({ bool, int, string, version }: DeviceAttribute): number {
+  return [bool, int, string, version].filter((value) => value !== undefined).length
+}
+
+function valueCountOf(attribute: DeviceAttribute): number {
+  return listMembers.reduce((sum, member) => sum + (attribute[member]?.length ?? 0), scalarCountOf(attribute))
+}
+
+function validateAttribute(errors: FieldErrors, path: string, attribute: DeviceAttribute): void {
+  const lists = listsOf(attribute)
+  const filled = lists.filter((member) => attribute[member]?.length)
+  const scalars = scalarCountOf(attribute)
+  if (scalars + filled.length === 0 || scalars + lists.length > 1) errors.invalid(path, '', 'exactly one value must be specified')
+  for (const member of lists) if (!filled.includes(member)) errors.invalid(`${path}.${member}`, [], 'must not be empty if specified')
+  if (attribute.string !== undefined) validateString(errors, `${path}.string`, attribute.string)
+  if (attribute.version !== undefined) validateVersion(errors, `${path}.version`, attribute.version)
+  for (const [i, text] of (attribute.strings ?? []).entries()) validateString(errors, `${path}.strings[${i}]`, text)
+  for (const [i, text] of (attribute.versions ?? []).entries()) validateVersion(errors, `${path}.versions[${i}]`, text)
+}
+
+function validateString(errors: FieldErrors, path: string, text: string): void {
+  if (utf8Length(text) > valueBytesMax) errors.tooLong(path, valueBytesMax)
+}
+
+function validateVersion(errors: FieldErrors, path: string, text: string): void {
+  validateString(errors, path, text)
+  if (!version.test(text))
+    errors.invalid(path, text, 'must be a string compatible with semver.org spec 2.0.0, with at most 18 digits in numbers')
 }
 
 function validateCounters(
@@ -151,7 +208,7 @@ function validateCounters(
   path: string,
   member: 'name' | 'counterSet',
   name: string | undefined,
-  counters: Readonly<Record<string, Counter>> | undefined,
+  counters: Readonly<Record<string, unknown>> | undefined,
 ): void {
   if (name) mustBeLabel(errors, `${path}.${member}`, name)
   else errors.required(`${path}.${member}`)

@@ -126,3 +126,93 @@ describe('resource.k8s.io', () => {
     ],
   ])
 })
+
+describe('ResourceSlices', () => {
+  const device = (more: object) => slice({ devices: [{ name: 'd', ...more }] })
+  const attribute = (a: object, more: object = {}) => device({ attributes: { a, ...more } })
+  const numbers = (length: number) => Array.from({ length }, (_, i) => i)
+  const withLists = (count: number) => slice({ devices: numbers(count).map((i) => ({ name: `d${i}`, attributes: { a: { ints: [i] } } })) })
+  const consuming = (m: object) => device({ consumesCounters: [{ counterSet: 's', counters: { m } }] })
+  const sharing = (counters: object) => slice({ sharedCounters: [{ name: 's', counters }] })
+  const term = { matchExpressions: [{ key: 'a', operator: 'Exists' }] }
+  const placed = (...nodeSelectorTerms: object[]) =>
+    slice({ nodeName: undefined, perDeviceNodeSelection: true, devices: [{ name: 'd', nodeSelector: { nodeSelectorTerms } }] })
+  const at = 'spec.devices[0]'
+  testValidation('resource.k8s.io/resourceslices', [
+    ['attributes can have 48 values', attribute({ ints: numbers(46) }, { b: { strings: ['x'] }, c: { versions: ['1.2.3'] } })],
+    ['attributes cannot have more values', attribute({ ints: numbers(48) }, { b: { bool: true } }), `Invalid ${at}`],
+    ['an attribute is a value or a list', attribute({ int: 1, ints: [1] }), `Invalid ${at}.attributes[a]`],
+    ['the strings of a list are short', attribute({ strings: ['x', 'y'.repeat(65)] }), `TooLong ${at}.attributes[a].strings[1]`],
+    [
+      'a version number has up to 18 digits',
+      attribute({ versions: [`${'1'.repeat(18)}.0.0`, `${'1'.repeat(19)}.0.0`] }),
+      `Invalid ${at}.attributes[a].versions[1]`,
+    ],
+    ['64 devices can have lists', withLists(64)],
+    ['65 devices cannot have lists', withLists(65), 'TooMany spec.devices'],
+    ['a name has at most one slash', device({ attributes: { 'a/b/c': { int: 1 } } }), `Invalid ${at}.attributes`],
+    ["a device's node selector can have one term", placed(term)],
+    ["a device's node selector cannot have two terms", placed(term, term), `Invalid ${at}.nodeSelector.nodeSelectorTerms`],
+    ['a device can consume nothing of a counter', consuming({ value: '0' })],
+    ['a consumed counter needs a value', consuming({}), `Invalid ${at}.consumesCounters[0].counters[m]`],
+    ['a consumed counter is not negative', consuming({ value: '-1' }), `Invalid ${at}.consumesCounters[0].counters[m].value`],
+    ['a shared counter is not negative', sharing({ m: { value: '-1' } }), 'Invalid spec.sharedCounters[0].counters[m].value'],
+    ['both node operations can be skipped', slice({ skipNodeOperations: ['NodePrepareResources', 'NodeUnprepareResources'] })],
+    ['preparation alone cannot be skipped', slice({ skipNodeOperations: ['NodePrepareResources'] }), 'Invalid spec.skipNodeOperations'],
+    [
+      'skipped operations are known and unique',
+      slice({ skipNodeOperations: ['*', '*', 'Other'] }),
+      'Duplicate spec.skipNodeOperations[1]',
+      'NotSupported spec.skipNodeOperations[2]',
+    ],
+  ])
+  const stored = { attributes: { 'a/b/c': { int: 1 } } }
+  testValidation(
+    'resource.k8s.io/resourceslices',
+    [
+      ['unchanged devices stay valid', { spec: { ...device(stored).spec, skipNodeOperations: ['*'] } }],
+      ['changed devices are validated again', device({ ...stored, bindsToNode: true }), `Invalid ${at}.attributes`],
+    ],
+    device(stored),
+  )
+  testValidation(
+    'resource.k8s.io/resourceslices',
+    [['an unchanged counter stays valid', sharing({ m: { value: '-1' }, n: { value: '1' } })]],
+    sharing({ m: { value: '-1' } }),
+  )
+})
+
+describe('capacities', () => {
+  const requesting = (requests: object) => claim({ requests: [{ name: 'gpu', exactly: { ...exactly, capacity: { requests } } }] })
+  const many = (length: number) => Object.fromEntries(Array.from({ length }, (_, i) => [`c${i}`, '0']))
+  const at = 'spec.devices.requests[0].exactly.capacity.requests'
+  testValidation('resource.k8s.io/resourceclaims', [
+    ['a request can name 32', requesting(many(32))],
+    ['a request cannot name more', requesting(many(33)), `TooMany ${at}`],
+    ['a request has valid names and amounts', requesting({ 'a-b': '1', m: '-1' }), `Invalid ${at}`, `Invalid ${at}[m]`],
+  ])
+  const result = 'status.allocation.devices.results[0]'
+  testValidation(
+    'resource.k8s.io/resourceclaims',
+    [
+      ['an allocation can consume capacity and skip operations', allocated({ consumedCapacity: { m: '1' }, skipNodeOperations: ['*'] })],
+      [
+        'an allocation has the same limits as a request and a slice',
+        allocated({ consumedCapacity: { m: '-1' }, skipNodeOperations: ['NodePrepareResources'] }),
+        `Invalid ${result}.consumedCapacity[m]`,
+        `Invalid ${result}.skipNodeOperations`,
+      ],
+    ],
+    claim({}),
+    'status',
+  )
+})
+
+describe('DeviceTaintRules', () => {
+  const rule = (deviceSelector: object) => ({ spec: { deviceSelector, taint: { key: 'k', effect: 'NoSchedule' } } })
+  testValidation('resource.k8s.io/devicetaintrules', [
+    ['a rule can select all devices', rule({ all: true })],
+    ['all cannot be false', rule({ all: false }), 'Invalid spec.deviceSelector.all'],
+    ['all excludes the other fields', rule({ all: true, pool: 'p' }), 'Forbidden spec.deviceSelector.pool'],
+  ])
+})
