@@ -132,6 +132,16 @@ describe('device-taint-eviction-controller (KEP-5055)', () => {
     await run.eventually(async () => expect(await isLeaving()).toBe(true))
   })
 
+  it.each([
+    [undefined, false],
+    ['NoSchedule', true],
+  ] as const)('with a toleration of the effect %s, evicts: %s', async (effect, isEvicted) => {
+    await podWithDevice({ key: 'broken', operator: 'Exists', effect })
+    await taintDevice(taint('NoExecute'))
+    await run.settled()
+    await run.eventually(async () => expect(await isLeaving()).toBe(isEvicted))
+  })
+
   it('uses only the newest generation of a pool', async () => {
     await podWithDevice()
     await run.client.resource<ResourceSlice>(resources.resourceSlices).create(slice(2))

@@ -25,12 +25,9 @@ export function evictionDueMs(claim: ResourceClaim, slicesOf: (pool: PoolName) =
   return due.length === 0 ? undefined : Math.min(...due)
 }
 
-/**
- * Returns the taint's timeAdded plus the shortest toleration. Only tolerations that specify NoExecute delay an eviction. A toleration
- * without an effect applies only to scheduling.
- */
+/** Returns the taint's timeAdded plus the shortest toleration. */
 function taintDueMs(taint: DeviceTaint, { tolerations = [] }: DeviceRequestAllocationResult): number | undefined {
-  const used = tolerations.filter((each) => each.effect === 'NoExecute' && toleratesDeviceTaint(each, taint))
+  const used = tolerations.filter((each) => toleratesDeviceTaint(each, taint))
   if (used.some(({ tolerationSeconds }) => tolerationSeconds === undefined)) return undefined
   const seconds = used.map(({ tolerationSeconds = 0 }) => Math.max(0, tolerationSeconds))
   return Date.parse(taint.timeAdded ?? '') + (seconds.length === 0 ? 0 : Math.min(...seconds) * 1000)
