@@ -1,7 +1,15 @@
 import { describe, expect, it } from 'vitest'
-import type { Device, DeviceClaim, ResourceClaim, ResourceSlice } from '../../../api/types/resource-v1.js'
+import type {
+  Device,
+  DeviceAttribute,
+  DeviceClaim,
+  DeviceConstraint,
+  ExactDeviceRequest,
+  ResourceClaim,
+  ResourceSlice,
+} from '../../../api/types/resource-v1.js'
 import { node } from '../../testdata/scheduler.js'
-import { allocate, type DeviceSnapshot } from './allocator.js'
+import { allocate, type DeviceSnapshot, UnusablePoolError } from './allocator.js'
 
 const gpu = (name: string, model: string, more: Partial<Device> = {}): Device => ({
   name,
@@ -48,6 +56,18 @@ describe('devices for a claim', () => {
     expect(() => chosen(wants(1, "device.attributes['gpu.test'].colour == 'red'"), world(two))).toThrow(
       /claim n\/c: selector #0: .*no such key/,
     )
+  })
+  it('are selected with includes, whether the attribute is a list or a single value', () => {
+    const models = [{ strings: ['small', 'big'] }, { string: 'big' }, { string: 'bigger' }, { strings: ['small'] }]
+    const slices = [
+      slice(
+        'a',
+        models.map((model, i) => ({ name: `g${i}`, attributes: { model } })),
+      ),
+    ]
+    const big = "device.attributes['gpu.test'].model.includes('big')"
+    expect(chosen(wants(2, big), world(slices))).toEqual(['r=g0', 'r=g1'])
+    expect(chosen(wants(3, big), world(slices))).toBeUndefined()
   })
   it('come from complete pools and have no taint', () => {
     const halfPool = { pool: { name: 'a', generation: 1, resourceSliceCount: 2 } }
@@ -125,6 +145,7 @@ describe('devices for a claim', () => {
     expect(chosen(all(), world(two, ['gpu.test/a/g0']))).toBeUndefined()
     const half = [slice('a', [gpu('g0', 'x')], { pool: { name: 'a', generation: 1, resourceSliceCount: 2 } })]
     expect(() => chosen(all(), world(half))).toThrow('asks for all devices, but resource pool gpu.test/a is currently being updated')
+    expect(() => chosen(all(), world(half))).toThrow(UnusablePoolError)
     // A pool with shared counters affects every node, because its missing slices could be for any of them.
     const shared = slice('b', [], {
       ...half[0]?.spec,
@@ -142,9 +163,82 @@ describe('devices for a claim', () => {
     // The error is reported even if there are too few devices anyway.
     expect(() => chosen(wants(3, big), world(mixed))).toThrow('no such key')
   })
-  it('do not come from an invalid pool', () => {
-    expect(chosen(wants(1), world([slice('a', [gpu('g0', 'x'), gpu('g0', 'y')])]))).toBeUndefined()
-    const uncounted = gpu('g0', 'x', { consumesCounters: [{ counterSet: 'none', counters: { memory: { value: '1' } } }] })
-    expect(chosen(wants(1), world([slice('a', [uncounted])]))).toBeUndefined()
+  it('do not come from an invalid pool, which does not block a valid one', () => {
+    const uses = (value: string) => gpu('g0', 'x', { consumesCounters: [{ counterSet: 'card', counters: { memory: { value } } }] })
+    const sharedCounters = [{ name: 'card', counters: { memory: { value: '1' } } }]
+    const valid = slice('a', [gpu('g1', 'x')], { pool: { name: 'z', generation: 1, resourceSliceCount: 1 } })
+    for (const invalid of [
+      slice('a', [gpu('g0', 'x'), gpu('g0', 'y')]),
+      slice('a', [uses('1')]),
+      slice('a', [uses('-1')], { sharedCounters }),
+    ]) {
+      expect(() => chosen(wants(1), world([invalid]))).toThrow(UnusablePoolError)
+      expect(chosen(wants(1), world([invalid, valid]))).toEqual(['r=g1'])
+    }
+  })
+  it('get configuration that names its requests only if it leaves one out', () => {
+    const opaque = { driver: 'gpu.test', parameters: {} }
+    const requests = ['r', 's'].map((name) => ({ name, exactly: { deviceClassName: 'gpu' } }))
+    const config = [
+      { requests: ['r'], opaque },
+      { requests: ['r', 's'], opaque },
+    ]
+    const [allocation] = allocate([claim({ requests, config })], node('a'), world(two)) ?? []
+    expect(allocation?.devices?.config?.map((each) => each.requests)).toEqual([['r'], undefined])
+  })
+  it('that skip node operations need a node that declares the feature', () => {
+    const skipping = world([slice('a', [gpu('g0', 'x')], { skipNodeOperations: ['*'] })])
+    expect(chosen(wants(1), skipping)).toBeUndefined()
+    const able = { ...node('a'), status: { declaredFeatures: ['DRAOptionalNodeOperations'] } }
+    expect(allocate([wants(1)], able, skipping)?.[0]?.devices?.results).toMatchObject([{ device: 'g0', skipNodeOperations: ['*'] }])
+  })
+})
+
+describe('constraints', () => {
+  const match = { matchAttribute: 'gpu.test/root' }
+  const distinct = { distinctAttribute: 'gpu.test/root' }
+  it.each<[string, DeviceConstraint, DeviceAttribute[], boolean]>([
+    ['lists with a common value match', match, [{ ints: [1, 2] }, { ints: [2, 3] }, { int: 2 }], true],
+    ['lists that overlap only in pairs do not match', match, [{ ints: [1, 2] }, { ints: [2, 3] }, { ints: [3, 1] }], false],
+    ['values of different types do not match', match, [{ ints: [1] }, { strings: ['1'] }], false],
+    ['versions match without their build metadata', match, [{ version: '1.0.0+a' }, { versions: ['1.0.0+b'] }], true],
+    ['disjoint lists are distinct', distinct, [{ strings: ['a', 'b'] }, { string: 'c' }, { strings: ['d'] }], true],
+    ['any overlap is not distinct', distinct, [{ strings: ['a', 'b'] }, { string: 'c' }, { strings: ['b'] }], false],
+  ])('%s', (_, constraint, values, isAllocated) => {
+    const devices = values.map((root, i) => ({ name: `g${i}`, attributes: { root } }))
+    const all = claim({ ...wants(values.length).spec.devices, constraints: [constraint] })
+    expect(chosen(all, world([slice('a', devices)])) !== undefined).toBe(isAllocated)
+  })
+})
+
+describe('shared devices', () => {
+  const asks = (more: Partial<ExactDeviceRequest>) => claim({ requests: [{ name: 'r', exactly: { deviceClassName: 'gpu', ...more } }] })
+  const shared = [slice('a', [{ name: 'g0', allowMultipleAllocations: true, capacity: { memory: { value: '8' } } }])]
+  const resultOf = (of: ResourceClaim, taken: Record<string, string>) =>
+    allocate([of], node('a'), world(shared, [], { 'gpu.test/a/g0': [taken] }))?.[0]?.devices?.results?.[0]
+
+  it("accept capacity names with or without the driver's domain", () => {
+    const qualified = asks({ capacity: { requests: { 'gpu.test/memory': '2' } } })
+    expect(resultOf(qualified, { memory: '6' })?.consumedCapacity).toEqual({ memory: '2' })
+    expect(resultOf(qualified, { 'gpu.test/memory': '7' })).toBeUndefined()
+    expect(resultOf(asks({ capacity: { requests: { 'other.test/memory': '2' } } }), {})).toBeUndefined()
+    expect(() => resultOf(asks({ capacity: { requests: { 'gpu.test/memory': '2', memory: '1' } } }), {})).toThrow('requested both as')
+    expect(() => resultOf(asks({ capacity: { requests: { memory: '-1' } } }), {})).toThrow('negative')
+  })
+  it('only filter by capacity for admin access', () => {
+    const admin = (memory: string) => asks({ adminAccess: true, capacity: { requests: { memory } } })
+    expect(resultOf(admin('8'), { memory: '8' })).toEqual({ request: 'r', driver: 'gpu.test', pool: 'a', device: 'g0', adminAccess: true })
+    expect(resultOf(admin('9'), {})).toBeUndefined()
+  })
+  it('stay available after admin access in the same pod, with their counters', () => {
+    const counters = { memory: { value: '1' } }
+    const device = gpu('g0', 'x', { consumesCounters: [{ counterSet: 'card', counters }] })
+    const slices = [slice('a', [device], { sharedCounters: [{ name: 'card', counters }] })]
+    const admin = asks({ adminAccess: true })
+    expect(allocate([admin, wants(1), admin], node('a'), world(slices))).toHaveLength(3)
+    expect(allocate([wants(1), wants(1)], node('a'), world(slices))).toBeUndefined()
+  })
+  it('are not allocated exclusively while a share remains', () => {
+    expect(chosen(wants(1), world([slice('a', [gpu('g0', 'x')])], [], { 'gpu.test/a/g0': [{}] }))).toBeUndefined()
   })
 })

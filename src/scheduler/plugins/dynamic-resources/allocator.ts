@@ -8,15 +8,15 @@ import type { Node } from '../../../api/types/core-v1.js'
 import type {
   AllocationResult,
   Device,
-  DeviceAttribute,
   DeviceClass,
-  DeviceConstraint,
   DeviceRequest,
   ExactDeviceRequest,
   ResourceClaim,
   ResourceSlice,
 } from '../../../api/types/resource-v1.js'
-import { capacityFor, type Capacities } from './capacity.js'
+import { type Capacities, capacityFor, hasCapacities } from './capacity.js'
+import { satisfiesConstraint } from './constraints.js'
+import { canSkipOperations } from './node-operations.js'
 import { type Pool, type PooledDevice, poolsFor } from './pools.js'
 import { allocationOf, type ChosenDevice } from './result.js'
 import { isSelected } from './selectors.js'
@@ -30,6 +30,9 @@ export interface DeviceSnapshot {
   newShareId(): string
   classOf(name: string): DeviceClass | undefined
 }
+
+/** A problem with the pools of one node. Other nodes can still be tried. */
+export class UnusablePoolError extends Error {}
 
 /** The API's limit on devices per ResourceClaim. */
 const devicesMax = 32
@@ -48,9 +51,12 @@ export function alternativesOf({ name, exactly, firstAvailable = [] }: DeviceReq
   return exactly ? [{ ...exactly, name }] : firstAvailable.map((each) => ({ ...each, name: `${name}/${each.name}` }))
 }
 
-/** Returns the allocations, or undefined if the node cannot satisfy the claims. Throws if a ResourceClaim or DeviceClass is invalid. */
+/**
+ * Returns the allocations, or undefined if the node cannot satisfy the claims. Throws if a ResourceClaim or DeviceClass is invalid, and an
+ * UnusablePoolError if a pool is the obstacle.
+ */
 export function allocate(claims: readonly ResourceClaim[], node: Node, snapshot: DeviceSnapshot): AllocationResult[] | undefined {
-  return new Allocation(claims, poolsFor(snapshot.slices, node), snapshot, node.metadata.name ?? '').run()
+  return new Allocation(claims, poolsFor(snapshot.slices, node), snapshot, node).run()
 }
 
 class Allocation {
@@ -58,7 +64,7 @@ class Allocation {
   readonly #pools: readonly Pool[]
   readonly #snapshot: DeviceSnapshot
   readonly #chosen: ChosenDevice[][]
-  readonly #node: string
+  readonly #node: Node
   readonly #devices: readonly PooledDevice[]
   /** The matching devices for each request with allocationMode All. */
   readonly #all = new Map<string, readonly PooledDevice[]>()
@@ -66,7 +72,7 @@ class Allocation {
   readonly #selected = new Map<string, boolean>()
   #steps = 0
 
-  constructor(claims: readonly ResourceClaim[], pools: readonly Pool[], snapshot: DeviceSnapshot, node: string) {
+  constructor(claims: readonly ResourceClaim[], pools: readonly Pool[], snapshot: DeviceSnapshot, node: Node) {
     this.#node = node
     this.#claims = claims
     this.#pools = pools
@@ -77,24 +83,32 @@ class Allocation {
 
   run(): AllocationResult[] | undefined {
     for (const claimIndex of this.#claims.keys()) this.#checkSize(claimIndex)
-    if (!this.#request(0, 0)) return undefined
-    return this.#claims.map((claim, i) => allocationOf(claim, this.#chosen[i] as ChosenDevice[], this.#node))
+    if (!this.#request(0, 0)) {
+      if (this.#pools.some(({ trouble }) => trouble === 'invalid')) throw new UnusablePoolError('invalid resource pools were encountered')
+      return undefined
+    }
+    return this.#claims.map((claim, i) => allocationOf(claim, this.#chosen[i] as ChosenDevice[], this.#node.metadata.name ?? ''))
   }
 
   /** Resolves the requests with allocationMode All before the search, and checks the claim's device limit. */
   #checkSize(claimIndex: number): void {
     let least = 0
-    for (const request of this.#claims[claimIndex]?.spec.devices?.requests ?? [])
-      least += Math.min(...alternativesOf(request).map((wanted) => this.#countOf(claimIndex, wanted)))
-    if (least > devicesMax)
-      throw new Error(`${this.#nameOf(claimIndex)}: number of requested devices ${least} exceeds the claim limit of ${devicesMax}`)
+    for (const request of this.#claims[claimIndex]?.spec.devices?.requests ?? []) {
+      const count = Math.min(...alternativesOf(request).map((wanted) => this.#countOf(claimIndex, wanted)))
+      if (least + count > devicesMax) {
+        const excess = `adding ${count} devices exceeds the claim limit of ${devicesMax}, with ${least} already accounted for`
+        throw new Error(`${this.#nameOf(claimIndex)}, request ${request.name}: ${excess}`)
+      }
+      least += count
+    }
   }
 
   #countOf(claimIndex: number, wanted: NamedRequest): number {
     if (wanted.allocationMode !== 'All') return exactCount(wanted)
     const owner = `${this.#nameOf(claimIndex)}, request ${wanted.name.split('/').pop()}`
     const unusable = this.#pools.find(({ trouble }) => trouble)
-    if (unusable) throw new Error(`${owner}: asks for all devices, but resource pool ${unusable.key} is currently ${unusable.trouble}`)
+    if (unusable)
+      throw new UnusablePoolError(`${owner}: asks for all devices, but resource pool ${unusable.key} is currently ${unusable.trouble}`)
     const all = this.#devices.filter((each) => this.#fits(claimIndex, each, wanted))
     this.#all.set(`${claimIndex}/${wanted.name}`, all)
     return all.length
@@ -128,7 +142,7 @@ class Allocation {
   }
 
   /**
-   * Returns whether the device matches the request's selectors and capacity. It is evaluated lazily, because an expression can fail on a
+   * Returns whether the device matches the request's selectors and total capacity. It is evaluated lazily, because an expression can fail on a
    * device that is not needed.
    */
   #fits(claimIndex: number, candidate: PooledDevice, wanted: NamedRequest): boolean {
@@ -140,7 +154,10 @@ class Allocation {
         isSelected(candidate, spec.selectors, `class ${metadata.name}`) && isSelected(candidate, wanted.selectors, this.#nameOf(claimIndex))
       this.#selected.set(key, selected)
     }
-    return selected && capacityFor(candidate.device, wanted.capacity?.requests, this.#sharesOf(candidate.id)) !== undefined
+    if (!selected) return false
+    const requests = wanted.capacity?.requests
+    // Admin access consumes nothing, so its capacity requests only filter the devices.
+    return wanted.adminAccess ? hasCapacities(candidate, requests) : capacityFor(candidate, requests) !== undefined
   }
 
   /** Allocates `count` more devices, starting at the index `from` to avoid trying permutations. */
@@ -168,24 +185,35 @@ class Allocation {
 
   /** Returns undefined if the device cannot be allocated to the claim. For a shareable device, the result includes the claim's share. */
   #share(claimIndex: number, candidate: PooledDevice, wanted: NamedRequest): Pick<ChosenDevice, 'share'> | undefined {
-    const { id, device } = candidate
+    const { id, device, slice } = candidate
     const own = this.#chosen[claimIndex] as ChosenDevice[]
-    const has = (chosen: readonly ChosenDevice[]) => chosen.some((each) => each.id === id && !each.share)
-    // Admin access can use devices that are allocated to others, but each only once per claim.
-    if (wanted.adminAccess ? has(own) : this.#snapshot.allocated.has(id) || this.#chosen.some(has)) return undefined
+    if (!this.#isFree(claimIndex, candidate, wanted)) return undefined
     if (!this.#fits(claimIndex, candidate, wanted) || !isTolerated(device, wanted)) return undefined
-    const shares = device.allowMultipleAllocations ? this.#sharesOf(id) : undefined
-    // Only the first share of a device consumes its counters.
-    if (!shares?.length && !this.#hasCounters(candidate)) return undefined
+    if (!canSkipOperations(this.#node, slice.spec.skipNodeOperations)) return undefined
+    const shares = device.allowMultipleAllocations && !wanted.adminAccess ? this.#sharesOf(id) : undefined
+    const consumed = shares && capacityFor(candidate, wanted.capacity?.requests, shares)
+    if (shares && !consumed) return undefined
+    // Admin access consumes no counters, and neither does a share after the first.
+    if (!wanted.adminAccess && !shares?.length && !this.#hasCounters(candidate)) return undefined
     const { constraints = [] } = this.#claims[claimIndex]?.spec.devices ?? {}
     if (!constraints.every((constraint) => satisfiesConstraint(constraint, wanted.name, candidate, own))) {
       if (wanted.allocationMode !== 'All') return undefined
       const owner = `${this.#nameOf(claimIndex)}, request ${wanted.name.split('/').pop()}`
       throw new Error(`${owner}: cannot add device ${id} because a claim constraint would not be satisfied`)
     }
-    if (!shares) return {}
-    const consumed = capacityFor(device, wanted.capacity?.requests, shares)
-    return consumed && { share: { id: this.#snapshot.newShareId(), consumed } }
+    return consumed ? { share: { id: this.#snapshot.newShareId(), consumed } } : {}
+  }
+
+  /** Returns whether no other allocation excludes the request from the device. */
+  #isFree(claimIndex: number, { id, device }: PooledDevice, { adminAccess }: NamedRequest): boolean {
+    const isShareable = device.allowMultipleAllocations === true
+    if (!isShareable && this.#chosen[claimIndex]?.some((each) => each.id === id)) return false
+    // Admin access neither needs the device for itself nor keeps others from it.
+    if (adminAccess) return true
+    const holdsAlone = (each: ChosenDevice) => each.id === id && !each.share && !each.adminAccess
+    if (this.#snapshot.allocated.has(id) || this.#chosen.some((chosen) => chosen.some(holdsAlone))) return false
+    // A device can still have shares from the time when its slice allowed them.
+    return isShareable || !this.#snapshot.shares.has(id)
   }
 
   #sharesOf(id: string): Capacities[] {
@@ -206,7 +234,7 @@ class Allocation {
 
   /** Returns how much of a counter the devices in use consume, in billionths. A device with several shares counts once. */
   #consumed({ key, slices }: Pool, counterSet: string, name: string): bigint {
-    const chosen = new Set(this.#chosen.flat().map(({ id }) => id))
+    const chosen = new Set(this.#chosen.flat().flatMap(({ id, adminAccess }) => (adminAccess ? [] : [id])))
     let sum = 0n
     for (const { spec } of slices) {
       for (const device of spec.devices ?? []) {
@@ -230,32 +258,4 @@ interface RequestSearch {
   readonly devices: readonly PooledDevice[]
   readonly all: boolean
   readonly next: () => boolean
-}
-
-/** Returns whether adding the device satisfies a matchAttribute or distinctAttribute constraint. */
-function satisfiesConstraint(
-  { requests, matchAttribute, distinctAttribute }: DeviceConstraint,
-  request: string,
-  candidate: PooledDevice,
-  chosen: readonly ChosenDevice[],
-): boolean {
-  const concerns = (name: string) => !requests?.length || requests.includes(name) || requests.includes(name.split('/')[0] as string)
-  if (!concerns(request)) return true
-  const attribute = matchAttribute ?? distinctAttribute ?? ''
-  const value = attributeOf(candidate, attribute)
-  if (value === undefined) return false
-  const others = chosen
-    .filter((each) => concerns(each.request))
-    .map((each) => [each.request.split('/')[0], attributeOf(each, attribute)] as const)
-  if (matchAttribute) return others.every(([, other]) => other === value)
-  // Like upstream, compare only with the last value of each request.
-  return [...new Map(others).values()].every((other) => other !== value)
-}
-
-/** Returns an attribute as JSON for comparison. A name without a domain belongs to the driver's domain. */
-function attributeOf({ device, slice }: PooledDevice, name: string): string | undefined {
-  const { attributes = {} } = device
-  const [domain, id = ''] = name.split('/')
-  const found: DeviceAttribute | undefined = attributes[name] ?? (domain === slice.spec.driver ? attributes[id] : undefined)
-  return found && JSON.stringify(found)
 }

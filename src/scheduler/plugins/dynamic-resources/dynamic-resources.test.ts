@@ -37,6 +37,37 @@ it('gives a free device to the claim of a pod before it is bound, and keeps the 
   )
 })
 
+it('skips a node with an incomplete pool, and waits for a node that can skip node operations', async () => {
+  running = await testScheduler({}, async (client) => {
+    await client.resource(resources.serviceAccounts).create({ metadata: { name: 'default', namespace: 'default' } })
+    await client.resource<DeviceClass>(resources.deviceClasses).create({ metadata: { name: 'gpu' }, spec: {} })
+    for (const [name, resourceSliceCount] of [
+      ['a', 2],
+      ['b', 1],
+    ] as const) {
+      await createNode(client, node(name))
+      const devices = [{ name: 'g0', attributes: { roots: { strings: ['x', 'y'] } } }]
+      await client.resource<ResourceSlice>(resources.resourceSlices).create({
+        metadata: { name },
+        spec: { driver: 'gpu.test', nodeName: name, pool: { name, generation: 1, resourceSliceCount }, devices, skipNodeOperations: ['*'] },
+      })
+    }
+    const selectors = [{ cel: { expression: '"y" in device.attributes["gpu.test"].roots' } }]
+    await client.resource<ResourceClaim>(resources.resourceClaims).create({
+      metadata: { name: 'all', namespace: 'default' },
+      spec: { devices: { requests: [{ name: 'r', exactly: { deviceClassName: 'gpu', allocationMode: 'All', selectors } }] } },
+    })
+  })
+  const { client, events } = running
+  await createPod(client, pod('p', { resourceClaims: [{ name: 'c', resourceClaimName: 'all' }] }))
+  await vi.waitFor(() => expect(events.join()).toMatch(/1 cannot allocate all claims, 1 .* is currently being updated/), {
+    timeout: 10_000,
+  })
+  const body = { status: { declaredFeatures: ['DRAOptionalNodeOperations'] } }
+  await client.resource(resources.nodes).patch('', 'b', { type: 'merge', body }, { subresource: 'status' })
+  await vi.waitFor(() => expect(events).toContain('Scheduled p: Successfully assigned default/p to b'), { timeout: 10_000 })
+})
+
 describe('extended resources that are devices (KEP-5004)', () => {
   const gpu = 'example.com/gpu'
   const asking = (name: string, requests: Record<string, string>) =>

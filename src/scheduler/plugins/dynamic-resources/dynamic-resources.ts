@@ -16,12 +16,13 @@ import type { PodInfo } from '../../cache/pod-info.js'
 import { objectHint } from '../../framework/events.js'
 import { always, hints, normalize, type Plugin, skip } from '../../framework/plugin.js'
 import { failed, isStatus, type NodeStatus, unresolvable } from '../../framework/status.js'
-import { allocate, type DeviceSnapshot, alternativesOf } from './allocator.js'
+import { allocate, type DeviceSnapshot, alternativesOf, UnusablePoolError } from './allocator.js'
 import { hasBindingFailed } from './binding-conditions.js'
 import { ClaimBinder } from './claim-binder.js'
 import { deallocate, deleteClaim } from './claim-writer.js'
 import type { Devices } from './devices.js'
 import { type ExtendedClaim, extendedClaims, ownerOfExtendedClaim } from './extended-claim.js'
+import { canSkipOperations } from './node-operations.js'
 
 const name = 'DynamicResources'
 const notHere = unresolvable(name, 'resourceclaim not available on the node')
@@ -78,6 +79,7 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
       NodeAdd: always,
       NodeUpdateNodeLabel: always,
       NodeUpdateNodeAllocatable: always,
+      NodeUpdateNodeDeclaredFeature: always,
       DeviceClassAdd: always,
       DeviceClassUpdate: always,
       DeviceTaintRuleUpdate: always,
@@ -113,6 +115,7 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
         const selector = status?.allocation?.nodeSelector
         return selector ? [nodeSelectorMatcher(selector)] : []
       })
+      const held = own.flatMap(({ status }) => status?.allocation?.devices?.results ?? [])
       const lost = own.some((claim) => claim.status?.allocation && hasBindingFailed(claim, clock.now(), timeoutMs))
       const open = own.filter(({ status }) => !status?.allocation)
       const openUids = uidsOf(open)
@@ -127,7 +130,9 @@ export function dynamicResources({ bindingTimeout = '600s' }: DynamicResourcesAr
             const allocations = wanted.length > 0 ? tryAllocate(wanted, node, snapshot) : []
             if (isStatus(allocations)) return allocations
             found.set(slot, { open: openUids, allocations, extended })
-            return lost || !places.every((matches) => matches(node)) ? notHere : undefined
+            const isUsable =
+              places.every((matches) => matches(node)) && held.every((each) => canSkipOperations(node, each.skipNodeOperations))
+            return lost || !isUsable ? notHere : undefined
           }),
       }
     },
@@ -186,7 +191,7 @@ function tryAllocate(claims: readonly ResourceClaim[], node: Node, snapshot: Dev
   try {
     return allocate(claims, node, snapshot) ?? noDevices
   } catch (error) {
-    return failed(name, messageOf(error))
+    return error instanceof UnusablePoolError ? unresolvable(name, error.message) : failed(name, messageOf(error))
   }
 }
 

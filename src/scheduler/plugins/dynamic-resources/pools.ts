@@ -1,4 +1,5 @@
 /** Groups ResourceSlices into the device pools that are available to a node. */
+import { amountOf } from '../../../api/resource-usage/amount.js'
 import { nodeSelectorMatcher } from '../../../api/selectors/node.js'
 import type { Node, NodeSelector } from '../../../api/types/core-v1.js'
 import type { Device, ResourceSlice } from '../../../api/types/resource-v1.js'
@@ -60,7 +61,7 @@ export function poolsFor(slices: readonly ResourceSlice[], node: Node): Pool[] {
   return [...pools.filter((pool) => !isSlow(pool)), ...pools.filter(isSlow)]
 }
 
-/** Returns whether device and counter set names are unique, and all referenced counters exist. */
+/** Returns whether device and counter set names are unique, all referenced counters exist, and no amount is negative. */
 function isValidPool(slices: readonly ResourceSlice[]): boolean {
   const devices = slices.flatMap(({ spec }) => spec.devices ?? [])
   const sets = slices.flatMap(({ spec }) => spec.sharedCounters ?? [])
@@ -68,7 +69,9 @@ function isValidPool(slices: readonly ResourceSlice[]): boolean {
   const known = new Map(sets.map(({ name, counters }) => [name, counters]))
   const exist = ({ consumesCounters = [] }: Device) =>
     consumesCounters.every(({ counterSet, counters }) => Object.keys(counters).every((name) => known.get(counterSet)?.[name]))
-  return areUnique(devices) && areUnique(sets) && devices.every(exist)
+  const counted = [...sets, ...devices.flatMap(({ consumesCounters = [] }) => consumesCounters)]
+  const hasNegative = counted.some(({ counters }) => Object.values(counters).some(({ value }) => amountOf(value).nanos < 0n))
+  return areUnique(devices) && areUnique(sets) && devices.every(exist) && !hasNegative
 }
 
 /** Groups the slices of each pool's newest generation, sorted by name. */

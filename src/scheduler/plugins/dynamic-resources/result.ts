@@ -22,7 +22,7 @@ export interface ChosenDevice extends PooledDevice {
 }
 
 export function allocationOf(claim: ResourceClaim, chosen: readonly ChosenDevice[], node: string): AllocationResult {
-  const config = [...classConfig(chosen), ...claimConfig(claim, chosen)]
+  const config = [...classConfig(chosen), ...claimConfig(claim, chosen)].map((entry) => withoutFullRequestList(entry, chosen))
   const nodeSelector = nodeSelectorOf(chosen, node)
   return {
     devices: {
@@ -35,6 +35,7 @@ export function allocationOf(claim: ResourceClaim, chosen: readonly ChosenDevice
 
 function resultOf({ request, device, slice, adminAccess, tolerations, share }: ChosenDevice): DeviceRequestAllocationResult {
   const { bindingConditions, bindingFailureConditions } = device
+  const { skipNodeOperations } = slice.spec
   return {
     request,
     driver: slice.spec.driver,
@@ -44,9 +45,17 @@ function resultOf({ request, device, slice, adminAccess, tolerations, share }: C
     ...(tolerations?.length ? { tolerations: [...tolerations] } : {}),
     ...(bindingConditions?.length ? { bindingConditions } : {}),
     ...(bindingFailureConditions?.length ? { bindingFailureConditions } : {}),
+    ...(skipNodeOperations?.length ? { skipNodeOperations } : {}),
     ...(share ? { shareID: share.id } : {}),
     ...(share && Object.keys(share.consumed).length > 0 ? { consumedCapacity: { ...share.consumed } } : {}),
   }
+}
+
+/** Omits the requests of an entry that applies to all of them, which means the same. */
+function withoutFullRequestList(entry: DeviceAllocationConfiguration, chosen: readonly ChosenDevice[]): DeviceAllocationConfiguration {
+  const { requests = [], ...forAll } = entry
+  const isListed = ({ request }: ChosenDevice) => requests.includes(request) || requests.includes(request.split('/')[0] as string)
+  return chosen.every(isListed) ? forAll : entry
 }
 
 /** Returns the configuration of each DeviceClass once, with all requests that use the class. */
