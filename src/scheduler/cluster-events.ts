@@ -10,6 +10,7 @@ import type { Cache } from './cache/cache.js'
 import { labelsChanged, taintsChanged } from './cache/node-table.js'
 import { PodInfo } from './cache/pod-info.js'
 import type { NodeUpdate, WatchedKind } from './framework/events.js'
+import { awaitsResizeEvaluation } from './plugins/deferred-pod-scheduling/resize-state.js'
 import type { Nominator } from './queue/nominator.js'
 import type { SchedulingQueue } from './queue/queue.js'
 import type { HeldUpdates } from './held-updates.js'
@@ -24,6 +25,8 @@ export interface Sink {
   readonly updates: HeldUpdates
   /** Returns whether the pod's schedulerName matches one of this scheduler's profiles. */
   isOurs(pod: PodInfo): boolean
+  /** Returns whether the pod's profile evaluates deferred resizes. */
+  evaluatesResizes(pod: PodInfo): boolean
 }
 
 /** The resources whose changes matter to the volume and device plugins. */
@@ -97,7 +100,7 @@ function onNominationCleared(info: PodInfo, queue: SchedulingQueue): void {
   queue.event({ kind: 'AssignedPodDelete', pod: info }, ({ priority }) => priority <= info.priority)
 }
 
-function onAssignedPod(pod: Pod, old: Pod | undefined, { cache, queue, nominator }: Sink): void {
+function onAssignedPod(pod: Pod, old: Pod | undefined, { cache, queue, nominator, evaluatesResizes }: Sink): void {
   const info = new PodInfo(pod)
   const known = cache.has(info.key)
   cache.setPod(pod)
@@ -106,6 +109,8 @@ function onAssignedPod(pod: Pod, old: Pod | undefined, { cache, queue, nominator
     nominator.remove(info.key)
     queue.assignedPodAdded(info)
   } else if (known && queue.count('unschedulable') > 0) onAssignedPodUpdate(info, new PodInfo(old), queue)
+  if (awaitsResizeEvaluation(pod) && evaluatesResizes(info)) queue.update(info)
+  else if (old && awaitsResizeEvaluation(old)) queue.delete(info.key)
 }
 
 /** An event is checked against every waiting pod. Most updates change only a status, which can help none of them. */
@@ -150,6 +155,7 @@ function changesOf(node: Node, old: Node): NodeUpdate[] {
   if (!sameJson(conditionStatuses(node), conditionStatuses(old))) changes.push('NodeUpdateNodeCondition')
   if (!sameJson(node.metadata.annotations, old.metadata.annotations)) changes.push('NodeUpdateNodeAnnotation')
   if (!sameJson(node.status?.declaredFeatures, old.status?.declaredFeatures)) changes.push('NodeUpdateNodeDeclaredFeature')
+  if (!sameJson(node.spec?.podPreemptionPolicy, old.spec?.podPreemptionPolicy)) changes.push('NodeUpdateNodePreemptionPolicy')
   return changes
 }
 

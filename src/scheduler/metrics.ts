@@ -10,6 +10,9 @@ export interface SchedulerMetrics {
   readonly sliSeconds: Histogram
   readonly preemptionAttempts: Counter
   readonly preemptionVictims: Histogram
+  readonly resizeAlgorithmSeconds: Histogram
+  readonly resizePreemptionAttempts: Counter
+  readonly resizePreemptionVictims: Histogram
 }
 
 const exponential = (start: number, factor: number, count: number) => Array.from({ length: count }, (_, i) => start * factor ** i)
@@ -54,6 +57,22 @@ export function schedulerMetrics(metrics: Metrics): SchedulerMetrics {
     preemptionVictims: metrics.histogram(
       'scheduler_preemption_victims',
       'Number of victims selected in each preemption.',
+      [],
+      exponential(1, 2, 7),
+    ),
+    resizeAlgorithmSeconds: metrics.histogram(
+      'scheduler_resize_scheduling_algorithm_duration_seconds',
+      'Seconds taken to evaluate a deferred resize.',
+      [],
+      milliseconds,
+    ),
+    resizePreemptionAttempts: metrics.counter(
+      'scheduler_resize_preemption_attempts_total',
+      'Number of preemption attempts for deferred resizes.',
+    ),
+    resizePreemptionVictims: metrics.histogram(
+      'scheduler_resize_preemption_victims',
+      'Number of victims selected in each preemption for a deferred resize.',
       [],
       exponential(1, 2, 7),
     ),

@@ -32,6 +32,7 @@ import { HeldUpdates } from './held-updates.js'
 import { type SchedulerMetrics, schedulerMetrics } from './metrics.js'
 import { findPreemption, type Preemption, reviewedPreemption } from './plugins/default-preemption/find.js'
 import { evict } from './plugins/default-preemption/preemptor.js'
+import { scheduleResize } from './plugins/deferred-pod-scheduling/resizer.js'
 import { PodStatusWriter } from './pod-status-writer.js'
 import { Nominator } from './queue/nominator.js'
 import { SchedulingQueue } from './queue/queue.js'
@@ -172,6 +173,7 @@ class Scheduler {
       nominator: this.#nominator,
       updates: this.#updates,
       isOurs: ({ schedulerName }) => this.#profiles.has(schedulerName),
+      evaluatesResizes: ({ schedulerName }) => Boolean(this.#profiles.get(schedulerName)?.options.resizeFilter.length),
     })
     this.#informers.start()
     await this.#informers.synced()
@@ -251,12 +253,18 @@ class Scheduler {
     const profile = this.#profiles.get(info.schedulerName) as Profile
     const startedMs = clock.monotonic()
     if (info.isTerminating) return this.#queue.delete(info.key)
+    if (info.nodeName) return this.#scheduleResize(queued, profile)
     if (this.#extenders.takePartIn(info))
       return void this.#updates.during(() => this.#scheduleWithExtenders(queued, profile, startedMs)).then(() => this.#wake())
     const result = this.#cycle.schedulePod(info, profile)
     this.#metrics.algorithmSeconds.observe([], (clock.monotonic() - startedMs) / 1_000)
     if (result.kind !== 'none') return this.#conclude(queued, profile, result, startedMs)
     this.#handleUnschedulable(queued, profile, result.failure, this.#postFilter(info, profile, result.failure), startedMs)
+  }
+
+  #scheduleResize(queued: QueuedPod, profile: Profile): void {
+    const run = { cycle: this.#cycle, snapshot: this.#snapshot, pod: queued.info, budgets: this.#budgets.list() }
+    scheduleResize(queued, profile, run, { ...this.#options, queue: this.#queue, metrics: this.#metrics })
   }
 
   /** As upstream, no other pod is scheduled in the meantime. */
@@ -397,7 +405,8 @@ class Scheduler {
     const { info, attempts, firstSeenMs } = queued
     if (!this.#isReplaced(info)) {
       this.#cache.finishBinding(info.key, clock.monotonic())
-      this.#queue.delete(info.key)
+      // The watch may have been faster, and queued a resize of the pod.
+      if (this.#queue.get(info.key) === queued) this.#queue.delete(info.key)
     }
     events.event(withKind(info.pod), 'Normal', 'Scheduled', `Successfully assigned ${info.key} to ${node}`, {
       action: 'Binding',

@@ -65,3 +65,20 @@ it.each([
   const [profile = {}] = check(text).config.profiles
   expect(new TestCluster([node('a'), node('b')], { profile }).choose(pod('p'))).toMatch(/^[ab]$/)
 })
+
+it.each([
+  ['', true],
+  ['plugins: { bind: { enabled: [{ name: DeferredPodScheduling }] } }', true],
+  ['plugins: { bind: { disabled: [{ name: "*" }], enabled: [{ name: DefaultBinder }] } }', false],
+  ['plugins: { multiPoint: { disabled: [{ name: DeferredPodScheduling }] } }', false],
+])('with the profile { %s }, evaluates deferred resizes: %s', (text, isEvaluated) => {
+  const { config, ignored } = check(text)
+  expect(ignored).toEqual([])
+  expect(new TestCluster([], { profile: config.profiles[0] }).profile.options.resizeFilter.length > 0).toBe(isEvaluated)
+})
+
+it('rejects percentageOfPlacementsToScore, whose feature gate is off', () => {
+  expect(() => check('percentageOfPlacementsToScore: 50')).toThrow('profiles[0].percentageOfPlacementsToScore: Forbidden')
+  expect(() => checkSchedulerFile(`${header}percentageOfPlacementsToScore: 0`, 'config.yaml')).toThrow('Forbidden')
+  expect(check('percentageOfPlacementsToScore: null, plugins: { placementFeasible: {}, podGroupPostFilter: {} }').ignored).toEqual([])
+})

@@ -31,7 +31,16 @@ const rules: Readonly<Record<string, FieldRule>> = {
 }
 
 /** The extension points at which plugins cannot be switched, and the built-in steps that stand in for plugins there. */
-const fixedPoints = new Set(['queueSort', 'permit', 'bind', 'postBind', 'placementGenerate', 'placementScore'])
+const fixedPoints = new Set([
+  'queueSort',
+  'permit',
+  'bind',
+  'postBind',
+  'placementGenerate',
+  'placementScore',
+  'placementFeasible',
+  'podGroupPostFilter',
+])
 const fixedPlugins = new Set(['PrioritySort', 'DefaultBinder'])
 
 /** The arguments that each plugin reads. */
@@ -72,7 +81,8 @@ function ignoredInProfile({ plugins, pluginConfig }: ProfileConfig, path: string
     const { enabled, disabled } = set ?? {}
     const isChanged =
       disabled?.some(({ name }) => fixedPlugins.has(name)) ||
-      (fixedPoints.has(point) && enabled?.some(({ name }) => !fixedPlugins.has(name)))
+      (fixedPoints.has(point) &&
+        enabled?.some(({ name }) => !fixedPlugins.has(name) && !(point === 'bind' && name === 'DeferredPodScheduling')))
     return isChanged
       ? {
           setting: `${path}.plugins.${point}`,

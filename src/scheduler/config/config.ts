@@ -86,6 +86,8 @@ export function schedulerConfigOf(document: unknown): SchedulerConfig {
     readonly clientConnection?: { readonly kubeconfig?: string }
   }
   const profiles = given.profiles?.length ? given.profiles : defaultConfig.profiles
+  rejectPlacementShare(given, '')
+  for (const [index, profile] of profiles.entries()) rejectPlacementShare(profile, `profiles[${index}].`)
   const config: SchedulerConfig = {
     percentageOfNodesToScore: given.percentageOfNodesToScore ?? defaultConfig.percentageOfNodesToScore,
     podInitialBackoffSeconds: given.podInitialBackoffSeconds ?? defaultConfig.podInitialBackoffSeconds,
@@ -98,6 +100,12 @@ export function schedulerConfigOf(document: unknown): SchedulerConfig {
   }
   validate(config)
   return config
+}
+
+function rejectPlacementShare(settings: object, prefix: string): void {
+  const field = 'percentageOfPlacementsToScore'
+  if (field in settings)
+    throw new ConfigError(`${prefix}${field}: Forbidden: ${field} requires TopologyAwareWorkloadScheduling feature gate to be enabled`)
 }
 
 function validate(config: SchedulerConfig): void {

@@ -2,6 +2,7 @@
 import { resources } from '../../client/resources.js'
 import type { Plugin } from '../framework/plugin.js'
 import { Profile } from '../framework/profile.js'
+import { deferredPodScheduling } from '../plugins/deferred-pod-scheduling/deferred-pod-scheduling.js'
 import { Devices } from '../plugins/dynamic-resources/devices.js'
 import { dynamicResources, type DynamicResourcesArgs } from '../plugins/dynamic-resources/dynamic-resources.js'
 import { type InterPodAffinityArgs, interPodAffinity } from '../plugins/inter-pod-affinity/inter-pod-affinity.js'
@@ -62,7 +63,6 @@ const defaults: readonly { readonly name: string; readonly weight: number; reado
   { name: 'VolumeZone', weight: 0, make: (_, deps) => volumeZone(storageListers(deps)) },
   { name: 'PodTopologySpread', weight: 2, make: (args, deps) => podTopologySpread(args as PodTopologySpreadArgs, ownerListers(deps)) },
   { name: 'InterPodAffinity', weight: 2, make: (args) => interPodAffinity(args as InterPodAffinityArgs) },
-  { name: 'NodeDeclaredFeatures', weight: 0, make: nodeDeclaredFeatures },
   { name: 'DynamicResources', weight: 2, make: (args, deps) => dynamicResources(args as DynamicResourcesArgs, deps.devices, deps) },
   { name: 'DefaultPreemption', weight: 0, make: named('DefaultPreemption') },
   {
@@ -72,6 +72,8 @@ const defaults: readonly { readonly name: string; readonly weight: number; reado
   },
   { name: 'ImageLocality', weight: 1, make: imageLocality },
   { name: 'DefaultBinder', weight: 0, make: named('DefaultBinder') },
+  { name: 'NodeDeclaredFeatures', weight: 0, make: nodeDeclaredFeatures },
+  { name: 'DeferredPodScheduling', weight: 0, make: deferredPodScheduling },
 ]
 
 export function profilesOf(config: SchedulerConfig, deps: PluginDeps): ReadonlyMap<string, Profile> {
@@ -92,12 +94,16 @@ function profileOf(config: ProfileConfig, scheduler: SchedulerConfig, deps: Shar
       return plugin ? [{ plugin, weight }] : []
     })
   const only = (...points: ExtensionPoint[]) => at(...points).map(({ plugin }) => plugin)
+  const filter = only('filter', 'preFilter').filter(({ preFilter }) => preFilter)
+  const isDeferredScheduling = ({ name }: Plugin) => name === 'DeferredPodScheduling'
+  const evaluatesResizes = filter.some(isDeferredScheduling) && only('bind').some(isDeferredScheduling)
   const postFilter = only('postFilter')
   const preemptionArgs = args.get('DefaultPreemption') ?? {}
   return new Profile({
     schedulerName: config.schedulerName ?? defaultSchedulerName,
     preEnqueue: only('preEnqueue').filter(({ preEnqueue }) => preEnqueue),
-    filter: only('filter', 'preFilter').filter(({ preFilter }) => preFilter),
+    filter: filter.filter((plugin) => !isDeferredScheduling(plugin)),
+    resizeFilter: evaluatesResizes ? filter.filter((plugin) => plugin.name === 'NodeResourcesFit' || isDeferredScheduling(plugin)) : [],
     score: at('score', 'preScore')
       .filter(({ plugin }) => plugin.score)
       .map(({ plugin, weight }) => ({ plugin, weight: weight || 1 })),

@@ -18,6 +18,8 @@ const extensionPoints = [
   'multiPoint',
   'placementGenerate',
   'placementScore',
+  'placementFeasible',
+  'podGroupPostFilter',
 ]
 const resources: Shape = { list: { fields: { name: 'string', weight: 'integer' } } }
 const utilizationPoints: Shape = { list: { fields: { utilization: 'integer', score: 'integer' } } }
@@ -68,6 +70,7 @@ const profile: Shape = {
   fields: {
     schedulerName: 'string',
     percentageOfNodesToScore: 'integer',
+    percentageOfPlacementsToScore: 'integer',
     plugins: { fields: Object.fromEntries(extensionPoints.map((point) => [point, { fields: { enabled: plugins, disabled: plugins } }])) },
     pluginConfig: { list: { fields: { name: 'string', args: pluginArgs } } },
   },
@@ -123,6 +126,7 @@ export const schedulerConfigShape: Shape = {
     enableProfiling: 'boolean',
     enableContentionProfiling: 'boolean',
     percentageOfNodesToScore: 'integer',
+    percentageOfPlacementsToScore: 'integer',
     podInitialBackoffSeconds: 'integer',
     podMaxBackoffSeconds: 'integer',
     profiles: { list: profile },

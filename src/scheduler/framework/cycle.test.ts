@@ -42,7 +42,7 @@ describe('a scheduling cycle', () => {
       name: 'Broken',
       preFilter: () => ({ filter: (set) => set.keep((slot) => (slot === unsure ? failed('Broken', 'no answer') : undefined)) }),
     }
-    const points = { preEnqueue: [], score: [], reserve: [], preBind: [], postFilter: [], preemption: undefined }
+    const points = { preEnqueue: [], resizeFilter: [], score: [], reserve: [], preBind: [], postFilter: [], preemption: undefined }
     const profile = new Profile({ schedulerName: 's', filter: [broken], ...points })
     expect(cycle.schedulePod(new PodInfo(pod('p')), profile)).toEqual({
       kind: 'error',

@@ -5,7 +5,8 @@ import type { Node } from '../../api/types/core-v1.js'
 import type { PodInfo } from '../cache/pod-info.js'
 
 /** Each changed aspect of a node is a separate event. Uncordoning counts as a taint change. */
-export type NodeUpdate = `NodeUpdateNode${'Allocatable' | 'Label' | 'Taint' | 'Condition' | 'Annotation' | 'DeclaredFeature'}`
+export type NodeUpdate =
+  `NodeUpdateNode${'Allocatable' | 'Label' | 'Taint' | 'Condition' | 'Annotation' | 'DeclaredFeature' | 'PreemptionPolicy'}`
 
 /** The kinds that plugins read in addition to nodes and pods. */
 export type WatchedKind =

@@ -14,6 +14,8 @@ export interface ProfileOptions {
   readonly schedulerName: string
   readonly preEnqueue: readonly Plugin[]
   readonly filter: readonly Plugin[]
+  /** The filters for a deferred resize. Empty if the profile does not evaluate resizes. */
+  readonly resizeFilter: readonly Plugin[]
   readonly score: readonly WeightedPlugin[]
   readonly reserve: readonly Plugin[]
   readonly preBind: readonly Plugin[]
@@ -42,7 +44,7 @@ export class Profile {
 
   constructor(readonly options: ProfileOptions) {
     const all = new Map<string, ReadonlyMap<EventKind, Hint>>()
-    for (const { name, events } of [...options.preEnqueue, ...options.filter, ...options.reserve])
+    for (const { name, events } of [...options.preEnqueue, ...options.filter, ...options.resizeFilter, ...options.reserve])
       if (events) all.set(name, withTaints(events))
     this.hints = all
   }
@@ -52,6 +54,8 @@ export class Profile {
   }
 
   preEnqueue(pod: PodInfo): NodeStatus | undefined {
+    // No plugin gates the resize of a running pod.
+    if (pod.nodeName) return undefined
     for (const plugin of this.options.preEnqueue) {
       const status = plugin.preEnqueue?.(pod)
       if (status) return status

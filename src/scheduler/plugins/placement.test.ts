@@ -170,6 +170,14 @@ describe('topology spread', () => {
     expect(cluster.choose(pod('p', { ...spread(), nodeSelector: { [hostKey]: 'none' } }, web))).toContain('(missing required label)')
   })
 
+  it('counts all pods of the namespace for an empty selector, and none without a selector', () => {
+    const cluster = new TestCluster(nodes)
+    cluster.runs('a', pod('any'))
+    expect(cluster.choices(pod('p', spread({ labelSelector: {} })))).toEqual(['b'])
+    const onA = { nodeSelector: { [hostKey]: 'a' } }
+    expect(cluster.choose(pod('p', { ...spread({ labelSelector: undefined, nodeAffinityPolicy: 'Ignore' }), ...onA }))).toBe('a')
+  })
+
   it('uses a global minimum of 0 with fewer domains than minDomains', () => {
     const cluster = new TestCluster(nodes)
     cluster.runs('a', pod('w1', {}, web))

@@ -125,3 +125,11 @@ describe('a rejected pod', () => {
     expect(hint?.(new PodInfo(pod('p', spec, { labels: { app: 'web' } })), event) ?? false).toBe(wakes)
   })
 })
+
+it('requeues a nominated pod when its own node becomes too small for it', () => {
+  const hint = new TestCluster([]).profile.hints.get('NodeResourcesFit')?.get('NodeUpdateNodeAllocatable')
+  const nominated = new PodInfo({ ...pod('p', { requests: { cpu: '3' } }), status: { nominatedNodeName: 'n' } })
+  const shrinks = (name: string, cpu: string) =>
+    hint?.(nominated, { kind: 'NodeUpdateNodeAllocatable', node: node(name, { allocatable: { cpu } }), old: node(name) })
+  expect([shrinks('n', '2'), shrinks('n', '3'), shrinks('other', '2')]).toEqual([true, false, false])
+})

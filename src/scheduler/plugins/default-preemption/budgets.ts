@@ -25,10 +25,10 @@ export function splitByBudgets(
 }
 
 function protects(budget: PodDisruptionBudget, pod: PodInfo): boolean {
-  if (budget.metadata.namespace !== pod.namespace || Object.keys(pod.labels).length === 0) return false
+  if (budget.metadata.namespace !== pod.namespace) return false
   let selector = selectors.get(budget)
   if (!selector) selectors.set(budget, (selector = labelSelectorOf(budget.spec?.selector)))
-  if (selector.empty || !selector.matches(pod.labels)) return false
+  if (!selector.matches(pod.labels)) return false
   // The budget already accounts for a pod in disruptedPods.
   return budget.status?.disruptedPods?.[pod.name] === undefined
 }

@@ -3,7 +3,7 @@ import type { PodDisruptionBudget } from '../../../api/types/policy-v1.js'
 import type { PodInfo } from '../../cache/pod-info.js'
 import type { Cycle, Failure } from '../../framework/cycle.js'
 import { NodeSet } from '../../framework/node-set.js'
-import type { Snapshot } from '../../framework/plugin.js'
+import type { Filter, Snapshot } from '../../framework/plugin.js'
 import { type NodeStatus, unresolvable } from '../../framework/status.js'
 import { splitByBudgets } from './budgets.js'
 
@@ -30,7 +30,11 @@ export const noVictims = unresolvable('DefaultPreemption', 'No preemption victim
  * Returns a minimal set of victims that lets `pod` fit on the node, or the reason that preemption does not help. It restores the cache
  * afterward.
  */
-export function selectVictimsOnNode({ cycle, snapshot, pod, failure: { filters }, budgets }: DryRun, slot: number): Candidate | NodeStatus {
+export function selectVictimsOnNode(
+  { cycle, snapshot, pod, budgets }: Omit<DryRun, 'failure' | 'nowMs'>,
+  filters: readonly Filter[],
+  slot: number,
+): Candidate | NodeStatus {
   const { nodes } = snapshot
   const present = nodes.pods[slot] as PodInfo[]
   const lower = present.filter(({ priority }) => priority < pod.priority)
@@ -75,7 +79,7 @@ export function selectVictimsOnNode({ cycle, snapshot, pod, failure: { filters }
 }
 
 /**
- * Sorts pods by descending priority, then by start time. Among pods that have not started, the last one comes first, as in upstream's sort.
+ * Sorts pods by descending priority, then by start time and UID. Among pods that have not started, the last one comes first, as in upstream's sort.
  */
 export function byImportance(pods: readonly PodInfo[]): PodInfo[] {
   const sorted: PodInfo[] = []
@@ -91,6 +95,7 @@ function isMoreImportant(a: PodInfo, b: PodInfo): boolean {
   if (a.priority !== b.priority) return a.priority > b.priority
   const [started, other] = [a.pod.status?.startTime, b.pod.status?.startTime]
   if (started === undefined) return other === undefined
+  if (started === other) return a.uid < b.uid
   return other === undefined || Date.parse(started) < Date.parse(other)
 }
 

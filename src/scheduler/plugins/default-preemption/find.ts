@@ -68,7 +68,7 @@ function dryRunPreemption(run: DryRun, slots: readonly number[], options: Preemp
   let keepsBudgets = false
   for (let i = 0; i < slots.length && !(candidates.length >= enough && keepsBudgets); i++) {
     const slot = slots[(offset + i) % slots.length] as number
-    const found = selectVictimsOnNode(run, slot)
+    const found = selectVictimsOnNode(run, run.failure.filters, slot)
     if (isStatus(found)) statuses.set(slot, found)
     else {
       candidates.push(found)
@@ -90,7 +90,7 @@ function ineligibility({ pod, failure, snapshot }: DryRun, nominatedNode: string
 
 export const preemptedReason = 'PreemptionByScheduler'
 
-function isTerminatingByPreemption({ pod, isTerminating }: PodInfo): boolean {
+export function isTerminatingByPreemption({ pod, isTerminating }: PodInfo): boolean {
   if (!isTerminating) return false
   const condition = findCondition(pod, 'DisruptionTarget')
   return condition?.status === 'True' && condition.reason === preemptedReason

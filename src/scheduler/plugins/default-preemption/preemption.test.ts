@@ -75,6 +75,22 @@ describe('preemption', () => {
     expect(preempt(cluster, preemptor, [budget])).toBe('a: db')
   })
 
+  it('applies a budget with an empty selector to all pods, and one without a selector to none', () => {
+    const status = { disruptionsAllowed: 0, currentHealthy: 1, desiredHealthy: 1, expectedPods: 1 }
+    const budget = (spec: PodDisruptionBudget['spec']) => [{ metadata: { name: 'keep', namespace: 'default' }, spec, status }]
+    const cluster = new TestCluster([node('a')])
+    cluster.runs('a', pod('unlabeled', { priority: 1, ...half }))
+    cluster.runs('a', pod('foreign', { priority: 9, ...half }, { namespace: 'other' }))
+    expect(preempt(cluster, preemptor, budget({ selector: {} }))).toBe('a: foreign')
+    expect(preempt(cluster, preemptor, budget({}))).toBe('a: unlabeled')
+  })
+
+  it.each([['x y'], ['y x']])('breaks a tie between the pods %s by their UIDs', (names) => {
+    const cluster = new TestCluster([node('a')])
+    for (const name of names.split(' ')) cluster.runs('a', started(name, 1, '2026-01-01T00:00:00Z'))
+    expect(preempt(cluster, preemptor)).toBe('a: y')
+  })
+
   it('is skipped with preemptionPolicy Never, or while victims terminate on the nominated node', () => {
     const cluster = new TestCluster([node('a')])
     cluster.runs('a', pod('low', { priority: 1, requests: { cpu: '4' } }))

@@ -1,6 +1,6 @@
 import { mayRestartAll } from '../../../api/pods/restart.js'
 import { sameJson } from '../../../api/same-json.js'
-import type { Node, PodSpec } from '../../../api/types/core-v1.js'
+import type { Node, PodSpec, Volume } from '../../../api/types/core-v1.js'
 import { always, hints, type Plugin, skip } from '../../framework/plugin.js'
 import { unresolvable } from '../../framework/status.js'
 
@@ -31,5 +31,10 @@ function neededBy(spec: PodSpec | undefined): readonly string[] {
   return [
     ...(mayRestartAll(spec) ? ['RestartAllContainersOnContainerExits'] : []),
     ...(spec.hostNetwork && spec.hostUsers === false ? ['UserNamespacesHostNetworkSupport'] : []),
+    ...(spec.volumes?.some(hasMlDsaCertificate) ? ['PodCertificateMLDSA'] : []),
   ]
+}
+
+function hasMlDsaCertificate({ projected }: Volume): boolean {
+  return projected?.sources?.some(({ podCertificate }) => podCertificate?.keyType.startsWith('MLDSA')) ?? false
 }

@@ -45,7 +45,7 @@ export function nodeResourcesFit(args: NodeResourcesFitArgs, devices: Pick<Devic
     name,
     events: hints({
       NodeAdd: grown(classOf),
-      NodeUpdateNodeAllocatable: grown(classOf),
+      NodeUpdateNodeAllocatable: (pod, event) => grown(classOf)(pod, event) || outgrewNomination(pod, event),
       DeviceClassAdd: providesRequested,
       DeviceClassUpdate: providesRequested,
       // Any deletion frees a pod slot, and often the missing resource too.
@@ -117,6 +117,16 @@ const grown = (classOf: ClassOfResource) =>
       (!old || wanted.some(([resource]) => has(node, resource) > has(old, resource) || mayHaveDevices(resource)))
     )
   })
+
+/** Requeues the pod if its nominated node has become too small, so that it can preempt elsewhere without waiting for its victims. */
+const outgrewNomination = nodeHint((pod, node, old) => {
+  if (!old || pod.nominatedNodeName !== node.metadata.name) return false
+  const fitsEmpty = ({ status }: Node) =>
+    wantedBy(pod).every(
+      ([resource, amount]) => resource.includes('/') || amount <= amountOf(resource, status?.allocatable?.[resource] ?? '0'),
+    )
+  return fitsEmpty(old) && !fitsEmpty(node)
+})
 
 /** Requeues the pod if a DeviceClass starts to provide a resource that the pod requests. */
 const providesRequested = objectHint<DeviceClass>(({ requests }, now, before) => {

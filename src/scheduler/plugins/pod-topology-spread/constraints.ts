@@ -12,8 +12,6 @@ export interface Constraint {
   readonly maxSkew: number
   readonly minDomains: number
   readonly selector: Selector
-  /** The selector for counting existing pods. As upstream, an empty selector counts none, although it matches all. */
-  readonly counted: Selector
   readonly honorsAffinity: boolean
   readonly honorsTaints: boolean
 }
@@ -68,7 +66,6 @@ function compile(constraint: TopologySpreadConstraint, selector: Selector): Cons
     maxSkew: constraint.maxSkew,
     minDomains: constraint.minDomains ?? 1,
     selector,
-    counted: selector.empty ? nothing : selector,
     honorsAffinity: constraint.nodeAffinityPolicy !== 'Ignore',
     honorsTaints: constraint.nodeTaintsPolicy === 'Honor',
   }

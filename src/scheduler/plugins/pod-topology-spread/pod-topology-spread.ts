@@ -109,7 +109,7 @@ function countDomains(
   { index }: Snapshot,
   inclusion: Inclusion,
 ): Counted {
-  const { counts: bySlot } = index.matchingSelector(pod.namespace, constraint.counted)
+  const { counts: bySlot } = index.matchingSelector(pod.namespace, constraint.selector)
   const counts = new Int32Array(topology.size)
   const nodes = new Int32Array(topology.size)
   for (let i = 0; i < slots.length; i++) {

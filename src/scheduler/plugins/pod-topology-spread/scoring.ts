@@ -34,7 +34,7 @@ export function scoreBySpread({ pod, slots, snapshot, into, constraints, needsAl
   }
   for (const [k, constraint] of constraints.entries()) {
     const topology = topologies[k] as Topology
-    const bySlot = index.matchingSelector(pod.namespace, constraint.counted).counts
+    const bySlot = index.matchingSelector(pod.namespace, constraint.selector).counts
     const isHost = constraint.topologyKey === hostnameLabel
     const { counts, size } = isHost
       ? { counts: bySlot, size: candidates }
