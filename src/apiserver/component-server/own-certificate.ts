@@ -8,6 +8,7 @@ import { writeFileAtomically } from '../../base/node/files.js'
 import { QuorateError } from '../../base/errors.js'
 import { readTextFileIfPresent } from '../../base/node/text-file.js'
 import { createCa, createLeaf, type KeyPair, type LeafOptions } from '../../pki/certificates.js'
+import type { KeyAlgorithm } from '../../pki/key-pool.js'
 
 export interface OwnCertificate {
   /** The host path of --cert-dir. If it is empty, the certificate is not saved. */
@@ -15,11 +16,13 @@ export interface OwnCertificate {
   /** The base name of both files, as upstream has it. */
   readonly name: string
   readonly names: Pick<LeafOptions, 'commonName' | 'dnsNames' | 'ipAddresses'>
+  /** The algorithm of a new key. Defaults to ECDSA-P256. */
+  readonly algorithm?: KeyAlgorithm
   readonly nowMs: number
 }
 
 /** Loads or generates the pair. Throws a QuorateError if only one file exists or if file access fails. */
-export async function ownCertificate({ directory, name, names, nowMs }: OwnCertificate): Promise<KeyPair> {
+export async function ownCertificate({ directory, name, names, algorithm = 'ECDSA-P256', nowMs }: OwnCertificate): Promise<KeyPair> {
   const [certFile, keyFile] = ['crt', 'key'].map((ending) => join(directory, `${name}.${ending}`)) as [string, string]
   if (directory !== '' && (existsSync(certFile) || existsSync(keyFile))) {
     const [cert, key] = [readTextFileIfPresent(certFile), readTextFileIfPresent(keyFile)]
@@ -29,7 +32,7 @@ export async function ownCertificate({ directory, name, names, nowMs }: OwnCerti
     })
   }
   const ca = await createCa(`${names.commonName.slice(0, 50)}-ca`, { nowMs })
-  const { cert, key } = await createLeaf(ca, { ...names, usages: ['server'], nowMs })
+  const { cert, key } = await createLeaf(ca, { ...names, usages: ['server'], keys: algorithm, nowMs })
   const bundle = `${cert.trimEnd()}\n${ca.cert}`
   if (directory !== '') {
     writeFileAtomically(keyFile, key)

@@ -1,5 +1,5 @@
 /**
- * The gRPC client for container runtimes, plugins and probes, built on @grpc/grpc-js. It sends raw message bytes without TLS. It connects
+ * The gRPC client for container runtimes, plugins and probes, built on @grpc/grpc-js. It sends raw message bytes. It connects
  * on first use and again after a failure, without backoff, and it never retries a call. The etcd client uses the faster `channel.ts`.
  */
 import type { Socket } from 'node:net'
@@ -12,13 +12,18 @@ type Library = typeof import('./library.js')
 
 export type GrpcClientOptions = { readonly clock: Clock } & (
   | { readonly socketPath: string }
-  | { readonly address: { readonly host: string; readonly port: number } }
+  | {
+      readonly address: { readonly host: string; readonly port: number }
+      /** Uses TLS and accepts any certificate, which is safe only for a probe. */
+      readonly unverifiedTls?: boolean
+    }
 )
 
 /** Every method fails with a GrpcError. */
 export class GrpcClient {
   readonly #clock: Clock
   readonly #target: DialTarget
+  readonly #unverifiedTls: boolean
   readonly #sockets = new Set<Socket>()
   #client: Client | undefined
   #isClosed = false
@@ -26,6 +31,7 @@ export class GrpcClient {
   constructor(options: GrpcClientOptions) {
     this.#clock = options.clock
     this.#target = 'address' in options ? options.address : { socketPath: options.socketPath }
+    this.#unverifiedTls = 'address' in options && options.unverifiedTls === true
   }
 
   async call(path: string, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
@@ -93,7 +99,7 @@ export class GrpcClient {
     if (this.#isClosed) throw new GrpcError(grpcCode.cancelled, 'the client was closed')
     if (this.#client && this.#client.getChannel().getConnectivityState(false) !== connectivityState.TRANSIENT_FAILURE) return this.#client
     this.#client?.close()
-    this.#client = createClient(this.#target, (socket) => {
+    this.#client = createClient(this.#target, this.#unverifiedTls, (socket) => {
       this.#sockets.add(socket)
       socket.once('close', () => this.#sockets.delete(socket))
       if (this.#isClosed) socket.destroy()

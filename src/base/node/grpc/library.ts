@@ -2,7 +2,9 @@
  * Sets up @grpc/grpc-js for raw messages and fixed addresses. Load this module only with `import()`: the library costs start time and
  * memory, and a cluster with simulated pods never needs it.
  */
+import { once } from 'node:events'
 import type { Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
 import * as grpc from '@grpc/grpc-js'
 import type { DialTarget } from '../dial-text.js'
 
@@ -43,14 +45,17 @@ grpc.experimental.registerResolver(scheme, FixedResolver)
 // The library would print a peer's malformed headers to stderr, past the logger.
 grpc.setLogVerbosity(grpc.logVerbosity.NONE)
 
-/** Plaintext credentials that hand over each socket. The library itself never closes a socket whose peer does not respond. */
-class PlaintextCredentials extends grpc.ChannelCredentials {
-  constructor(readonly onSocket: (socket: Socket) => void) {
+/** Credentials that hand over each socket. The library itself never closes a socket whose peer does not respond. */
+class SocketCredentials extends grpc.ChannelCredentials {
+  constructor(
+    readonly unverifiedTls: boolean,
+    readonly onSocket: (socket: Socket) => void,
+  ) {
     super()
   }
 
   _isSecure(): boolean {
-    return false
+    return this.unverifiedTls
   }
 
   _equals(other: grpc.ChannelCredentials): boolean {
@@ -61,7 +66,10 @@ class PlaintextCredentials extends grpc.ChannelCredentials {
     return {
       connect: async (socket) => {
         this.onSocket(socket)
-        return { socket, secure: false }
+        if (!this.unverifiedTls) return { socket, secure: false }
+        const secured = connectTls({ socket, rejectUnauthorized: false, ALPNProtocols: ['h2'] })
+        await once(secured, 'secureConnect')
+        return { socket: secured, secure: true }
       },
       waitForReady: async () => undefined,
       getCallCredentials: () => grpc.CallCredentials.createEmpty(),
@@ -71,8 +79,8 @@ class PlaintextCredentials extends grpc.ChannelCredentials {
 }
 
 /** Returns a client that shares no connection with other clients, ignores proxy variables, and never resends a call. */
-export function createClient(target: DialTarget, onSocket: (socket: Socket) => void): grpc.Client {
-  return new grpc.Client(`${scheme}:fixed`, new PlaintextCredentials(onSocket), {
+export function createClient(target: DialTarget, unverifiedTls: boolean, onSocket: (socket: Socket) => void): grpc.Client {
+  return new grpc.Client(`${scheme}:fixed`, new SocketCredentials(unverifiedTls, onSocket), {
     [addressOption]: 'socketPath' in target ? { path: target.socketPath } : target,
     'grpc.use_local_subchannel_pool': 1,
     'grpc.enable_http_proxy': 0,
