@@ -1,4 +1,4 @@
-import type { Container, ContainerUser, EphemeralContainer, Pod, ResourceRequirements } from '../api/types/core-v1.js'
+import type { Container, ContainerStatus, ContainerUser, EphemeralContainer, Pod, ResourceRequirements } from '../api/types/core-v1.js'
 import type { Wait } from '../base/node/backpressure.js'
 
 /**
@@ -36,8 +36,8 @@ export interface Runtime {
    */
   startContainer(pod: Pod, container: Container | EphemeralContainer, attempt: number): Promise<StartReport | void>
   /**
-   * Resizes the running containers in place to the CPU and memory in the pod's spec (KEP-1287). `had` maps container names to their
-   * current resources. Throws a RuntimeError if the resize cannot be completed yet, in which case part of it may have been applied. A
+   * Resizes the running containers and the memory-backed volumes in place to the pod's spec (KEP-1287). `had` is the current
+   * Allocation. Throws a RuntimeError if the resize cannot be completed yet, in which case part of it may have been applied. A
    * runtime that enforces no limits omits this method.
    */
   resizePod?(pod: Pod, had: ReadonlyMap<string, ResourceRequirements>): Promise<void>
@@ -134,6 +134,8 @@ export interface RuntimePod {
   readonly containers: readonly RuntimeContainer[]
 }
 
+export type StopSignal = NonNullable<ContainerStatus['stopSignal']>
+
 export interface RuntimeContainer {
   readonly name: string
   /** The container ID as it appears in the pod's status, such as "sim://…". */
@@ -157,6 +159,8 @@ export interface RuntimeContainer {
   readonly started?: boolean
   /** The user of the container's first process, if the runtime reports it. */
   readonly user?: ContainerUser
+  /** The signal that stops the container, if the runtime reports it. */
+  readonly stopSignal?: StopSignal | undefined
   /** True if the container ran in a sandbox that has since been lost. The pod's init containers must then run again. */
   readonly earlierSandbox?: boolean
 }

@@ -23,6 +23,7 @@ const image = 'docker.io/library/busybox:1.36'
 const plainResources: PodResources = {
   setUp: async () => undefined,
   mounted: () => true,
+  resize: async () => undefined,
   observed: () => undefined,
   mounts: async () => [],
   devices: async () => [],

@@ -119,3 +119,14 @@ test('an empty resolvConf differs from the default', () => {
   expect([pathOf(''), pathOf('resolvConf: ""'), pathOf('', '--resolv-conf=')]).toEqual(['/etc/resolv.conf', '', ''])
   expect(pathOf('resolvConf: ""', '--resolv-conf=/own')).toBe('/own')
 })
+
+test('huge pages are reserved in whole pages', () => {
+  expect(read('systemReserved: {hugepages-2Mi: 4Mi}').ignored).toEqual([])
+  expect(() => read('systemReserved: {hugepages-2Mi: 3Mi}')).toThrow('must be a positive integer multiple of page size 2Mi')
+})
+
+test.each(['clientCertificateKeyAlgorithm', 'serverCertificateKeyAlgorithm'])('%s takes ECDSA and RSA', (field) => {
+  expect(read(`${field}: RSA-3072`).ignored).toEqual([])
+  expect(read(`${field}: ML-DSA-44`).ignored).toMatchObject([{ setting: field }])
+  expect(() => read(`${field}: RSA-1024`)).toThrow(`${field} "RSA-1024" is not a supported algorithm`)
+})

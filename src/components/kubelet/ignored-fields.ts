@@ -3,6 +3,7 @@
  * from the default of Kubernetes, so a field that a new release adds is never ignored silently.
  */
 import { isDeepStrictEqual } from 'node:util'
+import { mlDsaAlgorithms } from '../../kubelet/certificates/key-algorithm.js'
 import { type KubeletConfiguration, kubeletFields } from '../../kubelet/configuration/kubelet-fields.js'
 import { type Document, readFields } from '../../kubelet/configuration/read.js'
 import { ignoredConfiguredGates } from '../../component-base/features/feature-gates.js'
@@ -93,6 +94,13 @@ function unsupportedValues(configuration: KubeletConfiguration): IgnoredSetting[
       'tlsCipherSuites',
       tlsCipherSuites.filter((name) => !isCipherSuite(name)),
       (suites) => `Kubernetes has no suite ${suites}`,
+    ),
+    ...(['clientCertificateKeyAlgorithm', 'serverCertificateKeyAlgorithm'] as const).flatMap((field) =>
+      report(
+        field,
+        mlDsaAlgorithms.filter((algorithm) => algorithm === configuration[field]),
+        (algorithm) => `the kubelet's own certificates can have ECDSA and RSA keys, but not ${algorithm}`,
+      ),
     ),
     ...report(
       'enforceNodeAllocatable',

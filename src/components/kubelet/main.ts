@@ -35,6 +35,7 @@ import type { HostedDeps } from '../../client/hosted.js'
 import { type ComponentMain, running } from '../../component-base/components/component.js'
 import { bootstrapKubelet } from '../../kubelet/certificates/bootstrap.js'
 import { connectKubelet, type KubeletUser } from '../../kubelet/certificates/connect.js'
+import { keyAlgorithmOf } from '../../kubelet/certificates/key-algorithm.js'
 import { type KubeletCertificates, kubeletCertificates } from '../../kubelet/certificates/kubelet-certificates.js'
 import { type KubeletConfig, readKubeletConfig } from './config.js'
 import type { OtherRuntime } from '../../kubelet/host/other-runtime.js'
@@ -55,10 +56,11 @@ import { table } from './flags.js'
 import { componentMetrics } from '../../component-base/process-metrics.js'
 import { readFlagPath } from '../../component-base/flags/flag-files.js'
 import { usage } from '../../component-base/flags/usage.js'
-import { changesResult, logTolerated } from '../../component-base/ignored/ignored-settings.js'
+import { changesResult, type IgnoredSetting, logTolerated } from '../../component-base/ignored/ignored-settings.js'
 import { supportedTlsLimits, tlsLimits } from '../tls-limits.js'
 import { flagDocuments } from './config-sources.js'
 import { ignoredKubeletFlags } from './ignored-fields.js'
+import { withoutEarlierGates } from './earlier-gate-flags.js'
 import { withCurrentFlags } from './earlier-manifests.js'
 import { unmetConditions } from './host-conditions.js'
 import { type SettingsGuard, settingsGuard } from './settings-guard.js'
@@ -122,7 +124,8 @@ export interface KubeletDeps extends HostedDeps {
 }
 
 export function startKubeletComponent(argv: readonly string[], deps: KubeletDeps): KubeletComponent {
-  const flags = withPrefix('failed to parse kubelet flag', () => parseFlags(table, argv))
+  const { words, earlierGates } = withoutEarlierGates(argv)
+  const flags = withPrefix('failed to parse kubelet flag', () => parseFlags(table, words))
   if (flags.string('kubeconfig') === '')
     throw new FlagError(
       '--kubeconfig is required: standalone mode is not implemented',
@@ -131,7 +134,7 @@ export function startKubeletComponent(argv: readonly string[], deps: KubeletDeps
   const hosted = flags.bool(compactNodeFlag.name) ? { ...deps, sharedEvents: new SharedEvents() } : deps
   let parts: (Parts & StagedStop) | undefined
   const component = running(async (fail, signal) => {
-    const started = await start(flags, hosted, { fail, signal })
+    const started = await start(flags, earlierGates, hosted, { fail, signal })
     parts = started
     return started
   })
@@ -152,9 +155,10 @@ function controlOf(started: () => Parts | undefined): KubeletControl {
 }
 
 /** Starts TLS bootstrapping. Returns undefined if it is not configured or the kubelet already has credentials. */
-function bootstrap(flags: Flags, deps: HostedDeps, signal: AbortSignal): Promise<void> | undefined {
+function bootstrap(flags: Flags, { configuration }: KubeletConfig, deps: HostedDeps, signal: AbortSignal): Promise<void> | undefined {
   const bootstrapKubeconfig = flags.string('bootstrap-kubeconfig')
-  return bootstrapKubeconfig === '' ? undefined : bootstrapKubelet({ ...userOf(flags, deps), bootstrapKubeconfig }, deps, signal)
+  const algorithm = configuration.rotateCertificates ? keyAlgorithmOf(configuration.clientCertificateKeyAlgorithm) : undefined
+  return bootstrapKubeconfig === '' ? undefined : bootstrapKubelet({ ...userOf(flags, deps), bootstrapKubeconfig, algorithm }, deps, signal)
 }
 
 function userOf(flags: Flags, deps: HostedDeps): KubeletUser {
@@ -173,6 +177,7 @@ interface Life {
 
 async function start(
   flags: Flags,
+  earlierGates: readonly IgnoredSetting[],
   deps: KubeletDeps,
   { fail, signal }: Life,
 ): Promise<Parts & StagedStop & { stop(how?: { crash?: boolean }): Promise<void> }> {
@@ -185,11 +190,11 @@ async function start(
   const guard: SettingsGuard = deps.isLocalNode
     ? (ignored) => logTolerated(logger, ignored)
     : settingsGuard({ rootDir, certDir: resolvePath(flags.string('cert-dir')), logger })
-  guard([...config.ignored, ...(deps.isLocalNode ? [] : unmetConditions(config.hostConditions))])
+  guard([...config.ignored, ...earlierGates, ...(deps.isLocalNode ? [] : unmetConditions(config.hostConditions))])
   const hasServer = config.configuration.enableServer && config.port > 0
   // Check the port first, because another kubelet may be running this node's pods.
   if (hasServer) await assertPortFree({ component: 'kubelet', host: config.address, port: config.port })
-  const granted = bootstrap(flags, deps, signal)
+  const granted = bootstrap(flags, config, deps, signal)
   // As upstream, static pods do not wait for the certificate if rotation is on, because one of them may be its signer.
   if (config.configuration.rotateCertificates) granted?.catch(fail)
   else await granted
@@ -398,9 +403,10 @@ async function serveApi(
   const clientCa = withPrefix(`unable to load client CA file ${config.clientCaFile}`, () => read('client-ca-file', config.clientCaFile))
   const { tlsMinVersion, tlsCipherSuites, enableDebuggingHandlers } = config.configuration
   const { name: nodeName, ips: ipAddresses } = kubelet.node.description
+  const algorithm = keyAlgorithmOf(config.configuration.serverCertificateKeyAlgorithm)
   // With serverTLSBootstrap, a self-signed certificate is used only until the cluster issues one, so it is not stored.
   const ownPair = () =>
-    config.configuration.serverTLSBootstrap ? certificates.serving : selfSignedPair({ certDir, nodeName, ipAddresses }, deps)
+    config.configuration.serverTLSBootstrap ? certificates.serving : selfSignedPair({ certDir, nodeName, ipAddresses, algorithm }, deps)
   return serveKubelet({
     component: 'kubelet',
     host: config.address,

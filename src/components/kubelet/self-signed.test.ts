@@ -62,3 +62,9 @@ it('keeps each pair that it replaces', async () => {
 
   expect([1, 2].map((number) => readFileSync(file(`.kubelet.key.before-quorate.${number}`), 'utf8'))).toEqual(pairs.map(({ key }) => key))
 })
+
+it('generates a key with the configured algorithm', async () => {
+  const options = { certDir: directory, nodeName: 'worker-1', ipAddresses: [], algorithm: 'ECDSA-P384' } as const
+  const { cert } = await selfSignedPair(options, { clock: new VirtualClock(), logger: silentLogger })
+  expect(new X509Certificate(cert).publicKey.asymmetricKeyDetails).toEqual({ namedCurve: 'secp384r1' })
+})

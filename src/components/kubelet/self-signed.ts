@@ -12,6 +12,7 @@ import { readTextFile } from '../../base/node/text-file.js'
 import { warning } from '../../base/warning.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import type { KeyPair } from '../../pki/certificates.js'
+import type { KeyAlgorithm } from '../../pki/key-pool.js'
 import { isValidAt } from '../../pki/key-pair-store.js'
 
 export interface SelfSignedOptions {
@@ -19,11 +20,13 @@ export interface SelfSignedOptions {
   readonly certDir: string
   readonly nodeName: string
   readonly ipAddresses: readonly string[]
+  /** The algorithm of a new key. Defaults to ECDSA-P256. */
+  readonly algorithm?: KeyAlgorithm | undefined
 }
 
 /** Returns the stored pair, or generates and stores a new one. If it cannot be stored, the kubelet still serves with it. */
 export async function selfSignedPair(
-  { certDir, nodeName, ipAddresses }: SelfSignedOptions,
+  { certDir, nodeName, ipAddresses, algorithm = 'ECDSA-P256' }: SelfSignedOptions,
   { clock, logger }: Pick<HostedDeps, 'clock' | 'logger'>,
 ): Promise<KeyPair> {
   const nowMs = clock.now()
@@ -45,7 +48,7 @@ export async function selfSignedPair(
       // An administrator may have put the pair here.
       for (const file of files) if (existsSync(file)) renameSync(file, backupPath(file))
     }
-    return await ownCertificate({ directory: certDir, name: 'kubelet', names, nowMs })
+    return await ownCertificate({ directory: certDir, name: 'kubelet', names, algorithm, nowMs })
   } catch (error) {
     logger.warn(
       warning('Cannot store the self-signed serving certificate, so it will change at the next start', {
@@ -53,7 +56,7 @@ export async function selfSignedPair(
       }),
       { error: messageOf(error) },
     )
-    return ownCertificate({ directory: '', name: 'kubelet', names, nowMs })
+    return ownCertificate({ directory: '', name: 'kubelet', names, algorithm, nowMs })
   }
 }
 

@@ -45,3 +45,11 @@ it('tolerates the invalid values that a node had when its record had no version'
   expect(() => start(serious('cpuManagerPolicy'), invalid('eventBurst'))).not.toThrow()
   expect(() => start(invalid('registryBurst'))).toThrow('registryBurst')
 })
+
+it('tolerates only the gates of the previous Kubernetes version that a node had with it', () => {
+  writeFileSync(join(rootDir, 'tolerated-settings'), '# version 2\n')
+  const gates = ['featureGates.NodeSwap', '--feature-gates=ContainerStopSignals=false'].map(serious)
+  expect(() => start(...gates, serious('featureGates.Typo'))).toThrow(/kubelet: featureGates.Typo is not honored[^.]*\.$/)
+  expect(() => start(...gates)).not.toThrow()
+  expect(() => start(serious('featureGates.ExecProbeTimeout'))).toThrow('ExecProbeTimeout')
+})

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -16,10 +16,13 @@ const kubeconfig = {
   users: [{ name: 'test', user: {} }],
 }
 
-async function start(...flags) {
+const start = (...flags) => startWithDirectories([], flags)
+
+async function startWithDirectories(directories: string[], flags: string[]) {
   const root = mkdtempSync(join(tmpdir(), 'kubelet-errors-'))
   onTestFinished(() => rmSync(root, { recursive: true, force: true }))
   writeFileSync(join(root, 'kubeconfig'), JSON.stringify(kubeconfig))
+  for (const directory of directories) mkdirSync(join(root, directory), { recursive: true })
   const deps = { clock: realClock(), random: seededRandom(1), logger: silentLogger, resolvePath: (path) => join(root, path) }
   const kubelet = startKubeletComponent(['--kubeconfig=/kubeconfig', '--address=127.0.0.1', '--port=0', '--healthz-port=0', ...flags], deps)
   await kubelet.ready
@@ -47,3 +50,11 @@ test("a port in use and a missing client CA fail in the Kubernetes kubelet's wor
     /^unable to load client CA file \/none.crt: .*open \S+none.crt: no such file or directory$/,
   )
 })
+
+test.each([[['--feature-gates=NodeSwap=true']], [['--feature-gates', 'PodsAPI=true,NodeSwap=true']]])(
+  'the removed gate in %j stops only a new node',
+  async (flags) => {
+    await expect(start(...flags)).rejects.toThrow(/--feature-gates=NodeSwap=true is not honored: .* has no such feature gate/)
+    await startWithDirectories(['var/lib/kubelet/pods'], flags)
+  },
+)

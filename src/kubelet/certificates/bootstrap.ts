@@ -11,6 +11,7 @@ import type { KeyPair } from '../../pki/certificates.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import { connectKubeconfig } from '../../client/kubeconfig/connect.js'
 import { readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
+import type { KeyAlgorithm } from '../../pki/key-pool.js'
 import { requestCertificate } from './request.js'
 import { currentFile, isValidAt, lifetimeOf, storedPair, storePair, isRenewalOf } from '../../pki/key-pair-store.js'
 
@@ -23,6 +24,7 @@ export interface KubeletBootstrap {
   readonly nodeName: string
   /** The API server in the new kubeconfig. Defaults to the server in the bootstrap kubeconfig. */
   readonly server?: string
+  readonly algorithm?: KeyAlgorithm | undefined
 }
 
 /**
@@ -48,7 +50,11 @@ async function requestClientCertificate(options: KubeletBootstrap, deps: HostedD
   for (let failures = 0; ; failures++) {
     const client = connectKubeconfig(options.bootstrapKubeconfig, deps, { userAgent: 'kubelet' })
     try {
-      const template = { nodeName: options.nodeName, signerName: 'kubernetes.io/kube-apiserver-client-kubelet' } as const
+      const template = {
+        nodeName: options.nodeName,
+        algorithm: options.algorithm,
+        signerName: 'kubernetes.io/kube-apiserver-client-kubelet',
+      } as const
       writeCredentials(options, await requestCertificate(client, template, clock, signal), deps)
       logger.info('Received a client certificate', { node: options.nodeName })
       return

@@ -5,13 +5,17 @@ import type { Client } from '../../client/client.js'
 import type { KeyPair } from '../../pki/certificates.js'
 import type { HostedDeps } from '../../client/hosted.js'
 import type { KubeletConfiguration } from '../configuration/kubelet-fields.js'
+import { keyAlgorithmOf } from './key-algorithm.js'
 import { CertificateRotation } from './rotation.js'
 import { isValidAt, storedPair } from '../../pki/key-pair-store.js'
 
 export interface KubeletCertificatesOptions {
   readonly deps: HostedDeps
   readonly client: Client
-  readonly configuration: Pick<KubeletConfiguration, 'rotateCertificates' | 'serverTLSBootstrap' | 'tlsCertFile'>
+  readonly configuration: Pick<
+    KubeletConfiguration,
+    'rotateCertificates' | 'serverTLSBootstrap' | 'tlsCertFile' | 'clientCertificateKeyAlgorithm' | 'serverCertificateKeyAlgorithm'
+  >
   /** The resolved path of --cert-dir. */
   readonly certDir: string
   readonly nodeName: string
@@ -47,7 +51,11 @@ export function kubeletCertificates(options: KubeletCertificatesOptions): Kubele
       ...common,
       name: 'kubelet-client',
       pair: known,
-      template: () => ({ nodeName, signerName: 'kubernetes.io/kube-apiserver-client-kubelet' }),
+      template: () => ({
+        nodeName,
+        signerName: 'kubernetes.io/kube-apiserver-client-kubelet',
+        algorithm: keyAlgorithmOf(configuration.clientCertificateKeyAlgorithm),
+      }),
     })
     own.start()
   }
@@ -57,7 +65,12 @@ export function kubeletCertificates(options: KubeletCertificatesOptions): Kubele
           ...common,
           name: 'kubelet-server',
           pair: serving,
-          template: () => ({ nodeName, signerName: 'kubernetes.io/kubelet-serving', ...namesOf(addresses()) }),
+          template: () => ({
+            nodeName,
+            signerName: 'kubernetes.io/kubelet-serving',
+            algorithm: keyAlgorithmOf(configuration.serverCertificateKeyAlgorithm),
+            ...namesOf(addresses()),
+          }),
           renewed: ({ cert, key }) => server?.setCertificate(cert, key),
         })
       : undefined

@@ -8,10 +8,13 @@ import { sh } from '../../base/shell-word.js'
 import { type Client, ConnectionError } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { createRequest, type KeyPair } from '../../pki/certificates.js'
+import type { KeyAlgorithm } from '../../pki/key-pool.js'
 
 export interface CertificateTemplate {
   readonly nodeName: string
   readonly signerName: 'kubernetes.io/kube-apiserver-client-kubelet' | 'kubernetes.io/kubelet-serving'
+  /** Defaults to ECDSA-P256. */
+  readonly algorithm?: KeyAlgorithm | undefined
   readonly dnsNames?: readonly string[]
   readonly ipAddresses?: readonly string[]
 }
@@ -29,12 +32,13 @@ export async function requestCertificate(
   clock: Clock,
   signal: AbortSignal,
 ): Promise<KeyPair> {
-  const { nodeName, signerName, dnsNames = [], ipAddresses = [] } = template
+  const { nodeName, signerName, algorithm = 'ECDSA-P256', dnsNames = [], ipAddresses = [] } = template
   const names = { commonName: `${nodeUserPrefix}${nodeName}`, organizations: ['system:nodes'], dnsNames, ipAddresses }
-  const { request, key } = await createRequest(names)
+  const { request, key } = await createRequest({ ...names, keys: algorithm })
   const requests = client.resource<CertificateSigningRequest>(resources.certificateSigningRequests)
   const usages: CertificateSigningRequestSpec['usages'] = [
     'digital signature',
+    ...(algorithm.startsWith('RSA') ? (['key encipherment'] as const) : []),
     signerName === 'kubernetes.io/kubelet-serving' ? 'server auth' : 'client auth',
   ]
   const spec = { request: Buffer.from(request).toString('base64'), signerName, usages }

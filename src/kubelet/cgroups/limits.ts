@@ -54,6 +54,11 @@ export function podLimits(pod: Pod, { enforcesQuota, cpuPeriodUs, processesMax }
   return { cpuShares: cpuShares(of(requests, 'cpu')), ...quota, ...memory, ...processes }
 }
 
+/** Returns the memory limit of the pod's cgroup, or undefined if it has none. */
+export function podMemoryLimit(pod: Pod): number | undefined {
+  return podLimits(pod, { enforcesQuota: false, cpuPeriodUs: 0, processesMax: 0 }).memoryBytes
+}
+
 /** Returns the larger value of each limit. A missing limit counts as unlimited. */
 export function widest(a: Limits, b: Limits): Limits {
   const larger = (one: number | undefined, other: number | undefined) =>
@@ -68,7 +73,7 @@ export function widest(a: Limits, b: Limits): Limits {
 
 /** Returns whether every container has a limit for the resource, or the pod itself has one (KEP-2837). */
 function allLimit({ spec }: Pod, name: string): boolean {
-  if (spec?.resources?.limits?.[name] !== undefined) return true
+  if (Number.parseFloat(spec?.resources?.limits?.[name] ?? '0') > 0) return true
   const running: readonly Container[] = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])]
   return running.every(({ resources }) => Number.parseFloat(resources?.limits?.[name] ?? '0') > 0)
 }

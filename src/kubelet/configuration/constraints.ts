@@ -6,6 +6,7 @@ import { isQuantity } from '../../api/quantity.js'
 import { isQualifiedName, isLabelValue } from '../../api/validation/names.js'
 import { kubernetesVersion } from '../../api/version.js'
 import { isRecord } from '../../base/record.js'
+import { sysctlName, sysctlNamespace } from '../pods/sysctls.js'
 import type { KubeletConfiguration } from './kubelet-fields.js'
 import type { Document } from './read.js'
 
@@ -76,6 +77,7 @@ function choices(config: KubeletConfiguration): Constraint[] {
     oneOf('hairpinMode', 'promiscuous-bridge', 'hairpin-veth', 'none'),
     oneOf('topologyManagerScope', 'container', 'pod'),
     ['showHiddenMetricsForVersion', ['', previousMinor].includes(config.showHiddenMetricsForVersion), `must be empty or ${previousMinor}`],
+    ['defaultPodSysctls', areDefaultSysctls(Object.keys(config.defaultPodSysctls)), 'must name valid namespaced sysctls, each only once'],
     ['podLogsDir', isNormalPath(config.podLogsDir), 'must be a normalized absolute path in ASCII'],
     ['registerWithTaints', isListOf(config.registerWithTaints, isTaint), 'must list valid taints without timeAdded'],
     [
@@ -113,6 +115,15 @@ function isNormalPath(path: string): boolean {
   if (path === '/') return true
   const [root, ...names] = path.split('/')
   return root === '' && /^\p{ASCII}*$/u.test(path) && names.every((name) => !['', '.', '..'].includes(name))
+}
+
+function areDefaultSysctls(given: readonly string[]): boolean {
+  const names = given.map(sysctlName)
+  return new Set(names).size === names.length && names.every((name) => isSysctlName(name) && sysctlNamespace(name) !== 'none')
+}
+
+function isSysctlName(name: string): boolean {
+  return name.length <= 253 && name.split(/[./]/).every((part) => /^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$/.test(part))
 }
 
 function isListOf(list: unknown, isValid: (item: Document) => boolean): boolean {

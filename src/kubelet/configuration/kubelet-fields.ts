@@ -35,6 +35,8 @@ export const kubeletFields = {
   tlsCurvePreferences: any<unknown>(undefined),
   rotateCertificates: bool(),
   serverTLSBootstrap: bool(),
+  clientCertificateKeyAlgorithm: text('ECDSA-P256'),
+  serverCertificateKeyAlgorithm: text('ECDSA-P256'),
   authentication: group({
     x509: group({ clientCAFile: text() }),
     webhook: group({ enabled: bool(true), cacheTTL: duration('2m0s') }),

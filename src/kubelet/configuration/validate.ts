@@ -1,5 +1,6 @@
-import { isQuantity } from '../../api/quantity.js'
+import { isQuantity, quantityValue } from '../../api/quantity.js'
 import { parseDurationMs } from '../../base/duration.js'
+import { keyAlgorithmOf, mlDsaAlgorithms } from '../certificates/key-algorithm.js'
 import { allowlistPatternError } from '../runtimes/cri/pull-records/verification.js'
 import type { KubeletConfiguration } from './kubelet-fields.js'
 
@@ -59,6 +60,11 @@ export function validateKubeletConfiguration(config: KubeletConfiguration): stri
     const problem = allowlistPatternError(pattern)
     expect(problem === undefined, `invalid image pattern in \`preloadedImagesVerificationAllowlist\`: ${problem}`)
   }
+  for (const field of ['clientCertificateKeyAlgorithm', 'serverCertificateKeyAlgorithm'] as const)
+    expect(
+      keyAlgorithmOf(config[field]) !== undefined || mlDsaAlgorithms.includes(config[field]),
+      `${field} "${config[field]}" is not a supported algorithm`,
+    )
   for (const [signal] of Object.entries(config.evictionSoft))
     expect(
       parseDurationMs(config.evictionSoftGracePeriod[signal] ?? '') !== undefined,
@@ -69,7 +75,13 @@ export function validateKubeletConfiguration(config: KubeletConfiguration): stri
       expect(isAmount(value), `${field}[${signal}] "${value}" is neither a quantity nor a percentage`)
   for (const field of ['kubeReserved', 'systemReserved'] as const)
     for (const [resource, value] of Object.entries(config[field])) {
-      expect(reservable.has(resource), `cannot reserve "${resource}" resource`)
+      const pageSize = /^hugepages-(.*)$/.exec(resource)?.[1]
+      expect(reservable.has(resource) || pageSize !== undefined, `cannot reserve "${resource}" resource`)
+      if (pageSize !== undefined && isQuantity(value))
+        expect(
+          isQuantity(pageSize) && quantityValue(pageSize) > 0 && quantityValue(value) % quantityValue(pageSize) === 0,
+          `resource quantity for "${resource}" must be a positive integer multiple of page size ${pageSize}`,
+        )
       expect(isQuantity(value) && !value.startsWith('-'), `${field}[${resource}] "${value}" must be a non-negative quantity`)
     }
   return errors

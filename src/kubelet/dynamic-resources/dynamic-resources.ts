@@ -16,7 +16,7 @@ import type { ClaimedDevices } from '../devices/pod-devices.js'
 import type { ClaimReference, DraDriver, Prepared, PreparedDevice } from './drivers.js'
 import type { DeviceHealth } from './device-health.js'
 import { claimUseError, claimsOf, type PodClaim, requestsOf } from './pod-claims.js'
-import { claimsText, type PreparedClaim, readClaims } from './prepared-claims.js'
+import { claimsText, driversToCall, type NodeOperation, type PreparedClaim, readClaims, skippedByDriver } from './prepared-claims.js'
 
 export interface DynamicResourcesOptions {
   readonly client: Client
@@ -81,11 +81,11 @@ export class DynamicResources {
   async #prepare(pod: Pod): Promise<void> {
     const { drivers } = this.#options
     const found = await this.#claimsOf(pod)
-    for (const { drivers: named } of found) for (const name of named.keys()) drivers.get(name)
+    for (const name of byDriver(found, 'NodePrepareResources').keys()) drivers.get(name)
     const claims = found.map((claim) => this.#remember(claim, pod.metadata.uid ?? ''))
     this.#save()
     const waiting = claims.filter(({ isPrepared }) => !isPrepared)
-    for (const [name, batch] of byDriver(waiting)) {
+    for (const [name, batch] of byDriver(waiting, 'NodePrepareResources')) {
       const done = await drivers.get(name).prepare(batch)
       check('NodePrepareResources', batch, done)
       for (const claim of batch) claim.drivers.set(name, done[claim.uid]?.devices ?? [])
@@ -107,7 +107,15 @@ export class DynamicResources {
         if (problem) throw new Error(problem)
         const results = claim.status?.allocation?.devices?.results ?? []
         const drivers = new Map(results.map(({ driver }) => [driver, []]))
-        return { uid: claim.metadata.uid ?? '', name, namespace, pods: new Set<string>(), drivers, isPrepared: false }
+        return {
+          uid: claim.metadata.uid ?? '',
+          name,
+          namespace,
+          pods: new Set<string>(),
+          drivers,
+          skipped: skippedByDriver(results),
+          isPrepared: false,
+        }
       }),
     )
   }
@@ -168,7 +176,8 @@ export class DynamicResources {
     const held = [...this.#claims.values()].filter(({ pods }) => pods.has(pod))
     const last = held.filter(({ pods }) => pods.size === 1)
     for (const { pods } of held) if (pods.size > 1) pods.delete(pod)
-    for (const [name, batch] of byDriver(last)) check('NodeUnprepareResources', batch, await drivers.get(name).unprepare(batch))
+    for (const [name, batch] of byDriver(last, 'NodeUnprepareResources'))
+      check('NodeUnprepareResources', batch, await drivers.get(name).unprepare(batch))
     for (const claim of last) this.#claims.delete(keyOf(claim))
     if (held.length > 0) this.#save()
   }
@@ -182,9 +191,9 @@ function keyOf({ namespace, name }: Pick<ClaimReference, 'namespace' | 'name'>):
   return `${namespace}/${name}`
 }
 
-function byDriver(claims: readonly PreparedClaim[]): Map<string, PreparedClaim[]> {
+function byDriver(claims: readonly PreparedClaim[], operation: NodeOperation): Map<string, PreparedClaim[]> {
   const batches = new Map<string, PreparedClaim[]>()
-  for (const claim of claims) for (const name of claim.drivers.keys()) batches.set(name, [...(batches.get(name) ?? []), claim])
+  for (const claim of claims) for (const name of driversToCall(claim, operation)) batches.set(name, [...(batches.get(name) ?? []), claim])
   return batches
 }
 

@@ -1,12 +1,39 @@
 /** Encodes and decodes dra_manager_state, upstream's checkpoint of prepared claims with their devices and pods. */
+import type { DeviceRequestAllocationResult } from '../../api/types/resource-v1.js'
 import type { ClaimReference, PreparedDevice } from './drivers.js'
+
+export type NodeOperation = 'NodePrepareResources' | 'NodeUnprepareResources'
 
 export interface PreparedClaim extends ClaimReference {
   readonly pods: Set<string>
   /** The devices by driver. It includes drivers that returned no devices. */
   readonly drivers: Map<string, readonly PreparedDevice[]>
+  /** The calls that each driver does not need for this claim. "*" stands for all of them. */
+  readonly skipped: ReadonlyMap<string, readonly string[]>
   /** Whether this process prepared the claim. After a restart, the idempotent driver call is repeated. */
   isPrepared: boolean
+}
+
+/** Returns the drivers that the kubelet must call for an operation on the claim. */
+export function driversToCall({ drivers, skipped }: PreparedClaim, operation: NodeOperation): string[] {
+  return [...drivers.keys()].filter((driver) => !skips(skipped.get(driver), operation))
+}
+
+/** Returns the calls that all of a driver's allocated devices can do without. */
+export function skippedByDriver(results: readonly DeviceRequestAllocationResult[]): Map<string, NodeOperation[]> {
+  const skipped = new Map<string, NodeOperation[]>()
+  for (const { driver, skipNodeOperations } of results) {
+    const soFar = skipped.get(driver) ?? ['NodePrepareResources', 'NodeUnprepareResources']
+    skipped.set(
+      driver,
+      soFar.filter((operation) => skips(skipNodeOperations, operation)),
+    )
+  }
+  return skipped
+}
+
+function skips(skipped: readonly string[] | undefined, operation: NodeOperation): boolean {
+  return skipped?.some((each) => each === '*' || each === operation) ?? false
 }
 
 const kind = 'DRACheckpoint'
@@ -20,6 +47,11 @@ interface CheckpointDevice {
   readonly CDIDeviceIDs: readonly string[] | null
 }
 
+interface CheckpointDriver {
+  readonly Devices: readonly CheckpointDevice[] | null
+  readonly skipNodeOperations?: readonly string[] | undefined
+}
+
 interface CheckpointData {
   readonly ClaimInfoStateList?:
     | readonly {
@@ -27,7 +59,7 @@ interface CheckpointData {
         readonly ClaimName: string
         readonly Namespace: string
         readonly PodUIDs: Readonly<Record<string, object>> | null
-        readonly DriverState: Readonly<Record<string, { readonly Devices: readonly CheckpointDevice[] | null }>> | null
+        readonly DriverState: Readonly<Record<string, CheckpointDriver>> | null
       }[]
     | null
 }
@@ -35,15 +67,19 @@ interface CheckpointData {
 type Checksum = (text: string) => number
 
 export function claimsText(claims: Iterable<PreparedClaim>, checksum: Checksum): string {
-  const list = [...claims].map(({ uid, name, namespace, pods, drivers }) => ({
+  const list = [...claims].map(({ uid, name, namespace, pods, drivers, skipped }) => ({
     ClaimUID: uid,
     ClaimName: name,
     Namespace: namespace,
     PodUIDs: Object.fromEntries([...pods].map((pod) => [pod, {}])),
-    DriverState: Object.fromEntries([...drivers].map(([driver, devices]) => [driver, { Devices: devices.map(written) }])),
+    DriverState: Object.fromEntries([...drivers].map(([driver, devices]) => [driver, writtenDriver(devices, skipped.get(driver))])),
   }))
   const data = JSON.stringify({ kind, apiVersion, ClaimInfoStateList: list })
   return JSON.stringify({ Data: data, Checksum: checksum(data) })
+}
+
+function writtenDriver(devices: readonly PreparedDevice[], skipped: readonly string[] = []): CheckpointDriver {
+  return { Devices: devices.map(written), skipNodeOperations: skipped.length > 0 ? skipped : undefined }
 }
 
 function written({ poolName = '', deviceName = '', shareId, requestNames, cdiDeviceIds }: PreparedDevice): CheckpointDevice {
@@ -68,6 +104,7 @@ export function readClaims(text: string, checksum: Checksum): PreparedClaim[] {
       isPrepared: false,
       pods: new Set(Object.keys(PodUIDs ?? {})),
       drivers: new Map(Object.entries(DriverState ?? {}).map(([driver, { Devices }]) => [driver, (Devices ?? []).map(read)])),
+      skipped: new Map(Object.entries(DriverState ?? {}).map(([driver, { skipNodeOperations = [] }]) => [driver, skipNodeOperations])),
     }),
   )
 }

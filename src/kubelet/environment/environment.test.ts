@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ConfigMap, Container, Pod, Secret, Service } from '../../api/types/core-v1.js'
-import { environmentFileValue, makeEnvironmentVariables, type EnvironmentSources } from './environment.js'
+import { makeEnvironmentVariables, type EnvironmentSources } from './environment.js'
 import { expand } from './expansion.js'
 import { fieldValue } from './field-ref.js'
 import { resourceFieldValue } from './resource-field-ref.js'
@@ -106,19 +106,6 @@ describe('the environment of a container', () => {
     })
     expect(found.HEAD_SERVICE_HOST).toBeUndefined()
     expect(servicesFor([service('a', 'team', '10.96.0.2')], undefined, false)).toEqual([])
-  })
-
-  it('takes the first entry of a key, allows a comment after it, and starts entries only after a line feed', () => {
-    expect(environmentFileValue("A='one' # note\nA='two'\n", 'A')).toBe('one')
-    expect(environmentFileValue("A='one'\r\nB='two'\r\n", 'B')).toBe('two')
-    expect(environmentFileValue("B=\rA='one'", 'A')).toBeUndefined()
-  })
-
-  it('reads keys of an environment file', () => {
-    const text = "# names\nA='one'\n  B='two\nlines'\nC=bare\n"
-    expect(environmentFileValue(text, 'A')).toBe('one')
-    expect(environmentFileValue(text, 'B')).toBe('two\nlines')
-    expect(environmentFileValue(text, 'C')).toBeUndefined()
   })
 })
 

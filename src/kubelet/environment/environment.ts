@@ -2,6 +2,7 @@ import type { AnyContainer } from '../../api/pods/containers.js'
 import type { ConfigMap, Container, EnvFromSource, EnvVar, Pod, Secret, Service } from '../../api/types/core-v1.js'
 import { RuntimeError } from '../runtime.js'
 import type { EnvironmentVariable } from '../volumes/pod-resources.js'
+import { envFileValue } from './env-file.js'
 import { expand } from './expansion.js'
 import { type FieldContext, fieldValue } from './field-ref.js'
 import { resourceFieldValue } from './resource-field-ref.js'
@@ -82,7 +83,7 @@ async function valueFrom(
   if (!fileKeyRef) return ''
   const { volumeName, path, key, optional } = fileKeyRef
   const text = await sources.file(volumeName, path)
-  const value = text === undefined ? undefined : environmentFileValue(text, key)
+  const value = text === undefined ? undefined : envFileValue(text, key)
   if (value === undefined && !optional) throw missing(`environment variable key "${key}" not found in file "${path}"`)
   return value
 }
@@ -103,14 +104,6 @@ function keyOfObject(
   if (value !== undefined || optional) return value
   if (!object) throw missing(`${kind.toLowerCase()} "${name}" not found`)
   throw missing(`couldn't find key ${key} in ${kind} ${namespace}/${name}`)
-}
-
-/** Looks up a key in a fileKeyRef file. Entries have the form NAME='value', where the value is literal and can span lines. */
-export function environmentFileValue(text: string, key: string): string | undefined {
-  // The multiline flag would also start a match at each carriage return, which takes quadratic time.
-  const entry = /(?:^|\n)[ \t]*([^\s=#][^=\n]*)='([^']*)'[ \t]*(?=#|\r?\n|\r?$)/g
-  for (const [, name, value] of text.matchAll(entry)) if (name === key) return value
-  return undefined
 }
 
 export function containerOf({ spec }: Pod, name: string): Container {

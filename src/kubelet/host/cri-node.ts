@@ -115,6 +115,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     sandbox: {
       logsDir: resolvePath(configuration.podLogsDir),
       cgroupParent: (pod) => features.cgroupParent(pod),
+      defaultSysctls: configuration.defaultPodSysctls,
       dns: {
         servers: configuration.clusterDNS,
         domain: configuration.clusterDomain,

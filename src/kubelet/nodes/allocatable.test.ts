@@ -38,3 +38,8 @@ test('a node without localStorageCapacityIsolation has no ephemeral-storage', ()
   const { capacity, allocatable } = nodeResources(machine, { ...nothing, localStorageCapacityIsolation: false })
   expect([...Object.keys(capacity), ...Object.keys(allocatable)]).not.toContain('ephemeral-storage')
 })
+
+test('reserved huge pages are not allocatable', () => {
+  const { capacity, allocatable } = nodeResources(machine, { ...nothing, systemReserved: { 'hugepages-2Mi': '16Mi' } })
+  expect([capacity['hugepages-2Mi'], allocatable['hugepages-2Mi']]).toEqual(['64Mi', '48Mi'])
+})

@@ -38,6 +38,9 @@ export function nodeResources(machine: MachineCapacity, reservations: Reservatio
     kept('ephemeral-storage', quantityValue) -
     thresholdBytes(evictionHard['nodefs.available'], ephemeralStorageBytes)
   const pages = Object.fromEntries(Object.entries(hugePages).map(([name, bytes]) => [name, binaryQuantity(bytes)]))
+  const pagesLeft = Object.fromEntries(
+    Object.entries(hugePages).map(([name, bytes]) => [name, binaryQuantity(bytes - kept(name, quantityValue))]),
+  )
   const storage = (amount: string): Record<string, string> => (localStorageCapacityIsolation ? { 'ephemeral-storage': amount } : {})
   return {
     capacity: {
@@ -50,7 +53,7 @@ export function nodeResources(machine: MachineCapacity, reservations: Reservatio
     allocatable: {
       cpu: milliQuantity(cpus * 1_000 - kept('cpu', quantityMilliValue)),
       ...storage(String(Math.max(0, storageLeft))),
-      ...pages,
+      ...pagesLeft,
       memory: binaryQuantity(Math.max(0, memoryLeft)),
       pods: String(pods),
     },

@@ -98,9 +98,13 @@ export function statusOfNode(description: NodeDescription, old: NodeStatus | und
  * sorted, and has only features that are enabled by default.
  */
 const declaredFeatures = [
+  'DRAExtraNodeAllocatableResources',
+  'DRAOptionalNodeOperations',
   'ExtendWebSocketsToKubelet',
   'InPlacePodLevelResourcesVerticalScaling',
   'InPlacePodVerticalScalingInitContainers',
+  'InPlacePodVerticalScalingMemoryBackedVolumes',
+  'PodCertificateMLDSA',
   'RestartAllContainersOnContainerExits',
 ] as const
 

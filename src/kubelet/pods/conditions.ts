@@ -1,5 +1,5 @@
 import { mayRestartAll } from '../../api/pods/restart.js'
-import type { ContainerStatus, Pod, PodCondition } from '../../api/types/core-v1.js'
+import type { ContainerStatus, Pod, PodCondition, PodStatus } from '../../api/types/core-v1.js'
 import { isSidecar, isTerminalPhase } from './containers.js'
 
 /** The conditions that stay in the status whether they are true or false. */
@@ -15,6 +15,13 @@ const permanentConditions = [
 export const transientConditions = ['PodResizePending', 'PodResizeInProgress'] as const
 /** The conditions that a kubelet owns. Others (readiness gates, DisruptionTarget) belong to their writers and are left alone. */
 export const kubeletConditions = [...permanentConditions, ...transientConditions] as const
+
+/** kube-scheduler sets this condition after it has tried to make room for a deferred resize. It tries again when the kubelet removes it. */
+export const schedulerEvaluation = 'SchedulerEvaluationCompleted'
+
+export function hasSchedulerEvaluation(status: PodStatus | undefined): boolean {
+  return status?.conditions?.some(({ type, reason }) => type === schedulerEvaluation && reason === 'DeferredPodResize') ?? false
+}
 
 export interface ConditionInput {
   readonly pod: Pod

@@ -1,13 +1,13 @@
 import type { JsonObject } from '../../api/object.js'
 import type { PodCondition, PodStatus } from '../../api/types/core-v1.js'
-import { transientConditions } from './conditions.js'
+import { hasSchedulerEvaluation, schedulerEvaluation, transientConditions } from './conditions.js'
 import { jsonEqual } from './equal.js'
 
 /**
  * Returns the strategic merge patch from `old` to `wanted`, or undefined if nothing changed. Conditions are patched individually, because
  * other clients own some. The UID keeps the patch from applying to a recreated pod.
  */
-export function statusPatch(uid: string, old: PodStatus, wanted: PodStatus): JsonObject | undefined {
+export function statusPatch(uid: string, old: PodStatus, wanted: PodStatus, isEvaluationOutdated = false): JsonObject | undefined {
   const status: Record<string, unknown> = {}
   for (const [field, value] of Object.entries(wanted)) {
     if (field === 'conditions' || value === undefined) continue
@@ -17,9 +17,15 @@ export function statusPatch(uid: string, old: PodStatus, wanted: PodStatus): Jso
     status[field] = addressLists.has(field) && before !== undefined ? [...(value as object[]), { $patch: 'replace' }] : value
   }
   const conditions = changedConditions(old.conditions ?? [], wanted.conditions ?? [])
+  if (hasSchedulerEvaluation(old) && (isEvaluationOutdated || !isResizeDeferred(wanted)))
+    conditions.push({ type: schedulerEvaluation, $patch: 'delete' })
   if (conditions.length > 0) status.conditions = conditions
   if (Object.keys(status).length === 0) return undefined
   return { metadata: { uid }, status } as JsonObject
+}
+
+function isResizeDeferred({ conditions = [] }: PodStatus): boolean {
+  return conditions.some(({ type, reason }) => type === 'PodResizePending' && reason === 'Deferred')
 }
 
 const addressLists: ReadonlySet<string> = new Set(['podIPs', 'hostIPs'])

@@ -138,6 +138,7 @@ function containerStatusOf(input: StatusInput, container: Container, init: boole
   const lastState = before ? { terminated: terminatedOf(before) } : current.attempt > 0 ? known : undefined
   const started = current.state === 'running' && probes.started(current)
   const devices = (init ? undefined : input.devices?.(container)) ?? []
+  const stopSignal = container.lifecycle?.stopSignal ?? current.stopSignal
   const done = init && !isSidecar(container) && current.state === 'exited' && current.exitCode === 0
   return {
     name: container.name,
@@ -152,6 +153,7 @@ function containerStatusOf(input: StatusInput, container: Container, init: boole
     ...resourcesOf(container, input.resize?.actual.get(container.name)),
     ...(runtime?.simulated ? {} : mountsOf(container)),
     ...(current.user ? { user: current.user } : {}),
+    ...(stopSignal ? { stopSignal } : {}),
     ...(devices.length > 0 ? { allocatedResourcesStatus: [...devices] } : {}),
   }
 }

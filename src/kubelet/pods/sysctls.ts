@@ -52,3 +52,18 @@ export function sysctlName(name: string): string {
   const first = /[./]/.exec(name)?.[0]
   return first === '/' ? name.replace(/[./]/g, (mark) => (mark === '/' ? '.' : '/')) : name
 }
+
+/** Returns the kubelet's defaultPodSysctls that apply to a pod. None of them may change a namespace of the host. */
+export function defaultSysctlsOf({ spec }: Pod, defaults: Readonly<Record<string, string>>): Record<string, string> {
+  const hasOwn = { ipc: !spec?.hostIPC, net: !spec?.hostNetwork, uts: !spec?.hostNetwork, user: spec?.hostUsers === false, none: false }
+  const named = Object.entries(defaults).map(([name, value]) => [sysctlName(name), value] as const)
+  return Object.fromEntries(named.filter(([name]) => hasOwn[sysctlNamespace(name)]))
+}
+
+/** Returns the kind of Linux namespace that a normalized sysctl belongs to. */
+export function sysctlNamespace(name: string): 'ipc' | 'net' | 'uts' | 'user' | 'none' {
+  if (/^(kernel\.(sem|shm(all|max|mni|_rmid_forced)|msg(max|mnb|mni))$|fs\.mqueue\.)/.test(name)) return 'ipc'
+  if (name.startsWith('net.')) return 'net'
+  if (name.startsWith('user.')) return 'user'
+  return name === 'kernel.domainname' ? 'uts' : 'none'
+}

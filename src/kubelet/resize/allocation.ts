@@ -1,16 +1,21 @@
 import { initAndRegularContainers } from '../../api/pods/containers.js'
-import type { Container, Pod, ResourceRequirements } from '../../api/types/core-v1.js'
+import type { Container, Pod, ResourceRequirements, Volume } from '../../api/types/core-v1.js'
 import { amountOf } from '../../api/resource-usage/amount.js'
 
 /**
- * The resources assigned to each container, by name, and to the pod as a whole. They differ from the spec during an in-place resize
- * (KEP-1287, KEP-5419).
+ * The resources assigned to each container, by name, to each memory-backed volume and to the pod as a whole. They differ from the spec
+ * during an in-place resize (KEP-1287, KEP-5419).
  */
 export type Allocation = ReadonlyMap<string, ResourceRequirements>
 
 /** The key for pod-level resources. No container has an empty name. */
 export const wholePod = ''
 const nothing: ResourceRequirements = {}
+
+/** Returns the key of a volume, whose sizeLimit counts as a memory limit. No container name has a colon. */
+function volumeKey({ name }: Volume): string {
+  return `volume:${name}`
+}
 
 const resizable = ['cpu', 'memory'] as const
 export type Resizable = (typeof resizable)[number]
@@ -22,6 +27,10 @@ export function resizableContainers({ spec }: Pod): Container[] {
 
 export function allocationInSpec(pod: Pod): Map<string, ResourceRequirements> {
   const given = new Map(resizableContainers(pod).map(({ name, resources }) => [name, resources ?? nothing]))
+  for (const volume of pod.spec?.volumes ?? []) {
+    const { medium, sizeLimit } = volume.emptyDir ?? {}
+    if (medium === 'Memory' && sizeLimit !== undefined) given.set(volumeKey(volume), { limits: { memory: sizeLimit } })
+  }
   return given.set(wholePod, pod.spec?.resources ?? nothing)
 }
 
@@ -74,5 +83,9 @@ export function withAllocation(pod: Pod, given: Allocation, restarting: Readonly
   if (!spec) return pod
   const inits = spec.initContainers ? { initContainers: of(spec.initContainers) } : {}
   const whole = spec.resources ? { resources: given.get(wholePod) ?? spec.resources } : {}
-  return { ...pod, spec: { ...spec, ...inits, ...whole, containers: of(spec.containers) } }
+  const volumes = spec.volumes?.map((volume) => {
+    const sizeLimit = given.get(volumeKey(volume))?.limits?.memory
+    return sizeLimit === undefined ? volume : { ...volume, emptyDir: { ...volume.emptyDir, sizeLimit } }
+  })
+  return { ...pod, spec: { ...spec, ...inits, ...whole, ...(volumes ? { volumes } : {}), containers: of(spec.containers) } }
 }

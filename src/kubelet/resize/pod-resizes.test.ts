@@ -112,3 +112,50 @@ test('pod-level resources can be resized (KEP-5419)', async () => {
   expect((await get('web')).status).toMatchObject({ allocatedResources: { cpu: '1' }, resources: wanted })
   expect(await reasons('web')).toEqual(['ResizeStarted', 'ResizeCompleted'])
 })
+
+test('a new sizeLimit of a memory-backed volume is a resize', async () => {
+  const volumes = (sizeLimit: string) => [{ name: 'cache', emptyDir: { medium: 'Memory', sizeLimit } }]
+  await run('web', '500m', {}, { volumes: volumes('8Mi') })
+  await node.pods.patch('default', 'web', { type: 'merge', body: { spec: { volumes: volumes('16Mi') } } }, { subresource: 'resize' })
+  await node.turns()
+  expect(node.runtime.given).toHaveLength(1)
+  expect(await reasons('web')).toEqual(['ResizeStarted', 'ResizeCompleted'])
+})
+
+test("a resize of a container that is not running updates the pod's cgroup without events", async () => {
+  await run(
+    'web',
+    '500m',
+    {},
+    {
+      initContainers: [
+        { name: 'wait', image: 'i', restartPolicy: 'Always', startupProbe: { exec: { command: ['true'] }, initialDelaySeconds: 600 } },
+      ],
+    },
+  )
+  await resize('web', '1')
+  expect(node.runtime.given).toHaveLength(1)
+  expect(await reasons('web')).toEqual([])
+})
+
+test("kube-scheduler's evaluation of a deferred resize stays until the kubelet tries the resize again", async () => {
+  const type = 'SchedulerEvaluationCompleted'
+  const evaluate = async () => {
+    const body = { status: { conditions: [{ type, status: 'True', reason: 'DeferredPodResize' }] } }
+    await node.pods.patch('default', 'web', { type: 'strategic', body }, { subresource: 'status' })
+    await node.turns(1_000)
+  }
+  await run('large', '2')
+  await run('web', '500m')
+  await resize('web', '3')
+  for (const [cpu, reason] of [
+    ['1500m', 'Deferred'],
+    ['1', undefined],
+  ] as const) {
+    await evaluate()
+    expect(await condition('web', type)).toBeDefined()
+    await resize('large', cpu)
+    expect((await condition('web', 'PodResizePending'))?.reason).toBe(reason)
+    expect(await condition('web', type)).toBeUndefined()
+  }
+})

@@ -1,13 +1,14 @@
 import type { Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
-import { currentAttempt, isActive, isTerminalPhase } from '../pods/containers.js'
+import { currentAttempt, isTerminalPhase } from '../pods/containers.js'
+import { hasSchedulerEvaluation } from '../pods/conditions.js'
 import { shareOf } from '../pods/node-usage.js'
 import { qosClassOf } from '../../api/pods/qos.js'
-import type { Runtime } from '../runtime.js'
+import type { Runtime, RuntimePod } from '../runtime.js'
 import type { PodEvents } from '../worker/pod-events.js'
 import type { PodHost, PodRecord } from '../worker/pod-record.js'
-import { changedResources, allocationInSpec, allocationInStatus, isSame, resizableContainers, wholePod } from './allocation.js'
+import { changedResources, allocationInSpec, allocationInStatus, isSame, resizableContainers } from './allocation.js'
 import { checkResizeFit } from './fit.js'
 import { allocatedPod, isOver, newResize, type Resize, resizeMessage } from './resize.js'
 import { checkResizeSwap } from './swap.js'
@@ -54,9 +55,11 @@ export class PodResizes {
   /** Retries the node's deferred resizes in order of priority, after resources were freed. */
   freed(host: PodHost): void {
     if (this.#waiting.size === 0) return
-    const rank = ({ pod }: PodRecord) => (pod.spec?.priority ?? 0) * 2 + (qosClassOf(pod) === 'Guaranteed' ? 1 : 0)
     const waiting = [...this.#waiting].filter((record) => record.host === host)
-    for (const { uid } of waiting.sort((a, b) => rank(b) - rank(a))) this.#options.wake(uid)
+    for (const { uid, resize } of waiting.sort((a, b) => retryOrder(a.pod, b.pod))) {
+      if (resize) resize.isEvaluationOutdated = true
+      this.#options.wake(uid)
+    }
   }
 
   forget(record: PodRecord): void {
@@ -68,8 +71,9 @@ export class PodResizes {
     const { resize } = record
     if (!resize) return Number.POSITIVE_INFINITY
     this.#allocate(record, resize)
+    if (!hasSchedulerEvaluation(record.pod.status)) resize.isEvaluationOutdated = false
     this.#actuate(record, resize, nowMs)
-    if (resize.progress && resize.restarting.size === 0 && isSame(resize.allocated, resize.actual)) {
+    if (resize.progress && !resize.isPodOutdated && resize.restarting.size === 0 && isSame(resize.allocated, resize.actual)) {
       this.#recordEvent(record, 'ResizeCompleted', 'completed', resize.progress.generation)
       resize.progress = undefined
     }
@@ -93,16 +97,28 @@ export class PodResizes {
       (host.node && checkResizeFit({ wanted: share, allocated: shareOf(current), node: host.node, usage: host.usage }))
     if (blocker) {
       const isNews = resize.pending?.message !== blocker.message || resize.pending.generation !== generation
+      if (resize.pending && resize.pending.generation !== generation) resize.isEvaluationOutdated = true
       resize.pending = { ...blocker, generation }
       if (blocker.reason === 'Deferred') this.#waiting.add(record)
       if (isNews) this.#recordEvent(record, `Resize${blocker.reason}`, blocker.reason, generation, blocker.message)
       return
     }
-    Object.assign(resize, { allocated: wanted, pending: undefined, progress: { generation }, retryAtMs: 0 })
+    Object.assign(resize, { allocated: wanted, pending: undefined, retryAtMs: 0 })
     host.usage.delete(uid)
     host.usage.add(uid, share)
-    this.#recordEvent(record, 'ResizeStarted', 'started', generation)
+    if (resize.progress || this.#changesRunningParts(record, resize)) {
+      resize.progress = { generation }
+      this.#recordEvent(record, 'ResizeStarted', 'started', generation)
+    }
     this.freed(host)
+  }
+
+  /** Returns false if the resize affects only containers that are not running, which clients do not see as a resize in progress. */
+  #changesRunningParts({ pod, uid }: PodRecord, { allocated, actual }: Resize): boolean {
+    const running = this.#options.runtime.pod(uid)
+    const isRunning = (key: string): boolean =>
+      isContainer(pod, key) ? currentAttempt(running, key)?.state === 'running' : hasSandbox(running)
+    return [...allocated].some(([key, resources]) => changedResources(resources, actual.get(key)).length > 0 && isRunning(key))
   }
 
   #actuate(record: PodRecord, resize: Resize, nowMs: number): void {
@@ -114,7 +130,10 @@ export class PodResizes {
       const names = changedResources(resources, resize.actual.get(name))
       const current = currentAttempt(running, name)
       // A container that is not running will start with the new resources.
-      if (current?.state !== 'running') resize.actual.set(name, resources)
+      if (current?.state !== 'running') {
+        resize.actual.set(name, resources)
+        if (names.length > 0) resize.isPodOutdated = true
+      }
       if (current && resize.restarting.get(name) !== undefined && current.attempt !== resize.restarting.get(name)) {
         resize.restarting.delete(name)
         resize.shown = undefined
@@ -131,23 +150,26 @@ export class PodResizes {
         restart(record, container)
       } else changed.push(container)
     }
-    const whole = resize.allocated.get(wholePod) ?? {}
-    if (changedResources(whole, resize.actual.get(wholePod)).length > 0) {
-      if (running?.containers.some(isActive)) changed.push({ name: wholePod, resources: whole })
-      else resize.actual.set(wholePod, whole)
+    for (const [name, resources] of resize.allocated) {
+      if (isContainer(record.pod, name) || changedResources(resources, resize.actual.get(name)).length === 0) continue
+      if (hasSandbox(running)) changed.push({ name, resources })
+      else resize.actual.set(name, resources)
     }
-    if (changed.length === 0 || resize.retryAtMs > nowMs) return
+    if (!hasSandbox(running) || !runtime.resizePod) resize.isPodOutdated = false
+    if ((changed.length === 0 && !resize.isPodOutdated) || resize.retryAtMs > nowMs) return
     const pod = allocatedPod(record.pod, resize)
+    const { allocated } = resize
     operate(
       record,
       async () => runtime.resizePod?.(pod, new Map(resize.actual)),
       (error) => {
-        const { generation = 0, error: known } = resize.progress ?? {}
+        const { generation = pod.metadata.generation ?? 0, error: known } = resize.progress ?? {}
         resize.progress = { generation, error: messageOf(error) }
         resize.retryAtMs = clock.now() + retryMs
         if (known !== messageOf(error)) this.#recordEvent(record, 'ResizeError', 'error', generation, messageOf(error))
       },
       () => {
+        if (resize.allocated === allocated) resize.isPodOutdated = false
         for (const { name, resources = {} } of changed) resize.actual.set(name, resources)
       },
     )
@@ -156,4 +178,22 @@ export class PodResizes {
   #recordEvent(record: PodRecord, reason: string, what: string, generation: number, error?: string): void {
     this.#options.events.recordEvent(record, reason, resizeMessage(what, record.pod, generation, error), error !== undefined)
   }
+}
+
+function isContainer(pod: Pod, key: string): boolean {
+  return resizableContainers(pod).some(({ name }) => name === key)
+}
+
+function hasSandbox(pod: RuntimePod | undefined): boolean {
+  return pod !== undefined && !pod.sandboxLost
+}
+
+/** Among pods of equal priority, one that can preempt comes first, because kube-scheduler may have made the room for it. */
+function retryOrder(a: Pod, b: Pod): number {
+  const by = (value: (pod: Pod) => number | boolean): number => Number(value(b)) - Number(value(a))
+  return (
+    by(({ spec }) => spec?.priority ?? 0) ||
+    by(({ spec }) => spec?.preemptionPolicy !== 'Never') ||
+    by((pod) => qosClassOf(pod) === 'Guaranteed')
+  )
 }

@@ -11,6 +11,10 @@ export interface Resize {
   /** The pod generation that was allocated, and the error of the last attempt to apply it. */
   progress: { readonly generation: number; readonly error?: string } | undefined
   retryAtMs: number
+  /** True if the pod's cgroup still lacks a change to a container that is not running. */
+  isPodOutdated: boolean
+  /** True if the deferred resize was tried again after kube-scheduler evaluated it. */
+  isEvaluationOutdated: boolean
   /** The containers that restart for the resize regardless of their restart policy, each with the attempt to stop. */
   readonly restarting: Map<string, number>
   /** The cached result of `allocatedPod`. */
@@ -31,6 +35,8 @@ export function newResize(given: ReadonlyMap<string, ResourceRequirements>): Res
     pending: undefined,
     progress: undefined,
     retryAtMs: 0,
+    isPodOutdated: false,
+    isEvaluationOutdated: false,
     restarting: new Map(),
     shown: undefined,
   }
@@ -44,8 +50,8 @@ export function allocatedPod(pod: Pod, resize: Resize | undefined): Pod {
   return resize.shown.pod
 }
 
-export function isOver(pod: Pod, { allocated, actual }: Resize): boolean {
-  return isSame(allocated, actual) && isSame(allocationInSpec(pod), allocated)
+export function isOver(pod: Pod, { allocated, actual, isPodOutdated }: Resize): boolean {
+  return !isPodOutdated && isSame(allocated, actual) && isSame(allocationInSpec(pod), allocated)
 }
 
 /** Returns PodResizePending and PodResizeInProgress, each only while it is true. */

@@ -15,8 +15,8 @@ export interface Mounter {
 }
 
 export interface MountRequest {
-  /** The source is "tmpfs", a device, a directory to bind-mount or "server:/path". */
-  readonly source: string
+  /** The source is "tmpfs", a device, a directory to bind-mount or "server:/path". A remount has none. */
+  readonly source?: string
   readonly target: string
   readonly type?: string
   readonly options?: readonly string[]
@@ -37,8 +37,9 @@ export function systemMounter(rootDir: string): Mounter {
       // The kernel applies a bind mount's other options only on a remount.
       const isBind = options.includes('bind') || options.includes('rbind')
       const rest = options.filter((option) => option !== 'bind' && option !== 'rbind')
-      if (!isBind) return run('mount', [...flags, ...(options.length > 0 ? ['-o', options.join(',')] : []), source, target])
-      await run('mount', [...flags, '-o', options.includes('rbind') ? 'rbind' : 'bind', source, target])
+      const paths = source === undefined ? [target] : [source, target]
+      if (!isBind) return run('mount', [...flags, ...(options.length > 0 ? ['-o', options.join(',')] : []), ...paths])
+      await run('mount', [...flags, '-o', options.includes('rbind') ? 'rbind' : 'bind', ...paths])
       if (rest.length > 0) await run('mount', ['-o', ['remount', 'bind', ...rest].join(','), target])
     },
     async unmount(target) {

@@ -24,6 +24,8 @@ export interface PodResources {
    * there.
    */
   mounts(pod: Pod, container: AnyContainer, podIps?: readonly string[]): Promise<readonly Mount[]>
+  /** Applies the pod's size limits to its mounted memory-backed emptyDir volumes. */
+  resize(pod: Pod): Promise<void>
   /** Block volumes of a container (volumeDevices). */
   devices(pod: Pod, container: AnyContainer): Promise<readonly Device[]>
   /** Returns a container's expanded environment. `podIps` and `hostIps` supply status.podIP(s) and status.hostIP(s). */

@@ -10,6 +10,11 @@ describe.skipIf(why !== undefined)(`volumes with real mounts${why ? ` (${why})` 
     expect(readOnly).toEqual(['protected', 'protected/file', 'link'])
   })
 
+  it('are resized in place if they are in memory', { timeout: 60_000 }, async () => {
+    const sizes = await runWithPrivateMounts(fileURLToPath(new URL('testdata/resize-scenario.ts', import.meta.url)))
+    expect(sizes).toEqual({ mounted: 8, grown: 16, cappedByPod: 12, belowUsage: 'failed', afterRestart: 4 })
+  })
+
   it('enforce limits, block symlink escapes, survive a restart and are cleaned up', { timeout: 60_000 }, async () => {
     const found = await runWithPrivateMounts<Record<string, unknown>>(fileURLToPath(new URL('testdata/mount-scenario.ts', import.meta.url)))
     expect(found).toMatchObject({

@@ -66,6 +66,14 @@ describe('the volumes of a node', () => {
     return mount?.hostPath ?? ''
   }
 
+  it.each([
+    [undefined, 0o777],
+    [0o750, 0o750],
+    [0o1777, 0o1777],
+  ])('give an emptyDir the mode %s', async (mode, expected) => {
+    expect((await stat(await placed(podWith({ emptyDir: { mode } })))).mode & 0o7777).toBe(expected)
+  })
+
   it("are read-only with their submounts if the pod's runtime handler supports that", async () => {
     const isRecursive = async (recursiveReadOnly, runtimeClassName) => {
       const pod = podWith({ emptyDir: {} }, { readOnly: true, recursiveReadOnly }, { runtimeClassName })

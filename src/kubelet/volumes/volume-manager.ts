@@ -129,6 +129,16 @@ export class VolumeManager implements PodResources {
     })
   }
 
+  async resize(pod: Pod): Promise<void> {
+    const state = this.#pods.get(pod.metadata.uid ?? '')
+    if (!state) return
+    await this.#queue(state, async () => {
+      if (!state.mounted) return
+      for (const { spec, type } of state.volumes.values())
+        await type.resize?.(this.#requestOf(pod, { ...spec, volume: volumeOf(pod, spec) }, type))
+    })
+  }
+
   mounted(uid: string): boolean {
     return this.#pods.get(uid)?.mounted ?? false
   }

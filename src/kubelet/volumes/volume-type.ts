@@ -13,6 +13,8 @@ export interface VolumeType {
   setUp(request: VolumeRequest): Promise<VolumeReady>
   /** Expands a mounted volume to `bytes`. It is absent if the node has nothing to do. */
   expand?(request: VolumeRequest, bytes: number): Promise<void>
+  /** Applies the size in the pod's spec to a mounted volume, during an in-place resize. */
+  resize?(request: VolumeRequest): Promise<void>
   tearDown(directory: string): Promise<void>
   /** Returns the unique name for attachment, or undefined if the volume is not attachable. */
   attachable?(spec: VolumeSpec): string | undefined

@@ -22,8 +22,8 @@ export async function deletePod(pods: ResourceClient<Pod>, pod: Pod): Promise<vo
 }
 
 /** Returns the status patch, or undefined if the API object is up to date. */
-export function patchOf({ apiPod, status }: PodRecord) {
-  return apiPod && status ? statusPatch(apiPod.metadata.uid ?? '', apiPod.status ?? {}, status) : undefined
+export function patchOf({ apiPod, status, resize }: PodRecord) {
+  return apiPod && status ? statusPatch(apiPod.metadata.uid ?? '', apiPod.status ?? {}, status, resize?.isEvaluationOutdated) : undefined
 }
 
 const own = new Set<string>(kubeletConditions)
@@ -54,6 +54,7 @@ function kubeletStatus(status: PodStatus): PodStatus {
     nominatedNodeName: _node,
     resourceClaimStatuses: _claims,
     extendedResourceClaimStatus: _extended,
+    extraNodeAllocatableResources: _extra,
     conditions = [],
     ...rest
   } = status

@@ -1,12 +1,13 @@
-import { createServer } from 'node:http2'
+import { createSecureServer, createServer } from 'node:http2'
 import type { AddressInfo } from 'node:net'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { realClock } from '../../../base/real-clock.js'
+import { createCa } from '../../../pki/certificates.js'
 import { containerProbe } from './container-probe.js'
 
 const probe = containerProbe({ clock: realClock(), runtime: {}, network: async () => undefined })
-const ask = (port: number) =>
-  probe({ kind: 'Liveness', uid: 'u', podIp: '127.0.0.1', timeoutMs: 1_000, container: { name: 'main' }, probe: { grpc: { port } } })
+const ask = (port: number, mode?: 'TLS') =>
+  probe({ kind: 'Liveness', uid: 'u', podIp: '127.0.0.1', timeoutMs: 1_000, container: { name: 'main' }, probe: { grpc: { port, mode } } })
 
 test('exec probes expand the variables in the container spec', async () => {
   const ran: string[] = []
@@ -36,5 +37,22 @@ test("a gRPC probe fails with upstream's messages", async () => {
   )
   await expect(ask(port)).rejects.toThrow('timeout: health rpc did not complete within 1s')
   await new Promise((resolve) => server.close(resolve))
-  await expect(ask(port)).rejects.toThrow(`timeout: failed to connect service "127.0.0.1:${port}" within 1s: context deadline exceeded`)
+  await expect(ask(port)).rejects.toThrow(new RegExp(`^error: failed to connect service at "127.0.0.1:${port}": .*connection refused`))
+})
+
+test.each([
+  ['TLS', undefined],
+  [undefined, 'TLS'],
+] as const)('a gRPC probe passes in the mode %s of its server, and fails in the other', async (mode, other) => {
+  const server = mode ? createSecureServer(await createCa('untrusted', { nowMs: 0 })) : createServer()
+  server.on('stream', (stream) => {
+    stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true })
+    stream.once('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }))
+    stream.end(Uint8Array.of(0, 0, 0, 0, 2, 8, 1))
+  })
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  onTestFinished(() => void server.close())
+  const { port } = server.address() as AddressInfo
+  await ask(port, mode)
+  await expect(ask(port, other)).rejects.toThrow('error: failed to connect service')
 })

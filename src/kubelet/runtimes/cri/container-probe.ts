@@ -1,5 +1,5 @@
 /** Runs exec probes and gRPC probes (KEP-2727), and delegates the others. */
-import type { Container } from '../../../api/types/core-v1.js'
+import type { Container, GRPCAction } from '../../../api/types/core-v1.js'
 import type { Clock } from '../../../base/clock.js'
 import { goDuration } from '../../../base/duration.js'
 import { messageOf } from '../../../base/errors.js'
@@ -26,7 +26,7 @@ export function containerProbe({ clock, runtime, network }: ContainerProbeOption
   return async (target) => {
     const { exec, grpc } = target.probe
     if (exec) return runExecProbe(runtime, target, commandOf(target.container, exec.command ?? []))
-    if (grpc) return runGrpcProbe(clock, target, grpc.port ?? 0, grpc.service ?? '')
+    if (grpc) return runGrpcProbe(clock, target, grpc)
     return network(target)
   }
 }
@@ -48,8 +48,8 @@ async function runExecProbe(runtime: Pick<Runtime, 'execSync'>, target: ProbeTar
   throw new Error(Buffer.concat([answer.stdout, answer.stderr]).subarray(0, outputMax).toString('utf8'))
 }
 
-async function runGrpcProbe(clock: Clock, { podIp, timeoutMs }: ProbeTarget, port: number, service: string): Promise<void> {
-  const client = new GrpcClient({ clock, address: { host: podIp, port } })
+async function runGrpcProbe(clock: Clock, { podIp, timeoutMs }: ProbeTarget, { port, service = '', mode }: GRPCAction): Promise<void> {
+  const client = new GrpcClient({ clock, address: { host: podIp, port }, unverifiedTls: mode === 'TLS' })
   try {
     const writer = new ProtoWriter()
     if (service !== '') {
@@ -66,12 +66,12 @@ async function runGrpcProbe(clock: Clock, { podIp, timeoutMs }: ProbeTarget, por
   }
 }
 
-/** Returns upstream's message. Upstream retries a connection until the deadline, so it reports a refused one as a timeout. */
+/** Returns upstream's message. */
 function grpcFailure({ code, description, message }: GrpcError, address: string, timeout: string): string {
   if (code === grpcCode.unimplemented)
     return `error: this server does not implement the grpc health protocol (grpc.health.v1.Health): ${description}`
   if (code === grpcCode.deadlineExceeded) return `timeout: health rpc did not complete within ${timeout}`
-  if (code === grpcCode.unavailable) return `timeout: failed to connect service "${address}" within ${timeout}: context deadline exceeded`
+  if (code === grpcCode.unavailable) return `error: failed to connect service at "${address}": ${description}`
   return `error: health rpc probe failed: ${message}`
 }
 

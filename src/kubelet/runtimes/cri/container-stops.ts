@@ -1,9 +1,9 @@
 import type { AnyContainer } from '../../../api/pods/containers.js'
-import type { Clock } from '../../../base/clock.js'
+import type { Cancel, Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Logger } from '../../../base/logger.js'
 import { retried, warning } from '../../../base/warning.js'
-import type { Notice } from '../../runtime.js'
+import type { Notice, StopSignal } from '../../runtime.js'
 import type { CriClient } from './api/client.js'
 import { runHook } from './lifecycle-hooks.js'
 import type { ContainerEntry } from './pod-cache.js'
@@ -20,6 +20,8 @@ export interface ContainerStopsOptions {
   specOf(uid: string, name: string): AnyContainer | undefined
   podIp(uid: string): string
   recordEvent(uid: string, notice: Notice): void
+  /** Signals a container's main process without the runtime. Resolves to false if that is not possible. */
+  sendSignal(criId: string, signal: StopSignal): Promise<boolean>
   /** Called after the runtime has stopped the container. */
   stopped(uid: string, entry: ContainerEntry): Promise<void>
 }
@@ -31,6 +33,9 @@ interface Stop {
   hook: 'open' | 'runs' | 'done'
   /** Aborts the wait for a hook when the time that is left becomes shorter. */
   readonly hurry: AbortController
+  /** Whether the kubelet has sent the stop signal itself. */
+  isSignaled?: Promise<boolean>
+  cancelKill?: Cancel
 }
 
 /** The minimum time between the signal and the kill, even if the hook used up the grace period. The hook gets the same extension. */
@@ -67,11 +72,16 @@ export class ContainerStops {
   /** Drops the pod's pending stops whose containers have exited. */
   changed(uid: string): void {
     for (const [id, stop] of this.#stops)
-      if (stop.uid === uid && this.#options.find(uid, stop.entry.view.name)?.view.state === 'exited') this.#stops.delete(id)
+      if (stop.uid === uid && this.#options.find(uid, stop.entry.view.name)?.view.state === 'exited') this.#drop(id)
   }
 
   forget(uid: string): void {
-    for (const [id, stop] of this.#stops) if (stop.uid === uid) this.#stops.delete(id)
+    for (const [id, stop] of this.#stops) if (stop.uid === uid) this.#drop(id)
+  }
+
+  #drop(id: string): void {
+    this.#stops.get(id)?.cancelKill?.()
+    this.#stops.delete(id)
   }
 
   async #killContainer(stop: Stop, name: string): Promise<void> {
@@ -104,10 +114,30 @@ export class ContainerStops {
   }
 
   async #signal(stop: Stop): Promise<void> {
+    const { clock } = this.#options
+    const isPending = (): boolean => this.#stops.get(stop.entry.criId) === stop
+    const isSignaled = isPending() && (await (stop.isSignaled ??= this.#sendOwnSignal(stop)))
+    if (!isPending()) return
+    const graceMs = Math.max(stop.deadlineMs - clock.monotonic(), leastGraceMs)
+    if (!isSignaled) return this.#stopInRuntime(stop, graceMs)
+    stop.cancelKill?.()
+    stop.cancelKill = clock.timer(graceMs, () => void this.#stopInRuntime(stop, 0))
+  }
+
+  /** A runtime that reports no stop signal for a container predates that field of the CRI, and would send the image's signal. */
+  async #sendOwnSignal({ uid, entry: { criId, view } }: Stop): Promise<boolean> {
+    const { specOf, sendSignal, recordEvent } = this.#options
+    const signal = specOf(uid, view.name)?.lifecycle?.stopSignal
+    if (!signal || view.stopSignal || view.state !== 'running') return false
+    if (await sendSignal(criId, signal)) return true
+    const message = `Cannot send ${signal}, because the container runtime does not support stopSignal. Sending the image's stop signal instead`
+    recordEvent(uid, { container: view.name, reason: 'StopSignalUnsupported', message, warning: true })
+    return false
+  }
+
+  async #stopInRuntime(stop: Stop, graceMs: number): Promise<void> {
     const { client, clock, logger, stopped } = this.#options
     const { criId, view } = stop.entry
-    if (this.#stops.get(criId) !== stop) return
-    const graceMs = Math.max(stop.deadlineMs - clock.monotonic(), leastGraceMs)
     try {
       await client.stopContainer(criId, Math.ceil(graceMs / 1000))
       await stopped(stop.uid, stop.entry)

@@ -99,12 +99,13 @@ export class CriRuntime implements Runtime {
     const { client, clock, logger, pullSecrets, pullRecords, serializePulls: serialize, rotation, relisted, onPulled } = options
     const cache = this.#cache
     const recordEvent = (uid: string, notice: Notice) => this.#notice(uid, notice)
+    const processes = new MainProcesses(client)
     const poller = new Poller({
       client,
       clock,
       logger,
       cache,
-      processes: new MainProcesses(client),
+      processes,
       runtimeName: options.name,
       logsDir: options.sandbox.logsDir,
       hostIps: () => options.hostIps(),
@@ -141,6 +142,7 @@ export class CriRuntime implements Runtime {
       find: (uid, name) => this.#current(uid, name),
       specOf: (uid, name) => containerIn(this.#specs.get(uid), name),
       podIp: (uid) => cache.get(uid)?.ips[0] ?? '',
+      sendSignal: (id, signal) => processes.signal(id, signal),
       stopped: (uid, entry) => this.#afterStop(uid, entry),
     })
     this.#stats = new StatsCollector({ client })
@@ -319,6 +321,7 @@ export class CriRuntime implements Runtime {
       },
       memoryOf: (id) => this.#stats.of(id)?.memoryBytes,
     })
+    await this.#options.resources.resize(pod)
   }
 
   async forgetContainers(uid: string, names: readonly string[]): Promise<void> {

@@ -1,3 +1,4 @@
+import { isIP } from 'node:net'
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { DnsConfig } from './api/types.js'
 
@@ -27,7 +28,9 @@ export function dnsConfigOf(pod: Pod, { servers, domain, host }: ClusterDns): Dn
       ? { servers: [], searches: [], options: [] }
       : clusterFirst && servers.length > 0
         ? { servers, searches: clusterSearches(pod.metadata.namespace ?? '', domain, host.searches), options: ['ndots:5'] }
-        : host
+        : hostNetwork
+          ? host
+          : withoutScopedServers(host)
   const options = new Map(base.options.map(splitOption))
   for (const { name = '', value = '' } of dnsConfig?.options ?? []) options.set(name, value)
   return {
@@ -35,6 +38,12 @@ export function dnsConfigOf(pod: Pod, { servers, domain, host }: ClusterDns): Dn
     searches: bounded(unique([...base.searches, ...(dnsConfig?.searches ?? [])])),
     options: [...options].map(([name, value]) => (value === '' ? name : `${name}:${value}`)),
   }
+}
+
+/** The zone of an address such as fe80::1%3 names an interface of the host, which a pod's network namespace lacks. */
+function withoutScopedServers(host: DnsConfig): DnsConfig {
+  const servers = host.servers.filter((server) => isIP(server) !== 0 && !server.includes('%'))
+  return { ...host, servers: servers.length > 0 ? servers : withoutResolvConf.servers }
 }
 
 function clusterSearches(namespace: string, domain: string, host: readonly string[]): string[] {

@@ -3,7 +3,10 @@
  * process. It works only if the runtime reports PIDs of the kubelet's own PID namespace, and gives each container a cgroup.
  */
 import { existsSync } from 'node:fs'
+import { basename } from 'node:path'
 import { readKernelFile } from '../../machine/kernel-file.js'
+import type { StopSignal } from '../../runtime.js'
+import { signalNumber } from '../native/signal-number.js'
 import type { CriClient } from './api/client.js'
 import type { PodEntry } from './pod-cache.js'
 
@@ -38,6 +41,19 @@ export class MainProcesses {
       found.set(each.id, this.#directories.has(each.id) ? this.#directories.get(each.id) : await this.#directoryOf(each))
     this.#directories = found
     this.#isFinding = false
+  }
+
+  /** Sends a signal to a container's main process. Returns false if that is not possible. */
+  async signal(id: string, signal: StopSignal): Promise<boolean> {
+    const directory = await this.#directoryOf({ id, inspect: 'inspectContainer' })
+    const number = signalNumber(signal)
+    if (directory === undefined || number === undefined) return false
+    try {
+      return process.kill(Number(basename(directory)), number)
+    } catch (error) {
+      // A process that has just exited needs no signal.
+      return (error as NodeJS.ErrnoException).code === 'ESRCH'
+    }
   }
 
   async #directoryOf({ id, inspect }: Running): Promise<string | undefined> {

@@ -6,6 +6,7 @@ import { namespaceMode } from './api/types.js'
 import { credentialsFor, credentialsOf } from './credentials.js'
 import { dnsConfigOf, parseResolvConf } from './dns-config.js'
 import { parseImageName } from './image-name.js'
+import { sandboxConfigOf } from './pod-config.js'
 import { oomScoreOf, resourcesOf } from './resources.js'
 import { containerSecurity, sandboxSecurity } from './security-context.js'
 
@@ -31,6 +32,13 @@ describe('the resolver of a pod (dnsPolicy)', () => {
   it("a hostNetwork pod uses the node's resolver unless it has ClusterFirstWithHostNet", () => {
     expect(dnsConfigOf(podWith({ hostNetwork: true }), cluster)).toEqual(host)
     expect(dnsConfigOf(podWith({ hostNetwork: true, dnsPolicy: 'ClusterFirstWithHostNet' }), cluster).servers).toEqual(['10.96.0.10'])
+  })
+  it("only a hostNetwork pod inherits a name server on one of the host's interfaces", () => {
+    const serversOf = (servers: string[], hostNetwork = false) =>
+      dnsConfigOf(podWith({ dnsPolicy: 'Default', hostNetwork }), { ...cluster, host: { ...host, servers } }).servers
+    expect(serversOf(['fe80::1%3', 'name', 'fd00::1'])).toEqual(['fd00::1'])
+    expect(serversOf(['fe80::1%3'])).toEqual(['127.0.0.1'])
+    expect(serversOf(['fe80::1%3'], true)).toEqual(['fe80::1%3'])
   })
   it('dnsConfig adds servers and overrides options', () => {
     const dnsConfig = { nameservers: ['192.0.2.9'], options: [{ name: 'ndots', value: '2' }, { name: 'edns0' }] }
@@ -150,4 +158,46 @@ it.each([
   const pod = podWith({ securityContext: { appArmorProfile } })
   const input = { pod, container, users: { mode: namespaceMode.node }, image: {}, seccompDefault: false, seccompDir: '' }
   expect(containerSecurity(input)).toMatchObject({ apparmorProfile })
+})
+
+it("defaultPodSysctls apply to the pod's own namespaces, unless the pod overrides them", () => {
+  const defaultSysctls = {
+    'net/core/somaxconn': '1',
+    'kernel.shmmax': '2',
+    'kernel.domainname': 'a',
+    'user.max_user_namespaces': '0',
+    'vm.swappiness': '1',
+  }
+  const facts = { logsDir: '/logs', cgroupParent: () => '', dns: { servers: [], domain: '', host: parseResolvConf('') }, defaultSysctls }
+  const sysctlsOf = (spec: Parameters<typeof podWith>[0]) =>
+    sandboxConfigOf(podWith(spec), 0, facts, { mode: namespaceMode.node }).linux?.sysctls
+  const securityContext = { sysctls: [{ name: 'net.core.somaxconn', value: '9' }] }
+  expect(sysctlsOf({ securityContext })).toEqual({ 'net.core.somaxconn': '9', 'kernel.shmmax': '2', 'kernel.domainname': 'a' })
+  expect(sysctlsOf({ hostNetwork: true })).toEqual({ 'kernel.shmmax': '2' })
+  expect(sysctlsOf({ hostIPC: true, hostUsers: false })).toEqual({
+    'net.core.somaxconn': '1',
+    'kernel.domainname': 'a',
+    'user.max_user_namespaces': '0',
+  })
+})
+
+it("the resources of DRA devices raise a container's requests and its existing limits", () => {
+  const limited = { ...container, resources: { requests: { cpu: '1', memory: '1Gi' }, limits: { memory: '1Gi' } } }
+  const other = { name: 'other', image: 'a' }
+  const extraNodeAllocatableResources = [
+    { containerName: '', requests: { memory: '2Gi' }, limits: { memory: '2Gi' } },
+    { containerName: 'main', requests: { cpu: '1' }, limits: { cpu: '4', memory: '2Gi', 'hugepages-2Mi': '2Mi' } },
+    { containerName: 'other', limits: { memory: '2Gi' } },
+  ]
+  const pod = { ...podWith({ containers: [limited, other] }), status: { extraNodeAllocatableResources } }
+  const node = { memoryBytes: 10 * 2 ** 30, cgroupVersion: 2 } as const
+  const resources = resourcesOf(pod, limited, node)
+  expect(resources).toMatchObject({
+    cpuShares: 2048,
+    memoryLimitInBytes: 3 * 2 ** 30,
+    oomScoreAdj: 800,
+    hugepageLimits: [{ pageSize: '2MB', limit: 2 ** 21 }],
+  })
+  expect(resources).not.toHaveProperty('cpuQuota')
+  expect(resourcesOf(pod, other, node)).not.toHaveProperty('memoryLimitInBytes')
 })

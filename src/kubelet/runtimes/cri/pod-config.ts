@@ -1,11 +1,12 @@
 import type { AnyContainer } from '../../../api/pods/containers.js'
 import type { Container, Pod } from '../../../api/types/core-v1.js'
-import { sysctlName } from '../../pods/sysctls.js'
+import { defaultSysctlsOf, sysctlName } from '../../pods/sysctls.js'
 import { domainOf, hostnameOf } from '../../volumes/hosts-file.js'
 import { expand } from '../../environment/expansion.js'
 import type { Device, EnvironmentVariable, Mount } from '../../volumes/pod-resources.js'
 import type { DeviceGrant } from '../../devices/messages.js'
 import { type ContainerConfig, type ContainerMount, mountPropagation, type PodSandboxConfig, type UserNamespace } from './api/types.js'
+import { criSignal } from './api/signals.js'
 import { type ClusterDns, dnsConfigOf } from './dns-config.js'
 import { containerAnnotations, containerLabels, podLabels, podLogDirectory } from './names.js'
 import { type NodeResources, podResourcesOf, resourcesOf } from './resources.js'
@@ -18,6 +19,8 @@ export interface SandboxFacts {
   /** Returns the parent cgroup in the format of the cgroup driver. */
   cgroupParent(pod: Pod): string
   readonly dns: ClusterDns
+  /** The defaultPodSysctls setting. */
+  readonly defaultSysctls?: Readonly<Record<string, string>>
 }
 
 const protocols: Readonly<Record<string, number>> = { TCP: 0, UDP: 1, SCTP: 2 }
@@ -35,7 +38,10 @@ export function sandboxConfigOf(pod: Pod, attempt: number, facts: SandboxFacts, 
     annotations,
     linux: {
       cgroupParent: facts.cgroupParent(pod),
-      sysctls: Object.fromEntries((spec?.securityContext?.sysctls ?? []).map((sysctl) => [sysctlName(sysctl.name), sysctl.value])),
+      sysctls: {
+        ...defaultSysctlsOf(pod, facts.defaultSysctls ?? {}),
+        ...Object.fromEntries((spec?.securityContext?.sysctls ?? []).map((sysctl) => [sysctlName(sysctl.name), sysctl.value])),
+      },
       securityContext: sandboxSecurity(pod, users),
       resources: podResourcesOf(pod),
     },
@@ -117,6 +123,7 @@ export function containerConfigOf(facts: ContainerFacts): ContainerConfig {
     stdin: container.stdin ?? false,
     stdinOnce: container.stdinOnce ?? false,
     tty: container.tty ?? false,
+    stopSignal: criSignal(container.lifecycle?.stopSignal),
     linux: {
       resources: resourcesOf(pod, container, facts.node),
       securityContext: containerSecurity({ pod, container, users, image: facts.image, ...facts.security }),

@@ -6,6 +6,7 @@ import { delayScale } from '../../../base/timeout-scale.js'
 import { inNodeOrder } from '../../pods/pod-ips.js'
 import type { RuntimeContainer } from '../../runtime.js'
 import type { CriClient } from './api/client.js'
+import { signalName } from './api/signals.js'
 import type { CriContainerStatus } from './api/types.js'
 import type { MainProcesses } from './main-processes.js'
 import { annotation, label, podLogDirectory } from './names.js'
@@ -184,6 +185,7 @@ export class Poller {
       // cri-dockerd reports a negative time for a container that has not started.
       ...(startedAt > 0 ? { startedAtMs: milliseconds(startedAt) } : {}),
       ...(state === 'exited' ? ended(status, exitCode, logPath) : {}),
+      ...(status.stopSignal ? { stopSignal: signalName(status.stopSignal) } : {}),
       ...(status.user?.linux ? { user: { linux: { uid: 0, gid: 0, ...status.user.linux } } } : {}),
     }
     return { criId: id, sandboxId, logPath, view, isUnexplained: this.#isUnexplained(view) }

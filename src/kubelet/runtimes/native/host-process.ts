@@ -13,7 +13,7 @@ export function withResolvedPath(argument: string, resolvePath: (path: string) =
   return path === undefined ? argument : `${flag}${resolvePath(path)}`
 }
 
-/** Starts a child process. With `leadsGroup`, only the leader gets SIGTERM, and its process group is killed when it exits. */
+/** Starts a child process. With `leadsGroup`, only the leader gets the stop signal, and its process group is killed when it exits. */
 export function run(file: string, args: readonly string[], write: WriteLog, options: BoundChildOptions = {}): RunningProgram {
   const child = spawnBound(file, args, options)
   const killGroup = () => {
@@ -55,5 +55,9 @@ export function run(file: string, args: readonly string[], write: WriteLog, opti
     killGroup()
     child.kill('SIGKILL')
   }
-  return { ready, exited, stop: () => void child.kill('SIGTERM'), kill, ...(child.pid ? { usage: usageMeter(child.pid) } : {}) }
+  // child.kill rejects the real-time signals.
+  const signal = (number: number): void => {
+    if (child.pid && child.exitCode === null && child.signalCode === null) process.kill(child.pid, number)
+  }
+  return { ready, exited, stop: () => void child.kill('SIGTERM'), signal, kill, ...(child.pid ? { usage: usageMeter(child.pid) } : {}) }
 }

@@ -23,6 +23,7 @@ import {
   type RuntimeImage,
   type RuntimePod,
   type SandboxOptions,
+  type StopSignal,
   type Streams,
 } from '../../runtime.js'
 import { LogFile } from './log-file.js'
@@ -30,6 +31,7 @@ import { readLog } from './log-reader.js'
 import type { LocalPorts } from '../../../client/hosted.js'
 import { forwardPort, forwardStreams } from './port-forward.js'
 import type { Program, RunningProgram } from './program.js'
+import { signalNumber } from './signal-number.js'
 
 export interface NativeRuntimeOptions extends ComponentDeps {
   readonly version: string
@@ -62,6 +64,7 @@ interface NativeContainer extends RuntimeContainer {
   ready: boolean
   started: boolean
   definition?: Program
+  stopSignal?: StopSignal | undefined
   program?: RunningProgram
   /** True if the container was killed, which overrides the program's exit code. */
   killed: boolean
@@ -154,6 +157,12 @@ export class NativeRuntime implements Runtime {
     if (!owner) throw new RuntimeError('CreateContainerError', 'the pod has no sandbox')
     if (owner.containers.some((known) => known.name === container.name && known.attempt === attempt)) return
     const { image = '' } = container
+    const stopSignal = container.lifecycle?.stopSignal
+    if (stopSignal && signalNumber(stopSignal) === undefined)
+      throw new RuntimeError(
+        'CreateContainerConfigError',
+        `container "${container.name}" has the stopSignal ${stopSignal}, which this host lacks`,
+      )
     const program = await this.#programOf(image, pod, container)
     const made = this.#make(owner, container, image, attempt)
     this.#images.add(image)
@@ -214,6 +223,7 @@ export class NativeRuntime implements Runtime {
     const { clock } = this.#options
     const argv = [...(container.command ?? []).slice(1), ...(container.args ?? [])]
     made.definition = program
+    made.stopSignal = container.lifecycle?.stopSignal
     made.state = 'running'
     made.startedAtMs = clock.now()
     try {
@@ -262,9 +272,13 @@ export class NativeRuntime implements Runtime {
   stopContainer(uid: string, name: string, graceMs: number): void {
     const container = this.#current(uid, name)
     if (container?.state !== 'running' || !container.program) return
-    container.program.stop()
+    const { program, stopSignal } = container
+    if (stopSignal === 'SIGKILL') return this.#kill(container)
+    const number = stopSignal && signalNumber(stopSignal)
+    if (number && program.signal) program.signal(number)
+    else program.stop()
     const cancel = this.#options.clock.timer(Math.max(graceMs, 0), () => this.#kill(container))
-    container.program.exited.then(cancel, cancel)
+    program.exited.then(cancel, cancel)
   }
 
   /** Kills a container as SIGKILL would, after which the kubelet restarts it. Returns false if it is not running. */

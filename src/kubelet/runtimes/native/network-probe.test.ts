@@ -1,5 +1,6 @@
-import { createServer, type Server } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { createServer } from 'node:http'
+import { createServer as createHttp2Server } from 'node:http2'
+import { type AddressInfo, createServer as createTcpServer, type Server } from 'node:net'
 import { setImmediate } from 'node:timers/promises'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { ProbeTarget } from '../../probes/prober.js'
@@ -100,4 +101,40 @@ it.each(['httpGet', 'tcpSocket'])('a %s probe resolves a named port, and has no 
   const probe = (port: string) => prober().probe({ ...target('Liveness', 0), container, probe: { [type]: { port } } })
   await probe('web')
   await expect(probe('admin')).rejects.toMatchObject({ name: 'ProbeUnavailableError', message: 'port "admin" not found' })
+})
+
+describe('probes with the protocol HTTP2', () => {
+  const probe = (port: number, path: string, timeoutMs = 5_000) => {
+    const httpHeaders = [
+      { name: 'Host', value: 'shop.example' },
+      { name: 'Connection', value: 'close' },
+      { name: 'Accept', value: 'text/plain' },
+    ]
+    return prober().probe({ ...target('Liveness', port, timeoutMs), probe: { httpGet: { port, path, protocol: 'HTTP2', httpHeaders } } })
+  }
+
+  it('send their headers without TLS, follow redirects and check the status', async () => {
+    const seen: string[] = []
+    const locations: Record<string, string> = { '/moved': '/broken', '/away': 'http://other.example/' }
+    const server = createHttp2Server(({ url, authority, headers }, response) => {
+      seen.push(`${authority}${url} ${headers.accept}`)
+      const location = locations[url]
+      if (location) response.writeHead(302, { location }).end('moved')
+      else response.writeHead(url === '/broken' ? 500 : 200).end()
+    })
+    const port = await listen(server)
+    await probe(port, '/ok')
+    expect(seen).toEqual(['shop.example/ok text/plain'])
+    await expect(probe(port, '/moved')).rejects.toThrow('HTTP probe failed with statuscode: 500')
+    expect(await probe(port, '/away')).toBe('Probe terminated redirects, Response body: moved')
+  })
+
+  it('fail for a server that has only HTTP/1.1, does not respond or does not listen', async () => {
+    await expect(probe(await serverAnswering(200), '/')).rejects.toThrow('Get "http://127.0.0.1:')
+    const silent = createTcpServer((socket) => socket.resume())
+    const port = await listen(silent)
+    await expect(probe(port, '/', 50)).rejects.toThrow('context deadline exceeded')
+    await new Promise((resolve) => silent.close(resolve))
+    await expect(probe(port, '/')).rejects.toThrow('connection refused')
+  })
 })

@@ -3,6 +3,7 @@
  * still checks that it is reachable.
  */
 import { type AgentOptions, Agent as HttpAgent, request as httpRequest } from 'node:http'
+import { connect as connectHttp2 } from 'node:http2'
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
 import { connect } from 'node:net'
 import { joinHostPort } from '../../../base/host-port.js'
@@ -44,7 +45,10 @@ export function networkProbe({ route = (host) => host, hosted }: NetworkProbeOpt
         const here = kind === 'Readiness' ? hosted?.(joinHostPort(target.host, target.port)) : undefined
         if (here) return checkStatusCode(await inTime(here(httpGet.path ?? '/'), timeoutMs))
         const agents = isComponent ? componentAgents : workloadAgents
-        return runHttpProbe({ scheme, ...target, path: httpGet.path ?? '/' }, headersOf(httpGet), agents, timeoutMs)
+        const headers = headersOf(httpGet)
+        const send: Send = (place, signal) =>
+          httpGet.protocol === 'HTTP2' && place.scheme === 'HTTP' ? getWithH2c(place, headers, signal) : get(place, headers, agents, signal)
+        return runHttpProbe({ scheme, ...target, path: httpGet.path ?? '/' }, send, timeoutMs)
       }
       if (tcpSocket) await runTcpProbe(route(tcpSocket.host || podIp), portOf(tcpSocket.port, container), timeoutMs)
     },
@@ -91,20 +95,17 @@ interface HttpTarget {
   readonly path: string
 }
 
+type Send = (place: HttpTarget, signal: AbortSignal) => Promise<HttpResponse>
+
 const redirections: ReadonlySet<number> = new Set([301, 302, 303, 307, 308])
 const redirectsMax = 10
 
 /** Runs an HTTP probe and follows redirects on the same host. A redirect to another host is a success with a warning. */
-async function runHttpProbe(
-  first: HttpTarget,
-  headers: Readonly<Record<string, string>>,
-  agents: Agents,
-  timeoutMs: number,
-): Promise<string | void> {
+async function runHttpProbe(first: HttpTarget, send: Send, timeoutMs: number): Promise<string | void> {
   const signal = AbortSignal.timeout(timeoutMs)
   let place = first
   for (let redirects = 0; redirects < redirectsMax; redirects++) {
-    const { status, location, body } = await get(place, headers, agents, signal)
+    const { status, location, body } = await send(place, signal)
     const next = location !== undefined && redirections.has(status) ? new URL(location, urlOf(place)) : undefined
     if (!next || next.hostname !== new URL(urlOf(first)).hostname) {
       checkStatusCode(status)
@@ -144,10 +145,47 @@ function get(place: HttpTarget, headers: Readonly<Record<string, string>>, agent
     sent.once('error', (error: NodeJS.ErrnoException) => {
       // A server can close an idle connection just as the request is sent, which says nothing about its health.
       if (sent.reusedSocket && error.code === 'ECONNRESET') resolve(get(place, headers, agents, signal))
-      else reject(new Error(`Get "${urlOf(place)}": ${signal.aborted ? timeoutMessage : dialText(error, place)}`))
+      else reject(requestError(place, error, signal))
     })
     sent.end()
   })
+}
+
+function requestError(place: HttpTarget, error: Error, signal: AbortSignal): Error {
+  return new Error(`Get "${urlOf(place)}": ${signal.aborted ? timeoutMessage : dialText(error, place)}`)
+}
+
+/** HTTP/2 forbids these headers. `host` becomes the authority. */
+const http1Headers = /^(host|connection|keep-alive|proxy-connection|transfer-encoding|upgrade)$/i
+
+/** Sends a request over HTTP/2 without TLS and without an upgrade, on a connection of its own. */
+async function getWithH2c(place: HttpTarget, headers: Readonly<Record<string, string>>, signal: AbortSignal): Promise<HttpResponse> {
+  const { host, port, path } = place
+  const named = Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]))
+  const allowed = Object.fromEntries(Object.entries(named).filter(([name]) => !http1Headers.test(name)))
+  const address = joinHostPort(host, port)
+  // A session that is still connecting does not close its socket.
+  const socket = connect({ host, port })
+  const session = connectHttp2(`http://${address}`, { createConnection: () => socket })
+  try {
+    return await new Promise((resolve, reject) => {
+      const fail = (error: Error): void => reject(requestError(place, error, signal))
+      session.on('error', fail)
+      const stream = session.request({ ...allowed, ':authority': named.host ?? address, ':path': path }, { signal })
+      stream.on('error', (error: Error) => fail(error.cause instanceof Error ? error.cause : error))
+      const onClose = (): void => fail(new Error('unexpected EOF'))
+      stream.once('close', onClose)
+      stream.once('response', ({ ':status': status = 0, location }) => {
+        const answer = (body: string): void => resolve({ status, location, body })
+        if (status < 300 || status >= 400) return answer('')
+        stream.off('close', onClose)
+        void firstOf(stream).then(answer, () => answer(''))
+      })
+    })
+  } finally {
+    session.destroy()
+    socket.destroy()
+  }
 }
 
 const bodyBytesMax = 10 * 1024

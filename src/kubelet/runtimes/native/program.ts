@@ -21,6 +21,8 @@ export interface RunningProgram {
   readonly exited: Promise<{ readonly code: number; readonly message?: string; readonly signal?: number }>
   /** Starts a graceful shutdown, like SIGTERM. */
   stop(): void
+  /** Sends a signal. An in-process component has no such method, and shuts down gracefully on any stop signal but SIGKILL. */
+  signal?(number: number): void
   /** Terminates the program immediately, like SIGKILL. */
   kill(): void
   usage?(): ProgramUsage

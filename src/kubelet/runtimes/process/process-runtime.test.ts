@@ -3,7 +3,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { Container, Pod } from '../../../api/types/core-v1.js'
 import { silentLogger } from '../../../base/logger.js'
 import { seededRandom } from '../../../base/random.js'
@@ -17,6 +17,7 @@ function resources(volume: string): PodResources {
   return {
     setUp: async () => undefined,
     mounted: () => true,
+    resize: async () => undefined,
     observed: () => undefined,
     mounts: async (_pod, { volumeMounts = [] }) =>
       volumeMounts.map(({ mountPath }) => ({
@@ -184,3 +185,22 @@ function runtimeState(pid: number): 'there' | 'gone' {
     return 'gone'
   }
 }
+
+it.runIf(process.platform === 'linux').each([
+  ['SIGUSR1', 'USR1', 7],
+  ['SIGRTMIN+3', '37', 7],
+  ['SIGKILL', 'TERM', 137],
+] as const)('a process is stopped with its stopSignal %s', async (stopSignal, trapped, exitCode) => {
+  const dir = mkdtempSync(join(tmpdir(), 'process-'))
+  const runtime = open(dir)
+  onTestFinished(async () => {
+    await runtime.stopAll({ crash: true })
+    rmSync(dir, { recursive: true, force: true })
+  })
+  const pod = podOf('own', `trap "exit 7" ${trapped}; : > ${dir}/ready; while :; do sleep 0.1; done`, { lifecycle: { stopSignal } })
+  await runtime.runPod(pod, sandbox)
+  await runtime.startContainer(pod, pod.spec?.containers[0] as Container, 0)
+  await vi.waitFor(() => readFileSync(join(dir, 'ready')), 5_000)
+  runtime.stopContainer('uid-own', 'main', 60_000)
+  await vi.waitFor(() => expect(runtime.pod('uid-own')?.containers).toMatchObject([{ exitCode }]), 5_000)
+})

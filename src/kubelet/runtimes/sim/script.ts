@@ -29,6 +29,8 @@ export interface ContainerScript {
   readonly failures: number | undefined
   /** The time that the container takes to stop after its preStop hook, limited by the grace period. */
   readonly stopAfterMs: number
+  /** True if the stop signal is SIGKILL, which a container cannot handle. */
+  readonly isKilledBySignal: boolean
   readonly postStart: HookScript | undefined
   readonly preStop: HookScript | undefined
   readonly imagePullError: string | undefined
@@ -77,6 +79,7 @@ export function scriptOf(pod: Pod, container: Container, init: boolean, defaults
     oom,
     failures,
     stopAfterMs: timeOf(text('stop-after')) ?? 0,
+    isKilledBySignal: container.lifecycle?.stopSignal === 'SIGKILL',
     postStart: hook('post-start', container.lifecycle?.postStart),
     preStop: hook('pre-stop', container.lifecycle?.preStop),
     imagePullError: ownText('image-pull-error'),

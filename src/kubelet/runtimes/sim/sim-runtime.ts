@@ -533,7 +533,7 @@ function printNotice(streams: Streams, text: string): void {
 
 /** Sets the times of the preStop hook, the signal and the exit. A repeated request can only make them earlier. */
 function planStop(container: SimContainer, nowMs: number, graceMs: number): void {
-  const { preStop, stopAfterMs } = container.script
+  const { preStop, stopAfterMs, isKilledBySignal } = container.script
   const hook = container.startedAtMs !== undefined && graceMs > 0 ? preStop : undefined
   const deadlineMs = nowMs + graceMs
   const hookEndMs = container.signaledAtMs ?? nowMs + (hook?.durationMs ?? 0)
@@ -541,12 +541,12 @@ function planStop(container: SimContainer, nowMs: number, graceMs: number): void
   // A hook that is cut short reports no failure.
   if (hookEndMs > deadlineMs) container.preStopFailsAtMs = undefined
   const signaledAtMs = Math.min(hookEndMs, deadlineMs)
-  const exitsAtMs = signaledAtMs + stopAfterMs
+  const exitsAtMs = signaledAtMs + (isKilledBySignal ? 0 : stopAfterMs)
   const atMs = Math.min(exitsAtMs, hook ? Math.max(deadlineMs, signaledAtMs + leastGraceMs) : deadlineMs)
   container.signaledAtMs = signaledAtMs
   if (container.killedAtMs !== undefined && container.killedAtMs <= atMs) return
   container.killedAtMs = atMs
-  container.killCode = exitsAtMs > atMs ? killed : terminated
+  container.killCode = isKilledBySignal || exitsAtMs > atMs ? killed : terminated
 }
 
 /** Returns the time of the container's next transition, if any. */

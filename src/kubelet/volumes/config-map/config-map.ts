@@ -13,10 +13,10 @@ export function configMapVolume(
     inMemory: false,
     handles: ({ volume }) => volume.configMap !== undefined,
     async files({ pod, spec: { volume } }) {
-      const { name = '', items, defaultMode: mode = defaultMode, optional = false } = volume.configMap ?? {}
+      const { name = '', items, defaultMode: mode = defaultMode, defaultUser: user, optional = false } = volume.configMap ?? {}
       const map = await get(pod.metadata.namespace ?? '', name)
       if (!map && !optional) throw new Error(`configmap "${name}" not found`)
-      return configMapFiles(map ?? { metadata: {} }, { ...(items && map ? { items } : {}), mode, optional })
+      return configMapFiles(map ?? { metadata: {} }, { ...(items && map ? { items } : {}), mode, user, optional })
     },
   })
 }

@@ -15,8 +15,8 @@ export function downwardApiVolume(host: FileVolumeHost, node: NodeFacts): Volume
     inMemory: true,
     handles: ({ volume }) => volume.downwardAPI !== undefined,
     files({ pod, spec: { volume } }) {
-      const { items = [], defaultMode: mode = defaultMode } = volume.downwardAPI ?? {}
-      const context = { mode, allocatable: node.allocatable(), hostIps: node.hostIps() }
+      const { items = [], defaultMode: mode = defaultMode, defaultUser: user } = volume.downwardAPI ?? {}
+      const context = { mode, user, allocatable: node.allocatable(), hostIps: node.hostIps() }
       // The promise chain turns a thrown error into a rejection.
       return Promise.resolve().then(() => downwardFiles(pod, items, context))
     },

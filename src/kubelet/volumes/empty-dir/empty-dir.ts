@@ -1,6 +1,7 @@
-import { chmod, mkdir, stat } from 'node:fs/promises'
+import { chmod, mkdir, stat, statfs } from 'node:fs/promises'
 import { quantityValue } from '../../../api/quantity.js'
-import type { Pod, Volume } from '../../../api/types/core-v1.js'
+import type { Container, Pod, Volume } from '../../../api/types/core-v1.js'
+import { podMemoryLimit } from '../../cgroups/limits.js'
 import { setOwnership } from '../files/ownership.js'
 import { type MountRequest, type Mounter, mountWithoutSwap } from '../mounter.js'
 import type { VolumeType } from '../volume-type.js'
@@ -17,21 +18,34 @@ export interface EmptyDirOptions {
 const worldWritable = 0o777
 
 export function emptyDirVolume({ mounter, allocatable }: EmptyDirOptions): VolumeType {
+  const resize = async (pod: Pod, { emptyDir }: Volume, directory: string): Promise<void> => {
+    if (!mounter || emptyDir?.medium !== 'Memory') return
+    const bytes = memoryLimit(pod, emptyDir.sizeLimit, allocatable())
+    const { blocks, bsize } = await statfs(directory)
+    if (bytes === 0 || blocks === Math.ceil(bytes / bsize)) return
+    // Without a source, mount repeats the current options. Some kernels reject a remount that omits noswap.
+    await mounter.mount({ target: directory, options: ['remount', `size=${bytes}`] })
+  }
   return {
     plugin: 'kubernetes.io/empty-dir',
     handles: ({ volume }) => volume.emptyDir !== undefined || isSourceless(volume),
-    async setUp({ pod, spec: { volume }, directory, fsGroup }) {
+    async setUp({ pod, spec: { volume }, directory, fsGroup, isRemount }) {
       const medium = volume.emptyDir?.medium ?? ''
       if (medium !== '' && medium !== 'Memory' && !medium.startsWith('HugePages')) throw new Error(`unknown storage medium "${medium}"`)
       await mkdir(directory, { recursive: true, mode: 0o750 })
       const mounted = mounter && (await mounter.mounts()).some(({ path }) => path === directory)
       if (medium !== '' && mounter && !mounted)
         await mountWithoutSwap(mounter, { target: directory, ...fileSystemOf(pod, volume, allocatable()) })
+      // The size may have changed while the kubelet was down. A volume that is too full to shrink must not block the containers.
+      if (mounted && !isRemount) await resize(pod, volume, directory).catch(() => undefined)
+      const mode = volume.emptyDir?.mode
+      if (mode !== undefined) await chmod(directory, mode)
       // A tmpfs is already world-writable, and skipping chmod keeps its sticky bit.
-      if (((await stat(directory)).mode & worldWritable) !== worldWritable) await chmod(directory, worldWritable)
+      else if (((await stat(directory)).mode & worldWritable) !== worldWritable) await chmod(directory, worldWritable)
       if (fsGroup) await setOwnership(directory, { fsGroup: fsGroup.id, policy: 'Always', readOnly: false })
       return { path: directory, selinuxRelabel: true }
     },
+    resize: ({ pod, spec, directory }) => resize(pod, spec.volume, directory),
     tearDown: async (directory) => mounter?.unmount(directory),
   }
 }
@@ -52,20 +66,14 @@ function fileSystemOf(pod: Pod, { emptyDir }: Volume, allocatable: Readonly<Reco
 }
 
 export function memoryLimit(pod: Pod, sizeLimit: string | undefined, allocatable: Readonly<Record<string, string>>): number {
-  const containers = [
-    ...(pod.spec?.containers ?? []),
-    ...(pod.spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always'),
-  ]
-  const limits = containers.map(({ resources }) => quantityValue(resources?.limits?.memory))
-  const podLimit = limits.every((limit) => limit > 0) ? limits.reduce((sum, limit) => sum + limit, 0) : 0
-  const bounds = [quantityValue(allocatable.memory), podLimit, quantityValue(sizeLimit)].filter((bound) => bound > 0)
+  const bounds = [quantityValue(allocatable.memory), podMemoryLimit(pod) ?? 0, quantityValue(sizeLimit)].filter((bound) => bound > 0)
   return bounds.length > 0 ? Math.min(...bounds) : 0
 }
 
 function hugePageSize({ spec }: Pod): string {
   const prefix = 'hugepages-'
   const sizes = new Set(
-    [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].flatMap(({ resources }) =>
+    [...(spec?.containers ?? []), ...(spec?.initContainers ?? []), spec ?? {}].flatMap(({ resources }: Pick<Container, 'resources'>) =>
       Object.keys(resources?.requests ?? {}).filter((name) => name.startsWith(prefix)),
     ),
   )

@@ -11,7 +11,7 @@ export interface FileEntry {
   /** Permission bits. */
   readonly mode: number
   /** The owner's UID. Defaults to root. */
-  readonly uid?: number
+  readonly uid?: number | undefined
 }
 
 export type Payload = ReadonlyMap<string, FileEntry>

@@ -11,6 +11,8 @@ export const defaultMode = 0o644
 interface Keys {
   readonly items?: readonly KeyToPath[]
   readonly mode: number
+  /** The owner of the files whose item names none. */
+  readonly user?: number | undefined
   readonly optional: boolean
 }
 
@@ -29,17 +31,17 @@ export function secretFiles(secret: Secret, keys: Keys): Map<string, FileEntry> 
 
 function pick(
   data: ReadonlyMap<string, Uint8Array>,
-  { items, mode, optional }: Keys,
+  { items, mode, user, optional }: Keys,
   missing: (key: string) => string,
 ): Map<string, FileEntry> {
   const files = new Map<string, FileEntry>()
   if (!items?.length) {
-    for (const [key, content] of data) files.set(key, { data: content, mode })
+    for (const [key, content] of data) files.set(key, { data: content, mode, uid: user })
     return files
   }
   for (const item of items) {
     const content = data.get(item.key)
-    if (content) files.set(item.path, { data: content, mode: item.mode ?? mode })
+    if (content) files.set(item.path, { data: content, mode: item.mode ?? mode, uid: item.user ?? user })
     else if (!optional) throw new Error(missing(item.key))
   }
   return files
@@ -47,19 +49,20 @@ function pick(
 
 export interface DownwardContext {
   readonly mode: number
+  readonly user?: number | undefined
   readonly allocatable: Readonly<Record<string, string>>
   readonly hostIps: readonly string[]
 }
 
 export function downwardFiles(pod: Pod, items: readonly DownwardAPIVolumeFile[], context: DownwardContext): Map<string, FileEntry> {
   const files = new Map<string, FileEntry>()
-  for (const { path, mode, fieldRef, resourceFieldRef } of items) {
+  for (const { path, mode, user, fieldRef, resourceFieldRef } of items) {
     const text = fieldRef
       ? fieldValue(pod, fieldRef.fieldPath, { podIps: [], hostIps: context.hostIps })
       : resourceFieldRef
         ? resourceFieldValue(containerOf(pod, resourceFieldRef.containerName ?? ''), resourceFieldRef, context.allocatable)
         : ''
-    files.set(path, { data: Buffer.from(text), mode: mode ?? context.mode })
+    files.set(path, { data: Buffer.from(text), mode: mode ?? context.mode, uid: user ?? context.user })
   }
   return files
 }

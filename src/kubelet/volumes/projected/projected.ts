@@ -64,33 +64,36 @@ async function filesOf(
 ): Promise<ReadonlyMap<string, FileEntry>> {
   const { pod } = request
   const namespace = pod.metadata.namespace ?? ''
+  const user = request.spec.volume.projected?.defaultUser
   if (configMap) {
     const { name = '', items, optional = false } = configMap
     const map = await objects.configMap(namespace, name)
     if (!map && !optional) throw new Error(`configmap "${name}" not found`)
-    return map ? configMapFiles(map, { ...(items ? { items } : {}), mode, optional }) : new Map()
+    return map ? configMapFiles(map, { ...(items ? { items } : {}), mode, user, optional }) : new Map()
   }
   if (secret) {
     const { name = '', items, optional = false } = secret
     const found = await objects.secret(namespace, name)
     if (!found && !optional) throw new Error(`secret "${name}" not found`)
-    return found ? secretFiles(found, { ...(items ? { items } : {}), mode, optional }) : new Map()
+    return found ? secretFiles(found, { ...(items ? { items } : {}), mode, user, optional }) : new Map()
   }
-  if (downwardAPI) return downwardFiles(pod, downwardAPI.items ?? [], { mode, allocatable: node.allocatable(), hostIps: node.hostIps() })
+  if (downwardAPI)
+    return downwardFiles(pod, downwardAPI.items ?? [], { mode, user, allocatable: node.allocatable(), hostIps: node.hostIps() })
   if (serviceAccountToken) {
     const token = await tokens.token(tokenWanted(pod, serviceAccountToken))
-    return new Map([[serviceAccountToken.path, privateFile(token.token, request, mode)]])
+    return new Map([[serviceAccountToken.path, privateFile(token.token, request, mode, serviceAccountToken.user ?? user)]])
   }
   if (clusterTrustBundle) {
-    return new Map([[clusterTrustBundle.path, privateFile(await trustBundle(client, clusterTrustBundle), request, mode)]])
+    const bundle = await trustBundle(client, clusterTrustBundle)
+    return new Map([[clusterTrustBundle.path, privateFile(bundle, request, mode, clusterTrustBundle.user ?? user)]])
   }
   if (!podCertificate) return new Map()
   const { key, chain } = await certificates.credentials(pod, request.directory, index, podCertificate)
-  const { credentialBundlePath, keyPath, certificateChainPath } = podCertificate
+  const { credentialBundlePath, keyPath, certificateChainPath, user: owner = user } = podCertificate
   const files = new Map<string, FileEntry>()
-  if (credentialBundlePath) files.set(credentialBundlePath, privateFile(key + chain, request, mode))
-  if (keyPath) files.set(keyPath, privateFile(key, request, mode))
-  if (certificateChainPath) files.set(certificateChainPath, privateFile(chain, request, mode))
+  if (credentialBundlePath) files.set(credentialBundlePath, privateFile(key + chain, request, mode, owner))
+  if (keyPath) files.set(keyPath, privateFile(key, request, mode, owner))
+  if (certificateChainPath) files.set(certificateChainPath, privateFile(chain, request, mode, owner))
   return files
 }
 
@@ -105,9 +108,9 @@ function tokenWanted({ metadata, spec }: Pod, { audience = '', expirationSeconds
   }
 }
 
-/** Restricts the file to the pod's single runAsUser or its fsGroup, if it has either (KEP-2451). */
-function privateFile(content: string, { pod, fsGroup }: VolumeRequest, mode: number): FileEntry {
-  const uid = onlyUser(pod)
+/** Restricts the file to the given user, the pod's single runAsUser or its fsGroup, if there is one (KEP-2451). */
+function privateFile(content: string, { pod, fsGroup }: VolumeRequest, mode: number, user: number | undefined): FileEntry {
+  const uid = user ?? onlyUser(pod)
   const data = Buffer.from(content)
   if (uid !== undefined) return { data, mode: 0o600, uid }
   return { data, mode: fsGroup ? 0o600 : mode }

@@ -10,10 +10,10 @@ export function secretVolume(host: FileVolumeHost, get: (namespace: string, name
     inMemory: true,
     handles: ({ volume }) => volume.secret !== undefined,
     async files({ pod, spec: { volume } }) {
-      const { secretName = '', items, defaultMode: mode = defaultMode, optional = false } = volume.secret ?? {}
+      const { secretName = '', items, defaultMode: mode = defaultMode, defaultUser: user, optional = false } = volume.secret ?? {}
       const secret = await get(pod.metadata.namespace ?? '', secretName)
       if (!secret && !optional) throw new Error(`secret "${secretName}" not found`)
-      return secretFiles(secret ?? { metadata: {} }, { ...(items && secret ? { items } : {}), mode, optional })
+      return secretFiles(secret ?? { metadata: {} }, { ...(items && secret ? { items } : {}), mode, user, optional })
     },
   })
 }

@@ -174,6 +174,7 @@ export const containerConfig = sparseMessage({
   tty: bool(14),
   linux: nested(15, linuxContainerConfig),
   cdiDevices: repeated(17, cdiDevice),
+  stopSignal: int(18),
 })
 export const createContainerRequest = sparseMessage({
   podSandboxId: string(1),
@@ -216,6 +217,7 @@ const containerStatus = sparseMessage({
   logPath: string(15),
   imageId: string(17),
   user: nested(18, containerUser),
+  stopSignal: int(19),
 })
 export const containerStatusResponse = sparseMessage({ status: nested(1, containerStatus), info: stringMap(2) })
 export const updateContainerResourcesRequest = sparseMessage({ containerId: string(1), linux: nested(2, resources) })

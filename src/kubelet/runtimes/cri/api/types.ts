@@ -129,6 +129,7 @@ export interface ContainerConfig {
   readonly mounts: readonly ContainerMount[]
   readonly devices: readonly object[]
   readonly cdiDevices: readonly { readonly name: string }[]
+  readonly stopSignal?: number
   readonly labels: Readonly<Record<string, string>>
   readonly annotations: Readonly<Record<string, string>>
   readonly logPath: string
@@ -158,6 +159,7 @@ export interface CriContainerStatus extends Omit<CriContainer, 'podSandboxId'> {
   readonly message?: string
   readonly mounts?: readonly { readonly containerPath?: string; readonly hostPath?: string }[]
   readonly logPath?: string
+  readonly stopSignal?: number
   readonly user?: { readonly linux?: { readonly uid?: number; readonly gid?: number; readonly supplementalGroups?: number[] } }
 }
 
