@@ -140,7 +140,8 @@ async function createVirtual(rest: RestRequest, deps: RestDeps, special: Virtual
     ...(rest.annotate ? { annotate: rest.annotate } : {}),
     updateParent: async (change) => (await deps.objects.update({ ...write, subresource: 'status', isAdmitted: true }, change)).object,
     deleteParent: async ({ dryRun = false, ...options }) => {
-      await deps.objects.delete({ ...write, subresource: '', dryRun, isAdmitted: true }, options)
+      const { object } = await deps.objects.delete({ ...write, subresource: '', dryRun, isAdmitted: true }, options)
+      return object
     },
   })
   answer(result)

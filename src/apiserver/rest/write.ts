@@ -175,11 +175,12 @@ export async function actOnObject(rest: RestRequest, deps: RestDeps): Promise<bo
   const validateAdmission = await deps.objects.admitAction(write, body, kind)
   if (body.metadata.name !== info.name) throw badRequest(`name in URL does not match name in ${kind.kind} object`)
   await validateAdmission()
-  await deps.objects.update(write, (old) => {
+  const updated = await deps.objects.update(write, (old) => {
     const object = cloneJson(old)
     action(object, body, context)
     return object
   })
-  respondValue(rest, 201, { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 })
+  const { resourceVersion } = updated.object.metadata
+  respondValue(rest, 201, { kind: 'Status', apiVersion: 'v1', metadata: { resourceVersion }, status: 'Success', code: 201 })
   return true
 }

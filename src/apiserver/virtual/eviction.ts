@@ -17,7 +17,10 @@ const triesMax = 10
 /** More disrupted pods than this in one budget mean that its controller is not working. */
 const disruptedPodsMax = 2000
 
-const success: UnknownObject = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 }
+/** Returns the response to a request that changed `pod`. With its resourceVersion, a client can wait until its cache has the change. */
+function success({ metadata: { resourceVersion } }: UnknownObject): UnknownObject {
+  return { kind: 'Status', apiVersion: 'v1', metadata: { resourceVersion }, status: 'Success', code: 201 }
+}
 
 /** Serves pods/eviction, which deletes a pod only if its PodDisruptionBudget allows it. */
 export function podEviction(access: ServerAccess, clock: Clock): VirtualResource {
@@ -32,10 +35,7 @@ export function podEviction(access: ServerAccess, clock: Clock): VirtualResource
       const given = deleteOptions(object, dryRun)
       await validateAdmission()
       const end = async (options: DeleteOptions): Promise<UnknownObject> => {
-        if (options.dryRun) {
-          await deleteParent(options)
-          return { ...success }
-        }
+        if (options.dryRun) return success(await deleteParent(options))
         const { metadata } = await updateParent((old) => {
           assertPreconditions(old as unknown as Pod, options)
           return markEvicted(old as unknown as Pod, timestamp(clock.now())) as unknown as UnknownObject
@@ -43,8 +43,7 @@ export function podEviction(access: ServerAccess, clock: Clock): VirtualResource
         // Adding the condition changed the resourceVersion, so update the precondition.
         const { preconditions = {} } = options
         const resourceVersion = preconditions.resourceVersion && metadata.resourceVersion
-        await deleteParent(resourceVersion ? { ...options, preconditions: { ...preconditions, resourceVersion } } : options)
-        return { ...success }
+        return success(await deleteParent(resourceVersion ? { ...options, preconditions: { ...preconditions, resourceVersion } } : options))
       }
       const isRetriableConflict = (error: unknown) => !given.preconditions?.resourceVersion && hasReason(error, 'Conflict')
       for (let tries = 1; ; tries++) {
@@ -217,8 +216,7 @@ export function podBindings(access: ServerAccess): VirtualResource {
     async create(object, { namespace, dryRun }) {
       // Here the uid belongs to the new Binding, so it is not a precondition on the pod.
       const { uid: _, ...metadata } = object.metadata ?? {}
-      await pods.createSubresource(namespace, metadata.name ?? '', 'binding', { ...object, metadata }, { dryRun })
-      return { ...success }
+      return pods.createSubresource<object, UnknownObject>(namespace, metadata.name ?? '', 'binding', { ...object, metadata }, { dryRun })
     },
   }
 }

@@ -29,8 +29,8 @@ export interface VirtualContext {
   readonly annotate?: Annotate
   /** Updates the parent's status without admission or field tracking. */
   updateParent(change: (old: UnknownObject) => UnknownObject): Promise<UnknownObject>
-  /** Deletes the parent without admission, because the subresource request has already been admitted. */
-  deleteParent(options: DeletionOptions & { readonly dryRun?: boolean }): Promise<void>
+  /** Deletes the parent and returns its last state. It skips admission, because the subresource request has already been admitted. */
+  deleteParent(options: DeletionOptions & { readonly dryRun?: boolean }): Promise<UnknownObject>
 }
 
 /** The key of a virtual resource in a map: "group/resource" or "group/resource/subresource", of any version. */
