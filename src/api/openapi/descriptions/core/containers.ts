@@ -29,6 +29,7 @@ const container = {
     "Path of the file in which the container can write a termination message. The message appears in the container's status. Defaults to /dev/termination-log.",
   terminationMessagePolicy:
     'Source of the termination message. File (default) reads only terminationMessagePath. FallbackToLogsOnError uses the last lines of the log if the container fails and that file is empty.',
+  hostCgroupNamespace: "Whether the container uses the node's cgroup namespace. The feature is off, so the API server drops this field.",
   imagePullPolicy:
     'When the kubelet pulls the image: Always, IfNotPresent or Never. Defaults to Always if the image has the latest tag, or has no tag or digest. Otherwise, defaults to IfNotPresent.',
   securityContext:
@@ -209,7 +210,8 @@ export const containers = (): Descriptions => ({
   HTTPGetAction: [
     'An action that sends an HTTP GET request. It succeeds if the status code is from 200 to 399.',
     {
-      protocol: 'HTTP version of the request. The feature is off, so the API server drops this field.',
+      protocol:
+        'HTTP version of the request: HTTP1 (default) or HTTP2. HTTP2 is sent without TLS (h2c), and needs the scheme HTTP and an empty host.',
 
       path: 'URL path to request. Defaults to /.',
       port: 'Number or name of the container port to connect to.',
@@ -226,7 +228,7 @@ export const containers = (): Descriptions => ({
   GRPCAction: [
     'An action that calls the gRPC health checking service.',
     {
-      mode: 'Whether the probe uses TLS. The feature is off, so the API server drops this field.',
+      mode: "Transport of the probe: Plaintext (default) or TLS. The kubelet does not verify the server's certificate.",
 
       port: 'Port number of the gRPC server.',
       service: 'Name of the gRPC service to check. If unset, the probe checks the overall health of the server.',
@@ -249,10 +251,12 @@ export const containers = (): Descriptions => ({
         "Seconds that the container has to shut down when this probe fails. Overrides the pod's grace period. Not allowed in readiness probes.",
     },
   ],
+  CgroupOptions: ["The settings for a container's cgroup file system.", { mountMode: 'Whether /sys/fs/cgroup is ReadOnly or ReadWrite.' }],
   SecurityContext: [
     "The security settings of a container. They take precedence over the same settings in the pod's securityContext.",
     {
       capabilities: "Linux capabilities to add to or drop from the container runtime's default set.",
+      cgroupOptions: "Settings for the container's cgroup file system. The feature is off, so the API server drops this field.",
       privileged: 'Whether to run the container in privileged mode, which is equivalent to root access on the node. Defaults to false.',
       seLinuxOptions: 'SELinux label for the container.',
       windowsOptions: 'Windows-specific security settings for the container.',

@@ -14,7 +14,7 @@ export const nodes = (): Descriptions => ({
   NodeSpec: [
     'The desired state of a node.',
     {
-      podPreemptionPolicy: 'Limits on preempting the pods of this node. The feature is off, so the API server drops this field.',
+      podPreemptionPolicy: 'Limits on preempting the pods of this node.',
 
       podCIDR: 'IP range for the pods on this node, in CIDR notation.',
       podCIDRs: 'IP ranges for the pods on this node, at most one per IP family. The first entry matches podCIDR.',
@@ -90,6 +90,8 @@ export const nodes = (): Descriptions => ({
   NodeRuntimeHandlerFeatures: [
     'The optional features of a runtime handler.',
     {
+      cgroupNamespaces:
+        'Whether the runtime handler lets a container choose its cgroup namespace. The feature is off, so the API server drops this field.',
       recursiveReadOnlyMounts: 'Whether the runtime handler supports recursive read-only mounts.',
       userNamespaces: 'Whether the runtime handler can run pods in their own user namespaces.',
     },
@@ -110,6 +112,9 @@ export const nodes = (): Descriptions => ({
   ],
   NodePodPreemptionPolicy: [
     'Limits on preempting the pods of a node.',
-    { disableResizePreemption: 'Controllers that have turned off preemption for pod resizes on the node.' },
+    {
+      disableResizePreemption:
+        'Controllers that have turned off preemption for pod resizes on the node. At most 20 unique names, in the format of label keys.',
+    },
   ],
 })

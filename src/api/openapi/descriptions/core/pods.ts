@@ -34,6 +34,8 @@ export const pods = (): Descriptions => ({
         "Whether to mount a ServiceAccount token in the pod's containers. Overrides the setting on the ServiceAccount.",
       nodeName:
         'Name of the node that the pod is assigned to. The scheduler normally sets this field. If you set it yourself, the pod bypasses the scheduler.',
+      podNetwork:
+        'Whether the pod is attached to the pod network. The feature is off, so the API server drops Default and rejects Isolated.',
       hostNetwork:
         "Whether the pod uses the node's network namespace, so that its containers listen directly on the node's ports. Defaults to false.",
       hostPID:
@@ -82,7 +84,7 @@ export const pods = (): Descriptions => ({
   PodStatus: [
     'The observed state of a pod. The kubelet reports most of these fields.',
     {
-      volumeHealth: "Health of the pod's volumes on the node. The feature is off, so the API server drops this field.",
+      volumeStatuses: "Health and mount state of the pod's volumes on the node. The feature is off, so the API server drops this field.",
 
       observedGeneration: 'The metadata.generation that this status reflects.',
       phase:
@@ -108,8 +110,8 @@ export const pods = (): Descriptions => ({
         "ResourceClaim that was generated for the pod's extended resources that a dynamic resource allocation (DRA) driver provides.",
       allocatedResources: 'Total resource requests that the node has allocated to the pod.',
       resources: 'Pod-level requests and limits that are currently in effect.',
-      nodeAllocatableResourceClaimStatuses:
-        'Node allocatable resources, such as CPU and memory, that the pod received through ResourceClaims.',
+      extraNodeAllocatableResources:
+        'Node allocatable resources, such as CPU and memory, that the pod received through ResourceClaims. The scheduler sets them, and they count in addition to the resources in the spec.',
     },
   ],
   PodCondition: [
@@ -190,14 +192,12 @@ export const pods = (): Descriptions => ({
       requestName: 'Name of the corresponding request in the ResourceClaim.',
     },
   ],
-  NodeAllocatableResourceClaimStatus: [
-    'The node allocatable resources that a ResourceClaim consumes.',
+  ExtraNodeAllocatableResource: [
+    'The node allocatable resources that a pod or one of its containers receives through devices.',
     {
-      mapping: 'Node resources that the devices of the claim stand for.',
-      overhead: 'Node resources that the devices of the claim use in addition.',
-
-      resourceClaimName: 'Name of the ResourceClaim.',
-      containers: 'Names of the containers that use the ResourceClaim.',
+      containerName: 'Name of the container. The entry with an empty name is required, and has the totals of the pod.',
+      requests: 'Amounts that are added to the requests. Each must be at most its limit.',
+      limits: 'Amounts that are added to the limits.',
     },
   ],
   Binding: ["Assigns a pod to a node. A scheduler sends it to the pod's binding subresource.", { target: 'Node to assign the pod to.' }],
@@ -236,9 +236,24 @@ export const pods = (): Descriptions => ({
       level: 'Level part of the SELinux label.',
     },
   ],
+  SecurityProfileOCI: [
+    'A security profile in an OCI registry.',
+    {
+      ref: 'Reference to the profile, with a digest and without a tag.',
+      baseProfile: 'Profile on the node that is combined with this one.',
+    },
+  ],
+  SecurityProfileOCIBase: [
+    'A profile on the node that is combined with a profile from an OCI registry.',
+    {
+      type: 'Source of the profile: RuntimeDefault or Localhost.',
+      localhostProfile: "Path of the profile, relative to the kubelet's seccomp directory. Required if type is Localhost.",
+    },
+  ],
   SeccompProfile: [
     'A seccomp profile, which restricts the system calls that a container can make.',
     {
+      oci: 'Profile in an OCI registry, for the type OCI. The feature is off, so the API server rejects this field and that type.',
       type: "Source of the profile: RuntimeDefault (the container runtime's profile), Localhost (a file on the node) or Unconfined (no restrictions).",
       localhostProfile:
         "Path of the profile, relative to the kubelet's seccomp directory. Required if type is Localhost, and not allowed otherwise.",
@@ -264,17 +279,5 @@ export const pods = (): Descriptions => ({
   EvictionResponder: [
     'A controller that takes part in evicting a pod.',
     { name: 'Domain-prefixed name of the controller.', priority: 'Priority that determines the order in which the controllers act.' },
-  ],
-  NodeAllocatableMappedResources: [
-    'An amount of a node resource that allocated devices stand for.',
-    { name: 'Name of the resource, such as cpu.', quantity: 'Amount of the resource.' },
-  ],
-  NodeAllocatableOverheadResources: [
-    'An amount of a node resource that allocated devices use in addition.',
-    {
-      name: 'Name of the resource, such as memory.',
-      perPod: 'Amount for each pod.',
-      perContainer: 'Amount for each container that uses the claim.',
-    },
   ],
 })

@@ -82,12 +82,12 @@ export const storage = (): Descriptions => ({
     'A template for the PersistentVolumeClaim (PVC) of an ephemeral volume.',
     { metadata: 'Labels and annotations for the generated PVC.', spec: 'Spec for the generated PVC.' },
   ],
-  PodVolumeHealth: [
-    'The health of one volume of a pod.',
+  PodVolumeStatus: [
+    'The state of one volume of a pod.',
     {
       name: 'Name of the volume in the pod.',
-      healthConditions: 'Problems that the CSI driver reports.',
-      lastTransitionTime: 'Time when the conditions last changed.',
+      healthStatus: 'Health of the volume, as its CSI driver reports it.',
+      hostPhase: 'State of the volume on the node: Pending, HostMounted or Unmounting.',
     },
   ],
   VolumeHealthCondition: [
@@ -95,7 +95,7 @@ export const storage = (): Descriptions => ({
     { status: 'Kind of problem.', reason: 'Machine-readable cause of the problem.', message: 'Human-readable description of the problem.' },
   ],
   VolumeHealthStatus: [
-    'The health of the volume of a claim.',
+    'The health of a volume.',
     { healthConditions: 'Problems that the CSI driver reports.', lastTransitionTime: 'Time when the conditions last changed.' },
   ],
 })

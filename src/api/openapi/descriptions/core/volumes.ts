@@ -103,7 +103,7 @@ export const volumes = (): Descriptions => ({
   EmptyDirVolumeSource: [
     'A directory that is empty when the pod starts. Its contents survive container restarts and are deleted with the pod.',
     {
-      mode: 'Permission bits of the directory. The feature is off, so the API server drops this field.',
+      mode: 'Permission bits of the directory, from 0 to 01777 (octal). Defaults to 0777.',
 
       medium: "Storage that backs the directory: an empty string (default) for the node's disk, Memory for tmpfs, or HugePages.",
       sizeLimit: 'Maximum size of the volume. The kubelet evicts the pod if its usage exceeds this limit.',
@@ -119,7 +119,7 @@ export const volumes = (): Descriptions => ({
   SecretVolumeSource: [
     'A volume with one file for each key of a Secret. When the Secret changes, the kubelet updates the files after a delay.',
     {
-      defaultUser: 'User ID that owns files without their own owner. The feature is off, so the API server drops this field.',
+      defaultUser: 'User ID that owns files without their own owner.',
 
       secretName: "Name of the Secret, which must be in the pod's namespace.",
       items,
@@ -130,7 +130,7 @@ export const volumes = (): Descriptions => ({
   ConfigMapVolumeSource: [
     'A volume with one file for each key of a ConfigMap. When the ConfigMap changes, the kubelet updates the files after a delay.',
     {
-      defaultUser: 'User ID that owns files without their own owner. The feature is off, so the API server drops this field.',
+      defaultUser: 'User ID that owns files without their own owner.',
 
       name: "Name of the ConfigMap, which must be in the pod's namespace.",
       items,
@@ -141,7 +141,7 @@ export const volumes = (): Descriptions => ({
   KeyToPath: [
     'Maps a key of a ConfigMap or Secret to a file in a volume.',
     {
-      user: 'User ID that owns the file. The feature is off, so the API server drops this field.',
+      user: "User ID that owns the file. Defaults to the volume's defaultUser.",
 
       key: 'Key whose value becomes the contents of the file.',
       path: 'Path of the file, relative to the root of the volume. Must not contain a ".." segment.',
@@ -151,7 +151,7 @@ export const volumes = (): Descriptions => ({
   DownwardAPIVolumeSource: [
     'A volume whose files contain fields of the pod.',
     {
-      defaultUser: 'User ID that owns files without their own owner. The feature is off, so the API server drops this field.',
+      defaultUser: 'User ID that owns files without their own owner.',
       items: 'Files to create, and the field that each file contains.',
       defaultMode,
     },
@@ -159,7 +159,7 @@ export const volumes = (): Descriptions => ({
   DownwardAPIVolumeFile: [
     'A file that contains a field of the pod or a resource value of a container.',
     {
-      user: 'User ID that owns the file. The feature is off, so the API server drops this field.',
+      user: "User ID that owns the file. Defaults to the volume's defaultUser.",
 
       path: 'Path of the file, relative to the root of the volume. Must not contain a ".." segment.',
       fieldRef: 'Pod field to write to the file: metadata.name, metadata.namespace, metadata.uid, metadata.labels or metadata.annotations.',
@@ -170,7 +170,7 @@ export const volumes = (): Descriptions => ({
   ProjectedVolumeSource: [
     'A volume that combines files from several sources.',
     {
-      defaultUser: 'User ID that owns files without their own owner. The feature is off, so the API server drops this field.',
+      defaultUser: 'User ID that owns files without their own owner.',
       sources: 'Sources of the files in the volume.',
       defaultMode,
     },
@@ -201,7 +201,7 @@ export const volumes = (): Descriptions => ({
   ServiceAccountTokenProjection: [
     "A token for the pod's ServiceAccount in a projected volume.",
     {
-      user: 'User ID that owns the file. The feature is off, so the API server drops this field.',
+      user: "User ID that owns the file. Defaults to the volume's defaultUser.",
 
       audience: 'Intended recipient of the token. Any other recipient must reject it. Defaults to the API server.',
       expirationSeconds:
@@ -212,7 +212,7 @@ export const volumes = (): Descriptions => ({
   ClusterTrustBundleProjection: [
     'A file of CA certificates from ClusterTrustBundles. Select the bundles either by name, or by signerName and labelSelector.',
     {
-      user: 'User ID that owns the file. The feature is off, so the API server drops this field.',
+      user: "User ID that owns the file. Defaults to the volume's defaultUser.",
 
       name: 'Name of a single ClusterTrustBundle. Cannot be combined with signerName or labelSelector.',
       signerName: 'Name of a signer. The file combines all ClusterTrustBundles of this signer that match labelSelector.',
@@ -225,7 +225,7 @@ export const volumes = (): Descriptions => ({
   PodCertificateProjection: [
     'A private key that the kubelet generates for the pod, and a certificate for that key.',
     {
-      user: 'User ID that owns the file. The feature is off, so the API server drops this field.',
+      user: "User ID that owns the file. Defaults to the volume's defaultUser.",
 
       signerName: 'Name of the signer that issues the certificate.',
       keyType: 'Type of key to generate: RSA3072, RSA4096, ECDSAP256, ECDSAP384, ECDSAP521 or ED25519.',
