@@ -35,6 +35,9 @@ describe('canonicalQuantity', () => {
     ['8Ei', '9223372036854775807'],
     ['-9000Pi', '-9223372036854775807'],
     ['10E', '10E'],
+    // No decimal suffix is larger than E.
+    ['1000E', '1e21'],
+    ['1e22', '10e21'],
   ])('%s → %s', (text, canonical) => expect(canonicalQuantity(text)).toBe(canonical))
 
   it.each(['', 'abc', '1 Gi', '1GiB', '--1', '1.2.3'])('rejects %j', (text) => {

@@ -1,5 +1,6 @@
 /** Sets the defaults of pods and pod templates in place. */
 import { allContainers, initAndRegularContainers } from '../pods/containers.js'
+import { isLimitOnly } from '../resource-usage/pod.js'
 import type { Container, PodSpec, Probe, Volume } from '../types/core-v1.js'
 import { roundAmounts, roundRequirements } from './amounts.js'
 import { pullPolicyOf } from './image-policy.js'
@@ -24,7 +25,10 @@ export function defaultPodSpec(spec: PodSpec, isPod = false): void {
 /** Defaults requests and host ports. These defaults apply to pods but not to templates. */
 function defaultOwnFields(spec: PodSpec): void {
   for (const { resources, ports } of initAndRegularContainers(spec)) {
-    if (resources?.limits) resources.requests = { ...resources.limits, ...resources.requests }
+    if (resources?.limits) {
+      const requestable = Object.entries(resources.limits).filter(([name]) => !isLimitOnly(name))
+      resources.requests = { ...Object.fromEntries(requestable), ...resources.requests }
+    }
     if (spec.hostNetwork) for (const port of ports ?? []) if (port.containerPort) port.hostPort ??= port.containerPort
   }
 }

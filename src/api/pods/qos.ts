@@ -3,16 +3,14 @@ import type { Pod, PodStatus, ResourceRequirements } from '../types/core-v1.js'
 
 type QosClass = NonNullable<PodStatus['qosClass']>
 
-const podLevelResource = /^(cpu$|memory$|hugepages-)/
-
 /**
  * Returns the QoS class. A pod is Guaranteed if every container's CPU and memory requests equal its limits, BestEffort if none has requests
- * or limits, and Burstable otherwise. Pod-level resources take precedence over the containers' (KEP-2837).
+ * or limits, and Burstable otherwise. Pod-level CPU or memory takes precedence over the containers' (KEP-2837).
  */
 export function qosClassOf(pod: Pod): QosClass {
   const { spec } = pod
   const own = spec?.resources
-  const hasOwn = Object.keys({ ...own?.requests, ...own?.limits }).some((name) => podLevelResource.test(name))
+  const hasOwn = Object.keys({ ...own?.requests, ...own?.limits }).some((name) => name === 'cpu' || name === 'memory')
   const parts = hasOwn ? [own] : containersOf(pod)
   const [first = 'BestEffort', ...others] = parts.flatMap((part) => [classBy('cpu', part), classBy('memory', part)])
   return others.every((other) => other === first) ? first : 'Burstable'

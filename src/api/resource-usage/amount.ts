@@ -71,6 +71,11 @@ export function compareAmounts(a: Amount, b: Amount): number {
   return a.nanos < b.nanos ? -1 : a.nanos > b.nanos ? 1 : 0
 }
 
+/** Returns whether two quantities have the same value, or are both absent. */
+export function sameQuantity(a: string | undefined, b: string | undefined): boolean {
+  return a === undefined || b === undefined ? a === b : amountOf(a).nanos === amountOf(b).nanos
+}
+
 export function countAmount(count: number): Amount {
   return { nanos: BigInt(count) * unitNanos, format: 'decimal' }
 }
@@ -88,11 +93,12 @@ export function formatAmount({ nanos, format }: Amount): string {
   if (format === 'binary' && positive % unitNanos === 0n && positive >= 1024n * unitNanos) return sign + formatBinary(positive / unitNanos)
   let value = positive
   let exponent = -9
-  while (exponent < 18 && value % 1000n === 0n) {
+  while (value % 1000n === 0n) {
     value /= 1000n
     exponent += 3
   }
-  const suffix = format === 'exponent' ? (exponent === 0 ? '' : `e${exponent}`) : suffixOf(exponent)
+  // The largest decimal suffix is E, for 10^18.
+  const suffix = exponent > 18 || (format === 'exponent' && exponent !== 0) ? `e${exponent}` : suffixOf(exponent)
   return `${sign}${value}${suffix}`
 }
 const unitNanos = 10n ** 9n

@@ -1,19 +1,48 @@
-import type { Container, Pod, ResourceRequirements } from '../types/core-v1.js'
+import { initAndRegularContainers } from '../pods/containers.js'
+import type { Container, Pod, PodSpec } from '../types/core-v1.js'
 import { addAmounts, type Amount, amountOf, compareAmounts } from './amount.js'
 
 type Side = 'requests' | 'limits'
 
+/** Returns whether a resource can have a limit but no request. */
+export const isLimitOnly = (name: string): boolean => name === 'swap' || name === 'pids'
+
+/** Returns the requests or limits in a pod's spec. Pod-level resources take precedence (KEP-2837). The runtime's overhead is added last. */
+export function podUsage({ spec }: Pod, side: Side): Map<string, Amount> {
+  return withPodLevel(containersUsage(spec, side), spec, side)
+}
+
 /**
- * Returns a pod's effective requests or limits (KEP-753). That is the larger of its containers plus sidecars, and any init container plus
- * the sidecars before it. Pod-level resources take precedence (KEP-2837). The runtime's overhead is added last.
+ * Returns the requests or limits that a pod is charged for. Unlike `podUsage`, they include the resources of its devices, and have no CPU
+ * or memory limit if one container is unlimited.
  */
-export function podUsage(pod: Pod, side: Side): Map<string, Amount> {
-  const { spec } = pod
-  const running = sumOf((spec?.containers ?? []).map((container) => amounts(container.resources, side)))
+export function chargedUsage(pod: Pod, side: Side): Map<string, Amount> {
+  const total = containersUsage(pod.spec, side)
+  const extra = extraUsage(pod, side)
+  // A device raises a limit on ephemeral storage, but does not create one.
+  if (side === 'limits' && !total.has('ephemeral-storage')) extra.delete('ephemeral-storage')
+  addAll(total, extra)
+  if (side === 'limits') for (const name of ['cpu', 'memory']) if (hasUnlimitedContainer(pod.spec, name)) total.delete(name)
+  return withPodLevel(total, pod.spec, side)
+}
+
+/** Returns whether a container has no limit for CPU or memory. A limit of zero means the same. */
+export function hasUnlimitedContainer(spec: PodSpec | undefined, name: string): boolean {
+  return initAndRegularContainers(spec).some(({ resources }) => amountOf(resources?.limits?.[name]).nanos === 0n)
+}
+
+/** Returns the node allocatable resources that the whole pod gets through its devices (KEP-5517). */
+export function extraUsage({ status }: Pod, side: Side): Map<string, Amount> {
+  return amountsOf(status?.extraNodeAllocatableResources?.find(({ containerName }) => !containerName)?.[side])
+}
+
+/** Returns the larger of the containers plus sidecars, and any init container plus the sidecars before it (KEP-753). */
+export function containersUsage(spec: PodSpec | undefined, side: Side): Map<string, Amount> {
+  const running = sumOf((spec?.containers ?? []).map((container) => amountsOf(container.resources?.[side])))
   const sidecars = new Map<string, Amount>()
   const starting = new Map<string, Amount>()
   for (const container of spec?.initContainers ?? []) {
-    const own = amounts(container.resources, side)
+    const own = amountsOf(container.resources?.[side])
     if (isSidecar(container)) {
       addAll(running, own)
       addAll(sidecars, own)
@@ -28,19 +57,23 @@ export function podUsage(pod: Pod, side: Side): Map<string, Amount> {
     raiseAll(starting, moment)
   }
   raiseAll(running, starting)
-  for (const [name, amount] of amounts(spec?.resources, side)) running.set(name, amount)
+  return running
+}
+
+function withPodLevel(total: Map<string, Amount>, spec: PodSpec | undefined, side: Side): Map<string, Amount> {
+  for (const [name, amount] of amountsOf(spec?.resources?.[side])) total.set(name, amount)
   // Overhead counts towards a limit only where there is one.
   for (const [name, text] of Object.entries(spec?.overhead ?? {}))
-    if (side === 'requests' || running.has(name)) addAll(running, new Map([[name, amountOf(text)]]))
-  return running
+    if (side === 'requests' || total.has(name)) addAll(total, new Map([[name, amountOf(text)]]))
+  return total
 }
 
 function isSidecar(container: Container): boolean {
   return container.restartPolicy === 'Always'
 }
 
-function amounts(of: ResourceRequirements | undefined, side: Side): Map<string, Amount> {
-  return new Map(Object.entries(of?.[side] ?? {}).map(([name, text]) => [name, amountOf(text)]))
+export function amountsOf(quantities: Readonly<Record<string, string>> | undefined): Map<string, Amount> {
+  return new Map(Object.entries(quantities ?? {}).map(([name, text]) => [name, amountOf(text)]))
 }
 
 function sumOf(parts: readonly ReadonlyMap<string, Amount>[]): Map<string, Amount> {

@@ -1,5 +1,6 @@
 /** Names and amounts of resources: requests, limits, capacities, quotas (core/v1: resource names, KEP-2837 for pod level). */
 import { amountOf } from '../resource-usage/amount.js'
+import { isLimitOnly } from '../resource-usage/pod.js'
 import type { ResourceRequirements } from '../types/core-v1.js'
 import type { FieldErrors } from './field-errors.js'
 import { isLabel, isQualifiedName, mustBeQualified } from './names.js'
@@ -31,6 +32,7 @@ const quotaResources = new Set([
 const standardResources = new Set([...quotaResources, 'storage'])
 /** Resources whose quantities must be integers. */
 const wholeResources = new Set([
+  'pids',
   'pods',
   'resourcequotas',
   'services',
@@ -78,6 +80,8 @@ export function validateQuotaResourceName(errors: FieldErrors, path: string, nam
 }
 
 function validatePodResourceName(errors: FieldErrors, path: string, name: string): void {
+  // validateRequirements rejects this name with a more specific error.
+  if (name === 'pids') return
   if (validateResourceName(errors, path, name) && !podResources.has(name) && !isHugePages(name))
     errors.notSupported(path, name, [...podResources, hugePages])
 }
@@ -127,6 +131,7 @@ export function validateRequirements(
     const value = limits[name] ?? ''
     nameRule(errors, at, name)
     validateAmount(errors, at, name, value)
+    if (podLevel && name === 'pids') errors.forbidden(at, 'requires the PerPodPIDLimit feature gate')
     if (isHugePages(name)) {
       hasHugePages = true
       validateHugePage(errors, at, name, value)
@@ -137,7 +142,8 @@ export function validateRequirements(
     const value = requests[name] ?? ''
     nameRule(errors, at, name)
     validateAmount(errors, at, name, value)
-    requestWithinLimit(errors, path, name, value, limits)
+    if (podLevel && name === 'pids') errors.forbidden(at, 'pids may only be specified in limits, not requests')
+    if (!isLimitOnly(name)) requestWithinLimit(errors, path, name, value, limits)
     if (isHugePages(name)) {
       hasHugePages = true
       validateHugePage(errors, at, name, value)

@@ -18,7 +18,7 @@ const renamed: Readonly<Record<string, readonly [name: string, since: string]>> 
 const outdated: Readonly<Record<string, string>> = {
   'app.kubernetes.io/created-by': 'deprecated since v1.9',
   'scheduler.alpha.kubernetes.io/preferAvoidPods': 'deprecated since v1.22; use Taints and Tolerations instead',
-  'node-role.kubernetes.io/master': 'use "node-role.kubernetes.io/control-plane" instead',
+  'node-role.kubernetes.io/master': 'deprecated since v1.20; use "node-role.kubernetes.io/control-plane" instead',
 }
 
 function adviceOn(label: string): string | undefined {

@@ -34,6 +34,8 @@ import {
 
 export const protocols: ReadonlySet<string> = new Set(['SCTP', 'TCP', 'UDP'])
 const schemes = new Set(['HTTP', 'HTTPS'])
+const httpProtocols = new Set(['HTTP1', 'HTTP2'])
+const grpcModes = new Set(['Plaintext', 'TLS'])
 const envFields = new Set([
   'metadata.name',
   'metadata.namespace',
@@ -216,7 +218,7 @@ function validateHandler(errors: FieldErrors, path: string, handler: Handler, gr
   if (exec && isFirst('exec') && !exec.command?.length) errors.required(`${path}.exec.command`)
   if (httpGet && isFirst('httpGet')) validateHttpGet(errors, `${path}.httpGet`, httpGet)
   if (tcpSocket && isFirst('tcpSocket')) mustBePortOrName(errors, `${path}.tcpSocket.port`, tcpSocket.port)
-  if (grpc && isFirst('grpc')) mustBePort(errors, `${path}.grpc.port`, grpc.port ?? 0)
+  if (grpc && isFirst('grpc')) validateGrpc(errors, `${path}.grpc`, grpc)
   if (sleep && isFirst('sleep') && graceSeconds !== undefined) {
     const seconds = sleep.seconds ?? 0
     if (seconds < 0 || seconds > graceSeconds)
@@ -225,9 +227,19 @@ function validateHandler(errors: FieldErrors, path: string, handler: Handler, gr
   if (!found) errors.required(path, 'must specify a handler type')
 }
 
-function validateHttpGet(errors: FieldErrors, path: string, { path: url, port, scheme, httpHeaders = [] }: HTTPGetAction): void {
+function validateGrpc(errors: FieldErrors, path: string, { port = 0, mode }: GRPCAction): void {
+  mustBePort(errors, `${path}.port`, port)
+  errors.optionalWord(`${path}.mode`, mode, grpcModes)
+}
+
+function validateHttpGet(errors: FieldErrors, path: string, action: HTTPGetAction): void {
+  const { path: url, host, port, scheme, protocol, httpHeaders = [] } = action
   if (!url) errors.required(`${path}.path`)
   mustBePortOrName(errors, `${path}.port`, port)
   if (!schemes.has(scheme ?? '')) errors.notSupported(`${path}.scheme`, scheme, schemes)
   for (const { name = '' } of httpHeaders) if (!isHeaderName(name)) errors.invalid(`${path}.httpHeaders`, name, headerNameDetail)
+  errors.optionalWord(`${path}.protocol`, protocol, httpProtocols)
+  if (protocol !== 'HTTP2') return
+  if (scheme !== 'HTTP') errors.invalid(`${path}.protocol`, protocol, 'is only supported with HTTP (H2C)')
+  else if (host) errors.invalid(`${path}.host`, host, 'must be empty when `protocol` is "HTTP2"')
 }

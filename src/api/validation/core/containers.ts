@@ -14,6 +14,7 @@ import { mustBeLabel, mustBeRelativePath, stepsBack } from '../names.js'
 import { validateRequirements } from '../resources.js'
 import { validateEnv, validateEnvFrom, validateLifecycle, validatePorts, validateProbe } from './container-parts.js'
 import { validateContainerSecurity } from './security-context.js'
+import { validateStopSignal } from './stop-signal.js'
 
 export interface ContainersContext {
   readonly spec: PodSpec
@@ -145,9 +146,11 @@ function validateProbesAndLifecycle(
   errors: FieldErrors,
   path: string,
   container: Container,
-  { terminationGracePeriodSeconds: grace }: PodSpec,
+  { terminationGracePeriodSeconds: grace, os }: PodSpec,
 ): void {
   validateLifecycle(errors, `${path}.lifecycle`, container.lifecycle, grace)
+  const signal = container.lifecycle?.stopSignal
+  if (signal !== undefined) validateStopSignal(errors, `${path}.lifecycle.stopSignal`, signal, os)
   validateProbe(errors, `${path}.livenessProbe`, container.livenessProbe, 'liveness', grace)
   validateProbe(errors, `${path}.readinessProbe`, container.readinessProbe, 'readiness', grace)
   validateProbe(errors, `${path}.startupProbe`, container.startupProbe, 'startup', grace)

@@ -1,6 +1,7 @@
 /** Validates LimitRanges (core/v1), including that each resource's bounds are consistent. */
 import type { LimitRange, LimitRangeItem } from '../../types/core-v1.js'
 import { amountOf } from '../../resource-usage/amount.js'
+import { isLimitOnly } from '../../resource-usage/pod.js'
 import type { FieldErrors } from '../field-errors.js'
 import { sameRules } from '../kind-rules.js'
 import { isQualifiedName, mustBeQualified } from '../names.js'
@@ -32,7 +33,9 @@ function validateItem(errors: FieldErrors, path: string, item: LimitRangeItem): 
     : (['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'] as const)
   for (const kind of kinds)
     for (const name in item[kind]) {
-      nameRule(errors, `${path}.${kind}[${name}]`, name)
+      const at = `${path}.${kind}[${name}]`
+      if (isLimitOnly(name)) errors.forbidden(at, `${name} may only be specified in pod and container limits, not in a LimitRange`)
+      else nameRule(errors, at, name)
       names.add(name)
     }
   if (isPod)

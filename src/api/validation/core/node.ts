@@ -1,9 +1,10 @@
 /** Nodes (core/v1). */
+import { repeatedIndexes } from '../../lists.js'
 import { sameJson } from '../../same-json.js'
-import type { Node } from '../../types/core-v1.js'
+import type { Node, NodeSpec } from '../../types/core-v1.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
-import { mustBeCidr, mustDifferInFamily } from '../names.js'
+import { mustBeCidr, mustBeQualified, mustDifferInFamily } from '../names.js'
 import { validateAmount } from '../resources.js'
 import { rangeWarnings } from '../warnings.js'
 import { validateTaints } from './scheduling-rules.js'
@@ -41,6 +42,18 @@ function validateRanges(errors: FieldErrors, ranges: readonly string[] | undefin
   mustDifferInFamily(errors, path, 'CIDR', ranges, ranges)
 }
 
+const preemptionOwnersMax = 20
+
+/** Each entry names a controller that has disabled preemption for resizes on the node. */
+function validatePreemptionPolicy(errors: FieldErrors, { podPreemptionPolicy }: NodeSpec = {}): void {
+  const owners = podPreemptionPolicy?.disableResizePreemption
+  if (!owners) return
+  const path = 'spec.podPreemptionPolicy.disableResizePreemption'
+  if (owners.length > preemptionOwnersMax) return errors.tooMany(path, owners.length, preemptionOwnersMax)
+  for (const [i, owner] of owners.entries()) mustBeQualified(errors, `${path}[${i}]`, owner)
+  for (const i of repeatedIndexes(owners)) errors.duplicate(`${path}[${i}]`, owners[i])
+}
+
 export const nodeRules: KindRules<Node> = {
   create(errors, node) {
     // Upstream reports taints under metadata.
@@ -50,6 +63,7 @@ export const nodeRules: KindRules<Node> = {
     validateAmounts(errors, node)
     validateDeclaredFeatures(errors, node.status?.declaredFeatures)
     validateRanges(errors, node.spec?.podCIDRs)
+    validatePreemptionPolicy(errors, node.spec)
     const swap = node.status?.nodeInfo?.swap?.capacity
     if (swap !== undefined && swap <= 0) errors.invalid('metadata.nodeSwapStatus.capacity', swap, 'must be greater than zero')
   },
@@ -62,7 +76,9 @@ export const nodeRules: KindRules<Node> = {
     validateAmounts(errors, node)
     const [now = [], had = []] = [spec.podCIDRs, before.podCIDRs]
     validateRanges(errors, now)
-    if (had.length > 0 && (now.length !== had.length || had.some((range, i) => range !== now[i])))
+    validatePreemptionPolicy(errors, spec)
+    if (had.length > 0 && now.length === 0) errors.invalid('spec.podCIDRs', null, 'field cannot be cleared once set')
+    else if (had.length > 0 && (now.length !== had.length || had.some((range, i) => range !== now[i])))
       errors.forbidden('spec.podCIDRs', 'node updates may not change podCIDR except from "" to valid')
     if (before.providerID && spec.providerID !== before.providerID)
       errors.invalid('spec.providerID', null, `field cannot be ${spec.providerID ? 'modified' : 'cleared'} once set`)

@@ -103,7 +103,7 @@ function validateProfile(
       ? annotation === 'unconfined'
       : type === 'RuntimeDefault'
         ? byDefault.includes(annotation)
-        : type !== 'Localhost' || isLocal
+        : type !== 'OCI' && (type !== 'Localhost' || isLocal)
   if (!same) errors.forbidden(`${path}.type`, `${what} type in annotation and field must match`)
   else if (type === 'Localhost' && annotation.slice(local.length) !== localhostProfile)
     errors.forbidden(`${path}.localhostProfile`, `${what} profile in annotation and field must match`)

@@ -1,9 +1,10 @@
-/** Validates the resize subresource (KEP-1287). CPU and memory may change, but the QoS class may not. */
-import type { Container, Pod, ResourceRequirements } from '../../types/core-v1.js'
+/** Validates the resize subresource (KEP-1287). CPU, memory and the size of memory-backed volumes may change, but the QoS class may not. */
+import type { Container, Pod, ResourceRequirements, Volume } from '../../types/core-v1.js'
 import { qosClassOf } from '../../pods/qos.js'
-import { amountOf } from '../../resource-usage/amount.js'
+import { amountOf, sameQuantity } from '../../resource-usage/amount.js'
 import { sameJson } from '../../same-json.js'
 import type { FieldErrors } from '../field-errors.js'
+import { validateExtraResourcesCovered } from './extra-resources.js'
 
 type Amounts = Readonly<Record<string, string>>
 const resizable = ['cpu', 'memory'] as const
@@ -11,25 +12,74 @@ const resizable = ['cpu', 'memory'] as const
 export function validatePodResize(errors: FieldErrors, pod: Pod, old: Pod): void {
   if (qosClassOf(pod) !== (old.status?.qosClass ?? qosClassOf(old)))
     errors.invalid('spec', pod.status?.qosClass ?? '', 'Pod QOS Class may not change as a result of resizing')
-  const running = old.status?.containerStatuses?.find(({ state }) => state?.running)
-  if (running && !running.resources) errors.forbidden('spec', 'Pod running on node without support for resize')
   const [now, before] = [pod.spec?.resources, old.spec?.resources]
   const hasPodLevel = hasAmounts(now) || hasAmounts(before)
-  if (hasPodLevel) validatePodLevel(errors, now, before)
+  if (hasPodLevel) {
+    validatePodLevel(errors, now, before)
+    validateExtraResourcesCovered(errors, pod, old)
+  }
   if (!sameOrder(errors, pod, old)) return
-  for (const kind of ['initContainers', 'containers'] as const)
-    for (const [i, container] of (old.spec?.[kind] ?? []).entries()) {
-      const next = pod.spec?.[kind]?.[i]
-      if (!next) continue
-      validateRemoved(errors, `spec.${kind}[${i}].resources`, next.resources, container.resources)
-      // Upstream names the container only when it is an init container.
-      if (!sameJson(withOldAmounts(next, container), container))
-        errors.forbidden(kind === 'containers' ? 'spec' : `spec.${kind}[${i}]`, 'only cpu and memory resources are mutable')
-      const runsOnce = kind === 'initContainers' && next.restartPolicy !== 'Always'
-      if (runsOnce && next.resizePolicy?.some(({ restartPolicy }) => restartPolicy === 'RestartContainer') && !sameJson(next, container))
-        errors.forbidden(`spec.${kind}[${i}]`, 'cannot resize a non-sidecar init container that has the resize policy RestartContainer')
-    }
+  const pairs = containerPairs(pod, old)
+  for (const { path, isInit, next, container } of pairs) {
+    validateRemoved(errors, `${path}.resources`, next.resources, container.resources)
+    const restarts = next.resizePolicy?.some(({ restartPolicy }) => restartPolicy === 'RestartContainer')
+    if (isInit && next.restartPolicy !== 'Always' && restarts && !sameJson(next.resources, container.resources))
+      errors.forbidden(path, 'non-sidecar init containers with a resize policy of RestartContainer cannot be resized')
+  }
+  const [volumes = [], oldVolumes = []] = [pod.spec?.volumes, old.spec?.volumes]
+  if (volumes.length === oldVolumes.length) validateSizeLimits(errors, volumes, oldVolumes)
+  // Upstream looks for changes to other fields only in a resize that is otherwise valid.
+  if (errors.count > 0) return
+  for (const { path, isInit, next, container } of pairs) {
+    if (sameJson(withOldAmounts(next, container), container)) continue
+    if (isInit) errors.forbidden(path, 'only cpu and memory resources for init or sidecar containers are mutable')
+    else errors.forbidden('spec', 'only cpu and memory resources are mutable')
+  }
+  validateSameVolumes(errors, volumes, oldVolumes)
   if (errors.count === 0 && !hasPodLevel && !sameJson(now, before)) errors.forbidden('spec', 'only cpu and memory resources are mutable')
+}
+
+interface ContainerPair {
+  readonly path: string
+  readonly isInit: boolean
+  readonly container: Container
+  readonly next: Container
+}
+
+/** Returns each container before and after the resize. Both pods must have the same containers. */
+function containerPairs(pod: Pod, old: Pod): ContainerPair[] {
+  return (['containers', 'initContainers'] as const).flatMap((kind) =>
+    (old.spec?.[kind] ?? []).map((container, i) => ({
+      path: `spec.${kind}[${i}]`,
+      isInit: kind === 'initContainers',
+      container,
+      next: pod.spec?.[kind]?.[i] ?? container,
+    })),
+  )
+}
+
+/** The size limit of a memory-backed emptyDir may be added, changed or removed. */
+function validateSizeLimits(errors: FieldErrors, volumes: readonly Volume[], oldVolumes: readonly Volume[]): void {
+  for (const [i, { name, emptyDir }] of volumes.entries()) {
+    const old = oldVolumes[i]
+    if (!emptyDir || !old?.emptyDir || name !== old.name || emptyDir.medium === 'Memory') continue
+    if (!sameQuantity(emptyDir.sizeLimit, old.emptyDir.sizeLimit))
+      errors.forbidden(`spec.volumes[${i}].emptyDir.sizeLimit`, 'sizeLimit is only mutable for memory-backed emptyDir volumes')
+  }
+}
+
+function validateSameVolumes(errors: FieldErrors, volumes: readonly Volume[], oldVolumes: readonly Volume[]): void {
+  if (volumes.length !== oldVolumes.length) return errors.forbidden('spec.volumes', 'volumes may not be added or removed on resize')
+  for (const [i, old] of oldVolumes.entries()) {
+    const volume = volumes[i]
+    if (volume?.name !== old.name) errors.forbidden(`spec.volumes[${i}].name`, 'volumes may not be renamed or reordered on resize')
+    else if (!sameJson(withoutSizeLimit(volume), withoutSizeLimit(old)))
+      errors.forbidden(`spec.volumes[${i}]`, 'only sizeLimit of memory-backed emptyDir volumes is mutable on resize')
+  }
+}
+
+function withoutSizeLimit(volume: Volume): Volume {
+  return volume.emptyDir ? { ...volume, emptyDir: { ...volume.emptyDir, sizeLimit: undefined } } : volume
 }
 
 /** Validates a resize of pod-level resources (KEP-5419). */

@@ -3,7 +3,8 @@ import { isNonNil, wasEmptied } from '../../codec/emptied.js'
 import { groupBy, repeatedIndexes } from '../../lists.js'
 import { type AnyContainer, allContainers } from '../../pods/containers.js'
 import type { HostAlias, PodDNSConfig, PodResourceClaim, PodSpec } from '../../types/core-v1.js'
-import { addAmounts, amountOf, formatAmount, zero, type Amount } from '../../resource-usage/amount.js'
+import { amountOf, formatAmount } from '../../resource-usage/amount.js'
+import { containersUsage } from '../../resource-usage/pod.js'
 import { FieldErrors } from '../field-errors.js'
 import { mustBeIp, mustBeLabel, mustBeLabels, mustBeQualified, mustBeSearchDomain, mustBeSubdomain } from '../names.js'
 import { isHugePages, validateRequirements } from '../resources.js'
@@ -24,12 +25,15 @@ export interface PodSpecOptions {
   readonly anyNodeValue?: boolean
   readonly anySpreadSelector?: boolean
   readonly anyImageReference?: boolean
+  readonly anyInitContainerLimit?: boolean
+  readonly anyPodNetwork?: boolean
 }
 
 // Errors list the supported values in upstream's order.
 const restartPolicies = new Set(['Always', 'OnFailure', 'Never'])
 const dnsPolicies = new Set(['ClusterFirstWithHostNet', 'ClusterFirst', 'Default', 'None'])
 const preemptionPolicies = new Set(['PreemptLowerPriority', 'Never'])
+const podNetworks = new Set(['Default', 'Isolated'])
 const systems = new Set(['linux', 'windows'])
 const int32Max = 2 ** 31 - 1
 const hostnameLengthMax = 64
@@ -44,6 +48,13 @@ export function validatePodSpec(errors: FieldErrors, path: string, spec: PodSpec
   validateInitContainers(errors, `${path}.initContainers`, context)
   validateEphemeralContainers(errors, `${path}.ephemeralContainers`, context)
   validatePodResources(errors, `${path}.resources`, spec, claimNames)
+  if (spec.resources && spec.os?.name !== 'windows' && !options.anyInitContainerLimit)
+    for (const { index, name, limit, podLimit } of limitsAbovePod(spec, 'initContainers'))
+      errors.invalid(
+        `${path}.initContainers[${index}].resources.limits[${name}]`,
+        limit,
+        `must be less than or equal to pod limits of ${podLimit}`,
+      )
   validateHostNetwork(errors, `${path}.containers`, spec, options.isPod ?? false)
   errors.word(`${path}.restartPolicy`, spec.restartPolicy, restartPolicies)
   errors.word(`${path}.dnsPolicy`, spec.dnsPolicy, dnsPolicies)
@@ -62,6 +73,7 @@ export function validatePodSpec(errors: FieldErrors, path: string, spec: PodSpec
   validateHostProcess(errors, path, spec)
   validateHostUsers(errors, path, spec)
   validateHostname(errors, path, spec)
+  if (spec.podNetwork !== undefined) validatePodNetwork(errors, path, spec, options)
   validatePlace(errors, path, spec)
   validateTolerations(errors, `${path}.tolerations`, spec.tolerations)
   if (spec.hostAliases) validateHostAliases(errors, `${path}.hostAliases`, spec.hostAliases)
@@ -90,6 +102,28 @@ function validateHostname(errors: FieldErrors, path: string, spec: PodSpec): voi
   if (spec.hostNetwork) errors.forbidden(at, 'may not be specified when hostNetwork is true')
   if (hostnameOverride.length > hostnameLengthMax) errors.tooLong(at, hostnameLengthMax)
   mustBeSubdomain(errors, at, hostnameOverride)
+}
+
+/** NetworkIsolatedPods is off. The registry drops the value `Default`, so this rejects the others. */
+function validatePodNetwork(errors: FieldErrors, path: string, spec: PodSpec, { anyPodNetwork }: PodSpecOptions): void {
+  const at = `${path}.podNetwork`
+  if (!anyPodNetwork) errors.forbidden(at, 'the NetworkIsolatedPods feature gate is disabled')
+  errors.optionalWord(at, spec.podNetwork, podNetworks)
+  if (spec.podNetwork !== 'Isolated') return
+  const detail = 'may not be set when podNetwork is "Isolated"'
+  for (const [{ livenessProbe, readinessProbe, startupProbe, lifecycle, ports = [] }, place] of everyContainer(path, spec)) {
+    const handlers = {
+      livenessProbe,
+      readinessProbe,
+      startupProbe,
+      'lifecycle.postStart': lifecycle?.postStart,
+      'lifecycle.preStop': lifecycle?.preStop,
+    }
+    for (const [name, handler] of Object.entries(handlers))
+      for (const action of ['httpGet', 'tcpSocket', 'grpc'])
+        if (handler && action in handler) errors.forbidden(`${place}.${name}.${action}`, detail)
+    for (const [i, { hostPort = 0 }] of ports.entries()) if (hostPort > 0) errors.forbidden(`${place}.ports[${i}].hostPort`, detail)
+  }
 }
 
 function validateGates(errors: FieldErrors, path: string, gates: PodSpec['schedulingGates']): void {
@@ -130,7 +164,7 @@ function validatePodResources(errors: FieldErrors, path: string, spec: PodSpec, 
   if (spec.os?.name === 'windows') return errors.forbidden(path, 'may not be set for a windows pod')
   if (isNonNil(resources, 'claims')) errors.forbidden(`${path}.claims`, 'claims may not be set for Resources at pod-level')
   validateRequirements(errors, path, resources, { podLevel: true, claimNames })
-  for (const [name, sum] of containerAmounts(spec, 'requests')) {
+  for (const [name, sum] of containersUsage(spec, 'requests')) {
     // A resource without a pod-level request does not constrain the containers.
     const asked = resources.requests?.[name]
     if (asked !== undefined && amountOf(asked).nanos < sum.nanos)
@@ -140,40 +174,33 @@ function validatePodResources(errors: FieldErrors, path: string, spec: PodSpec, 
         `must be greater than or equal to aggregate container requests of ${formatAmount(sum)}`,
       )
   }
-  for (const [name, sum] of containerAmounts(spec, 'limits')) {
+  for (const [name, sum] of containersUsage(spec, 'limits')) {
     // Huge pages cannot be overcommitted, so the pod's limit must cover the sum of the containers' limits.
     const most = isHugePages(name) ? resources.limits?.[name] : undefined
     if (most !== undefined && amountOf(most).nanos < sum.nanos)
       errors.invalid(`${path}.limits[${name}]`, most, `must be greater than or equal to aggregate container limits of ${formatAmount(sum)}`)
   }
-  for (const [i, container] of (spec.containers ?? []).entries())
-    for (const [name, limit] of Object.entries(container.resources?.limits ?? {})) {
-      const most = resources.limits?.[name]
-      if (most !== undefined && amountOf(limit).nanos > amountOf(most).nanos)
-        errors.invalid(`${path}.containers[${i}][${name}].limits`, limit, `must be less than or equal to pod limits of ${most}`)
-    }
+  for (const { index, name, limit, podLimit } of limitsAbovePod(spec, 'containers'))
+    errors.invalid(`${path}.containers[${index}][${name}].limits`, limit, `must be less than or equal to pod limits of ${podLimit}`)
 }
 
-/** Returns the containers' aggregate resources. Regular containers and sidecars run together, and other init containers one at a time. */
-function containerAmounts(spec: PodSpec, side: 'limits' | 'requests'): Map<string, Amount> {
-  const sums = new Map<string, Amount>()
-  const peaks = new Map<string, Amount>()
-  const sidecars = new Map<string, Amount>()
-  const add = (to: Map<string, Amount>, name: string, value: string) => to.set(name, addAmounts(to.get(name) ?? zero, amountOf(value)))
-  for (const { resources } of spec.containers ?? [])
-    for (const [name, value] of Object.entries(resources?.[side] ?? {})) add(sums, name, value)
-  for (const { resources, restartPolicy } of spec.initContainers ?? [])
-    for (const [name, value] of Object.entries(resources?.[side] ?? {})) {
-      if (restartPolicy === 'Always') {
-        add(sidecars, name, value)
-        add(sums, name, value)
-      } else {
-        const peak = addAmounts(sidecars.get(name) ?? zero, amountOf(value))
-        if (peak.nanos > (peaks.get(name)?.nanos ?? 0n)) peaks.set(name, peak)
-      }
+interface ExcessiveLimit {
+  /** The position of the container in its list. */
+  readonly index: number
+  readonly name: string
+  readonly limit: string
+  readonly podLimit: string
+}
+
+/** Returns the containers' limits that exceed the pod-level limit of the same resource. */
+export function limitsAbovePod(spec: PodSpec, list: 'containers' | 'initContainers'): ExcessiveLimit[] {
+  const found: ExcessiveLimit[] = []
+  for (const [index, { resources }] of (spec[list] ?? []).entries())
+    for (const [name, limit] of Object.entries(resources?.limits ?? {})) {
+      const podLimit = spec.resources?.limits?.[name]
+      if (podLimit !== undefined && amountOf(limit).nanos > amountOf(podLimit).nanos) found.push({ index, name, limit, podLimit })
     }
-  for (const [name, peak] of peaks) if (peak.nanos > (sums.get(name)?.nanos ?? 0n)) sums.set(name, peak)
-  return sums
+  return found
 }
 
 /** With hostNetwork, hostPort must equal containerPort. A template may leave it unset for pod defaulting. */
@@ -325,8 +352,10 @@ function validatePodOs(errors: FieldErrors, path: string, spec: PodSpec): void {
   for (const member of ['hostUsers', 'shareProcessNamespace'] as const)
     if (spec[member] !== undefined) errors.forbidden(`${path}.${member}`, detail)
   for (const member of ['hostPID', 'hostIPC'] as const) if (spec[member]) errors.forbidden(`${path}.${member}`, detail)
-  for (const [{ securityContext = {} }, at] of everyContainer(path, spec))
+  for (const [{ securityContext = {}, resources }, at] of everyContainer(path, spec)) {
+    if (resources?.limits?.['swap'] !== undefined) errors.forbidden(`${at}.resources.limits[swap]`, detail)
     for (const member of notInWindowsContainer)
       if ((securityContext as Readonly<Record<string, unknown>>)[member] !== undefined)
         errors.forbidden(`${at}.securityContext.${member}`, detail)
+  }
 }

@@ -8,7 +8,7 @@ import { mustBeAnnotations, mustBeLabels } from '../names.js'
 import { hasInvalidTermValues, hasInvalidValues } from '../selectors.js'
 import { validatePodAnnotation, validateProfileMatch } from './pod-annotations.js'
 import { templateWarnings } from './pod-warnings.js'
-import { validatePodSpec, type PodSpecOptions } from './pod-spec.js'
+import { limitsAbovePod, validatePodSpec, type PodSpecOptions } from './pod-spec.js'
 
 export function validateTemplate(
   errors: FieldErrors,
@@ -38,7 +38,9 @@ export function ratchetOf(old: PodSpec | undefined): PodSpecOptions {
   const anySpreadSelector = topologySpreadConstraints?.some(({ labelSelector }) => hasInvalidValues(labelSelector)) ?? false
   const anyNodeValue = hasInvalidTermValues(affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution)
   const anyImageReference = old.volumes?.some(({ image }) => image && !image.reference) ?? false
-  return { anySelectorValue, anySpreadSelector, anyNodeValue, anyImageReference }
+  const anyInitContainerLimit = old.resources !== undefined && limitsAbovePod(old, 'initContainers').length > 0
+  const anyPodNetwork = old.podNetwork !== undefined
+  return { anySelectorValue, anySpreadSelector, anyNodeValue, anyImageReference, anyInitContainerLimit, anyPodNetwork }
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Validates pods (core/v1). */
+import { allContainers } from '../../pods/containers.js'
 import { isMirrorPod } from '../../pods/pod-state.js'
 import type { Pod, PodSpec } from '../../types/core-v1.js'
 import { configMirrorAnnotation } from '../../well-known.js'
@@ -52,6 +53,20 @@ function validateEphemeralUpdate(errors: FieldErrors, pod: Pod, old: Pod): void 
     else if (!sameJson(now, before))
       errors.forbidden('spec.ephemeralContainers', `existing ephemeral containers "${before.name}" may not be changed\n`)
   }
+  validateReusedNames(errors, pod, old)
+}
+
+/** The kubelet identifies containers by name, so a new container cannot take the name of a status that is still reported. */
+function validateReusedNames(errors: FieldErrors, pod: Pod, { spec, status = {} }: Pod): void {
+  const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = status
+  const leftOver = new Set([...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses].map(({ name }) => name))
+  for (const { name } of allContainers(spec)) leftOver.delete(name)
+  for (const [i, { name }] of (pod.spec?.ephemeralContainers ?? []).entries())
+    if (leftOver.has(name))
+      errors.forbidden(
+        `spec.ephemeralContainers[${i}].name`,
+        `a status for container "${name}" is still present; the name may not be reused until the previous container's status is removed`,
+      )
 }
 
 export const podRules: KindRules<Pod> = {

@@ -1,7 +1,7 @@
 /** ResourceQuotas (core/v1): scopes and the resources that they can count. */
 import { memoized } from '../../structured-merge/apply.js'
 import type { ResourceQuota, ResourceQuotaSpec } from '../../types/core-v1.js'
-import { amountOf, compareAmounts } from '../../resource-usage/amount.js'
+import { amountOf, compareAmounts, sameQuantity } from '../../resource-usage/amount.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { validateAmount, isQuotaResource, validateQuotaResourceName } from '../resources.js'
@@ -31,15 +31,17 @@ function scopeCounts(scope: string, name: string): boolean {
   return podCompute.has(name)
 }
 
-function validateAmounts(errors: FieldErrors, path: string, amounts: Amounts): void {
+/** A value that one of the `stored` lists already has is not validated again. */
+function validateAmounts(errors: FieldErrors, path: string, amounts: Amounts, ...stored: readonly Amounts[]): void {
   for (const name in amounts) {
     validateQuotaResourceName(errors, `${path}[${name}]`, name)
-    validateAmount(errors, `${path}[${name}]`, name, amounts[name] ?? '')
+    if (!stored.some((list) => sameQuantity(list?.[name], amounts[name])))
+      validateAmount(errors, `${path}[${name}]`, name, amounts[name] ?? '')
   }
 }
 
-function validateSpec(errors: FieldErrors, spec: ResourceQuotaSpec): void {
-  validateAmounts(errors, 'spec.hard', spec.hard)
+function validateSpec(errors: FieldErrors, spec: ResourceQuotaSpec, old?: ResourceQuotaSpec): void {
+  validateAmounts(errors, 'spec.hard', spec.hard, old?.hard)
   const names = Object.keys(spec.hard ?? {})
   // An unknown scope behaves like any other unknown one, so each answer is computed once.
   const hasUncounted = memoized((scope) => names.some((name) => !scopeCounts(scope, name)))
@@ -89,14 +91,14 @@ function orderWarnings(hard: Amounts = {}): string[] {
 export const resourceQuotaRules: KindRules<ResourceQuota> = {
   create: (errors, { spec }) => validateSpec(errors, spec ?? {}),
   update(errors, { spec = {} }, { spec: old = {} }) {
-    validateSpec(errors, spec)
+    validateSpec(errors, spec, old)
     const [now, before] = [new Set(spec.scopes), new Set(old.scopes)]
     if (now.size !== before.size || [...now].some((scope) => !before.has(scope)))
       errors.invalid('spec.scopes', spec.scopes ?? [], immutable)
   },
-  status(errors, { status }) {
-    validateAmounts(errors, 'status.hard', status?.hard)
-    validateAmounts(errors, 'status.used', status?.used)
+  status(errors, { status }, old) {
+    validateAmounts(errors, 'status.hard', status?.hard, old.status?.hard, old.spec?.hard)
+    validateAmounts(errors, 'status.used', status?.used, old.status?.used)
   },
   warnings: ({ spec }, old) => (old ? [] : orderWarnings(spec?.hard)),
 }

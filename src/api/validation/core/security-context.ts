@@ -4,6 +4,7 @@ import type {
   PodSecurityContext,
   SeccompProfile,
   SecurityContext,
+  SecurityProfileOCI,
   WindowsSecurityContextOptions,
 } from '../../types/core-v1.js'
 import { isUnsetOrEmpty } from '../../codec/emptied.js'
@@ -71,7 +72,8 @@ export function validatePodSecurity(
   errors.optionalWord(`${path}.seLinuxChangePolicy`, context.seLinuxChangePolicy, labelPolicies)
 }
 
-function validateId(errors: FieldErrors, path: string, id: number | undefined): void {
+/** Validates a Unix user or group ID. */
+export function validateId(errors: FieldErrors, path: string, id: number | undefined): void {
   errors.between(path, id, 0, idMax)
 }
 
@@ -110,12 +112,30 @@ function validateType(errors: FieldErrors, path: string, type: string | undefine
 function validateSeccomp(errors: FieldErrors, path: string, profile: SeccompProfile | undefined): void {
   if (!profile) return
   validateType(errors, `${path}.type`, profile.type, 'seccompProfile')
-  const { localhostProfile } = profile
+  const { localhostProfile, oci } = profile
+  if (oci || profile.type === 'OCI') validateOciProfile(errors, `${path}.oci`, profile.type, oci)
   if (profile.type !== 'Localhost') {
     if (localhostProfile !== undefined)
       errors.invalid(`${path}.localhostProfile`, localhostProfile, 'can only be set when seccomp type is Localhost')
   } else if (localhostProfile === undefined) errors.required(`${path}.localhostProfile`, 'must be set when seccomp type is Localhost')
   else mustBeRelativePath(errors, `${path}.localhostProfile`, localhostProfile)
+}
+
+const pinnedReference = /^[^/@]+(?:\/[a-z0-9._-]+)+@(?:sha256:[0-9a-f]{64}|sha384:[0-9a-f]{96}|sha512:[0-9a-f]{128})$/
+const baseProfileTypes = new Set(['Localhost', 'RuntimeDefault'])
+
+/** SecurityProfileOCI is off, so the type `OCI` is not supported. Upstream still validates the field, and allows it with no other type. */
+function validateOciProfile(errors: FieldErrors, path: string, type: string, oci: SecurityProfileOCI | undefined): void {
+  if (!oci) return errors.invalid(path, '', 'must be specified when `type` is "OCI"')
+  if (type !== 'OCI') errors.invalid(path, '', 'may only be specified when `type` is "OCI"')
+  if (!oci.ref) errors.required(`${path}.ref`)
+  else if (!pinnedReference.test(oci.ref))
+    errors.invalid(
+      `${path}.ref`,
+      oci.ref,
+      'must be a digest-pinned reference in canonical form (<registry>/<repository>@<algorithm>:<digest>)',
+    )
+  if (oci.baseProfile) errors.word(`${path}.baseProfile.type`, oci.baseProfile.type, baseProfileTypes)
 }
 
 const profileLengthMax = 4095

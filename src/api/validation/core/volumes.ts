@@ -24,6 +24,7 @@ import { validateTemplateMetadata } from '../template-metadata.js'
 import { validateLabelSelector } from '../selectors.js'
 import { validateFieldRef, validateResourceRef } from './container-parts.js'
 import { validateClaimSpec } from './persistent-volume-claim-spec.js'
+import { validateId } from './security-context.js'
 import {
   requiredFields,
   secretNamed,
@@ -43,6 +44,8 @@ import {
   validateStorageOs,
 } from './volume-sources.js'
 
+/** Unlike a file, an emptyDir may have the sticky bit. */
+const directoryModeMax = 0o1777
 const tokenSecondsMin = 600
 const tokenSecondsMax = 2 ** 32
 const volumeFields = new Set(['metadata.annotations', 'metadata.labels', 'metadata.name', 'metadata.namespace', 'metadata.uid'])
@@ -55,9 +58,11 @@ const extraNames: Readonly<Record<string, string>> = { cephfs: 'cephFS', downwar
 
 /** The sources, in upstream's order. If several are set, the first is validated and the others are forbidden. */
 const rules: { readonly [K in keyof Sources]-?: SourceRule<NonNullable<Sources[K]>> } = {
-  emptyDir: (errors, path, { sizeLimit }) => {
+  emptyDir: (errors, path, { sizeLimit, mode }) => {
     if (sizeLimit && amountOf(sizeLimit).nanos < 0n)
       errors.forbidden(`${path}.sizeLimit`, 'SizeLimit field must be a valid resource quantity')
+    if (mode !== undefined && (mode < 0 || mode > directoryModeMax))
+      errors.invalid(`${path}.mode`, mode, 'must be a number between 0 and 01777 (octal), both inclusive')
   },
   hostPath: validateHostPath,
   gitRepo: (errors, path, { repository, directory = '' }: GitRepoVolumeSource) => {
@@ -82,9 +87,9 @@ const rules: { readonly [K in keyof Sources]-?: SourceRule<NonNullable<Sources[K
   },
   cephfs: requiredFields('monitors'),
   quobyte: validateQuobyte,
-  downwardAPI: (errors, path, { defaultMode, items = [] }: DownwardAPIVolumeSource) => {
-    validateMode(errors, `${path}.defaultMode`, defaultMode)
-    for (const file of items) validateFileOfApi(errors, path, file)
+  downwardAPI: (errors, path, source: DownwardAPIVolumeSource) => {
+    validateFileDefaults(errors, path, source)
+    for (const file of source.items ?? []) validateFileOfApi(errors, path, file)
   },
   fc: validateFc,
   flexVolume: validateFlexOptions,
@@ -184,16 +189,27 @@ function validateMode(errors: FieldErrors, path: string, mode: number | undefine
     errors.invalid(path, mode, 'must be a number between 0 and 0777 (octal), both inclusive')
 }
 
-function validateFiles(errors: FieldErrors, path: string, { defaultMode, items }: { defaultMode?: number; items?: KeyToPath[] }): void {
-  validateMode(errors, `${path}.defaultMode`, defaultMode)
-  for (const [i, item] of (items ?? []).entries()) validateKeyToPath(errors, `${path}.items[${i}]`, item)
+interface FileDefaults {
+  readonly defaultMode?: number
+  readonly defaultUser?: number
 }
 
-function validateKeyToPath(errors: FieldErrors, path: string, { key, path: file = '', mode }: KeyToPath): void {
+function validateFileDefaults(errors: FieldErrors, path: string, { defaultMode, defaultUser }: FileDefaults): void {
+  validateMode(errors, `${path}.defaultMode`, defaultMode)
+  validateId(errors, `${path}.defaultUser`, defaultUser)
+}
+
+function validateFiles(errors: FieldErrors, path: string, source: FileDefaults & { items?: KeyToPath[] }): void {
+  validateFileDefaults(errors, path, source)
+  for (const [i, item] of (source.items ?? []).entries()) validateKeyToPath(errors, `${path}.items[${i}]`, item)
+}
+
+function validateKeyToPath(errors: FieldErrors, path: string, { key, path: file = '', mode, user }: KeyToPath): void {
   errors.text(`${path}.key`, key)
   errors.text(`${path}.path`, file)
   mustBeFreePath(errors, `${path}.path`, file)
   validateMode(errors, `${path}.mode`, mode)
+  validateId(errors, `${path}.user`, user)
 }
 
 function validateFileOfApi(errors: FieldErrors, path: string, file: DownwardAPIVolumeFile): void {
@@ -205,17 +221,18 @@ function validateFileOfApi(errors: FieldErrors, path: string, file: DownwardAPIV
   } else if (file.resourceFieldRef) validateResourceRef(errors, `${path}.resourceFieldRef`, file.resourceFieldRef, true)
   else errors.required(path, 'one of fieldRef and resourceFieldRef is required')
   validateMode(errors, `${path}.mode`, file.mode)
+  validateId(errors, `${path}.user`, file.user)
 }
 
-function validateProjected(errors: FieldErrors, path: string, { defaultMode, sources }: ProjectedVolumeSource): void {
-  validateMode(errors, `${path}.defaultMode`, defaultMode)
+function validateProjected(errors: FieldErrors, path: string, projected: ProjectedVolumeSource): void {
+  validateFileDefaults(errors, path, projected)
   const taken = new Set<string>()
   const take = (file: string | undefined, value: unknown) => {
     if (file === undefined) return
     if (taken.has(file)) errors.invalid(path, value, 'conflicting duplicate paths')
     taken.add(file)
   }
-  sources?.forEach((source, i) => validateProjection(errors, path, `${path}.sources[${i}]`, source, take))
+  projected.sources?.forEach((source, i) => validateProjection(errors, path, `${path}.sources[${i}]`, source, take))
 }
 
 function validateProjection(
@@ -245,22 +262,25 @@ function validateProjection(
   }
   if (source.serviceAccountToken) {
     found++
-    const { expirationSeconds = 0, path: file } = source.serviceAccountToken
+    const { expirationSeconds = 0, path: file, user } = source.serviceAccountToken
     const at = `${path}.serviceAccountToken.expirationSeconds`
     if (expirationSeconds < tokenSecondsMin) errors.invalid(at, expirationSeconds, 'may not specify a duration less than 10 minutes')
     if (expirationSeconds > tokenSecondsMax) errors.invalid(at, expirationSeconds, 'may not specify a duration larger than 2^32 seconds')
     // The path of the whole volume, as upstream reports it.
     if (!file) errors.required(`${volumePath}.path`)
     else mustBeFreePath(errors, `${volumePath}.path`, file)
+    validateId(errors, `${path}.serviceAccountToken.user`, user)
   }
   if (source.clusterTrustBundle) {
     found++
     validateTrustBundle(errors, `${path}.clusterTrustBundle`, source.clusterTrustBundle)
+    validateId(errors, `${path}.clusterTrustBundle.user`, source.clusterTrustBundle.user)
     take(source.clusterTrustBundle.path, source.clusterTrustBundle.path)
   }
   if (source.podCertificate) {
     found++
     validatePodCertificateProjection(errors, `${path}.podCertificate`, source.podCertificate, (file) => take(file, file))
+    validateId(errors, `${path}.podCertificate.user`, source.podCertificate.user)
   }
   if (found > 1) errors.forbidden(path, 'may not specify more than 1 volume type per source')
 }

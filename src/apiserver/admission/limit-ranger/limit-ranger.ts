@@ -1,9 +1,10 @@
 import { initAndRegularContainers } from '../../../api/pods/containers.js'
+import { amountsOf } from '../../../api/resource-usage/pod.js'
 import type { Container, LimitRange, LimitRangeItem, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import { type AdmissionDeps, on, admissionForbidden, resourceText } from '../plugin.js'
-import { type Amounts, amountsOf, limitViolations, podAmounts } from './limits.js'
+import { constraintsOnChanges, limitViolations, podAmounts, type Requirements } from './limits.js'
 
 const annotation = 'kubernetes.io/limit-ranger'
 
@@ -27,8 +28,12 @@ export function limitRanger({ access }: AdmissionDeps): AdmissionPlugin {
       if (limits.length === 0 || request.oldObject?.metadata.deletionTimestamp) return
       const violations =
         resourceText(request.resource) === 'pods'
-          ? podViolations(request.object as unknown as Pod, limits)
-          : claimViolations(request.object as unknown as PersistentVolumeClaim, limits)
+          ? podViolations(request.object as unknown as Pod, request.oldObject as Pod | undefined, limits)
+          : claimViolations(
+              request.object as unknown as PersistentVolumeClaim,
+              request.oldObject as PersistentVolumeClaim | undefined,
+              limits,
+            )
       if (violations.length > 0)
         throw admissionForbidden(request, violations.length === 1 ? (violations[0] ?? '') : `[${violations.join(', ')}]`)
     },
@@ -60,21 +65,35 @@ function setDefaults(pod: Pod, limits: readonly LimitRangeItem[]): void {
     pod.metadata.annotations = { ...pod.metadata.annotations, [annotation]: `LimitRanger plugin set: ${notes.join('; ')}` }
 }
 
-function podViolations(pod: Pod, limits: readonly LimitRangeItem[]): string[] {
+function podViolations(pod: Pod, old: Pod | undefined, limits: readonly LimitRangeItem[]): string[] {
   const containers = initAndRegularContainers(pod.spec)
+  const oldContainers = new Map(initAndRegularContainers(old?.spec).map((container) => [container.name, containerAmounts(container)]))
+  const violations = (item: LimitRangeItem, now: Requirements, before: Requirements | undefined) =>
+    limitViolations(constraintsOnChanges(item, now, before), item.type, now.requests, now.limits)
   return limits.flatMap((item) => {
     if (item.type === 'Container')
-      return containers.flatMap(({ resources: of }) => limitViolations(item, 'Container', amountsOf(of?.requests), amountsOf(of?.limits)))
-    if (item.type !== 'Pod') return []
-    const total = podAmounts(pod)
-    return limitViolations(item, 'Pod', total.requests, total.limits)
+      return containers.flatMap((container) => violations(item, containerAmounts(container), oldContainers.get(container.name)))
+    return item.type === 'Pod' ? violations(item, podAmounts(pod), old && podAmounts(old)) : []
   })
 }
 
-function claimViolations(claim: PersistentVolumeClaim, limits: readonly LimitRangeItem[]): string[] {
-  const none: Amounts = new Map()
-  const asked = amountsOf(claim.spec?.resources?.requests)
+function containerAmounts({ resources: of }: Container): Requirements {
+  return { requests: amountsOf(of?.requests), limits: amountsOf(of?.limits) }
+}
+
+function claimViolations(
+  claim: PersistentVolumeClaim,
+  old: PersistentVolumeClaim | undefined,
+  limits: readonly LimitRangeItem[],
+): string[] {
+  const now = claimAmounts(claim)
   return limits
     .filter(({ type }) => type === 'PersistentVolumeClaim')
-    .flatMap(({ type, min, max }) => limitViolations({ type, min, max }, 'PersistentVolumeClaim', asked, none, true))
+    .map(({ type, min, max }) => constraintsOnChanges({ type, min, max }, now, old && claimAmounts(old)))
+    .flatMap((item) => limitViolations(item, item.type, now.requests, now.limits, true))
+}
+
+/** The limits of a PVC have no effect. */
+function claimAmounts({ spec }: PersistentVolumeClaim): Requirements {
+  return { requests: amountsOf(spec?.resources?.requests), limits: new Map() }
 }

@@ -1,19 +1,30 @@
-import { type Amount, amountOf, compareAmounts, formatAmount } from '../../../api/resource-usage/amount.js'
-import { podUsage } from '../../../api/resource-usage/pod.js'
+import { type Amount, compareAmounts, formatAmount } from '../../../api/resource-usage/amount.js'
+import { amountsOf, podUsage } from '../../../api/resource-usage/pod.js'
 import type { LimitRangeItem, Pod } from '../../../api/types/core-v1.js'
 
 /** Checks the constraints of a LimitRange. The messages match upstream's. */
 
 export type Amounts = ReadonlyMap<string, Amount>
 
-export function amountsOf(values: Readonly<Record<string, string>> | undefined): Amounts {
-  return new Map(Object.entries(values ?? {}).map(([name, text]) => [name, amountOf(text)]))
+export interface Requirements {
+  readonly requests: Amounts
+  readonly limits: Amounts
 }
 
 /** Returns a pod's effective requests and limits, without the RuntimeClass overhead. */
-export function podAmounts(pod: Pod): { requests: Amounts; limits: Amounts } {
+export function podAmounts(pod: Pod): Requirements {
   const own = { ...pod, spec: { containers: [], ...pod.spec, overhead: undefined } }
   return { requests: podUsage(own, 'requests'), limits: podUsage(own, 'limits') }
+}
+
+/** Returns the constraints on the resources that an update changes. A stored value stays valid even if a LimitRange came later. */
+export function constraintsOnChanges(item: LimitRangeItem, now: Requirements, before: Requirements | undefined): LimitRangeItem {
+  if (!before) return item
+  const isChanged = (name: string) =>
+    (['requests', 'limits'] as const).some((side) => now[side].get(name)?.nanos !== before[side].get(name)?.nanos)
+  const changed = (bounds: Readonly<Record<string, string>> = {}) =>
+    Object.fromEntries(Object.entries(bounds).filter(([name]) => isChanged(name)))
+  return { type: item.type, min: changed(item.min), max: changed(item.max), maxLimitRequestRatio: changed(item.maxLimitRequestRatio) }
 }
 
 /** Returns the violated constraints. `requestsOnly` is for PVCs, where the maximum applies to the request. */

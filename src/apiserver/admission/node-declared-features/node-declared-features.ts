@@ -1,3 +1,4 @@
+import { sameQuantity } from '../../../api/resource-usage/amount.js'
 import { sameJson } from '../../../api/same-json.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
@@ -33,8 +34,14 @@ function neededFor({ spec }: Pod, { spec: old }: Pod): string[] {
   const resizesInitContainer = (old?.initContainers ?? []).some(
     ({ restartPolicy, resources: before }, i) => restartPolicy !== 'Always' && !sameJson(spec?.initContainers?.[i]?.resources, before),
   )
+  const oldVolumes = new Map(old?.volumes?.map(({ name, emptyDir }) => [name, emptyDir]))
+  const resizesVolume = spec?.volumes?.some(({ name, emptyDir }) => {
+    const before = oldVolumes.get(name)
+    return emptyDir?.medium === 'Memory' && before?.medium === 'Memory' && !sameQuantity(emptyDir.sizeLimit, before.sizeLimit)
+  })
   return [
     ...(sameJson(spec?.resources, old?.resources) ? [] : ['InPlacePodLevelResourcesVerticalScaling']),
     ...(resizesInitContainer ? ['InPlacePodVerticalScalingInitContainers'] : []),
+    ...(resizesVolume ? ['InPlacePodVerticalScalingMemoryBackedVolumes'] : []),
   ]
 }

@@ -1,5 +1,7 @@
+import { initAndRegularContainers } from '../../../api/pods/containers.js'
 import { compareAmounts, amountOf, zero } from '../../../api/resource-usage/amount.js'
-import { podUsage } from '../../../api/resource-usage/pod.js'
+import { amountsOf, chargedUsage } from '../../../api/resource-usage/pod.js'
+import { sameJson } from '../../../api/same-json.js'
 import { StatusError } from '../../../api/status.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { osLabel } from '../../../api/well-known.js'
@@ -22,7 +24,8 @@ export function podResizeValidator({ access }: AdmissionDeps): AdmissionPlugin {
       const system = node.metadata.labels?.[osLabel] ?? 'linux'
       if (system !== 'linux')
         throw forbiddenWithCause(request, 'UnsupportedPlatform', `pod resize is only supported on linux nodes, not on ${system}`)
-      const wanted = podUsage(pod, 'requests')
+      if (sameJson(requestsOf(pod), requestsOf(request.oldObject as unknown as Pod))) return
+      const wanted = chargedUsage(pod, 'requests')
       const lacking = ['cpu', 'memory'].filter(
         (resource) => compareAmounts(wanted.get(resource) ?? zero, amountOf(node.status?.allocatable?.[resource])) > 0,
       )
@@ -30,6 +33,13 @@ export function podResizeValidator({ access }: AdmissionDeps): AdmissionPlugin {
         throw forbiddenWithCause(request, 'NodeCapacity', `node didn't have enough allocatable resources: ${lacking.join(', ')}`)
     },
   }
+}
+
+/** Returns the requests of the pod and of each container, in a form that is the same for equal quantities. */
+function requestsOf({ spec }: Pod): Record<string, string>[] {
+  return [spec, ...initAndRegularContainers(spec)].map((owner) =>
+    Object.fromEntries([...amountsOf(owner?.resources?.requests)].map(([name, { nanos }]) => [name, String(nanos)])),
+  )
 }
 
 /** Returns a Forbidden error with a cause, which shows autoscalers that a retry will not help. */

@@ -1,5 +1,6 @@
 import { Turns } from '../../../base/turns.js'
 import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
+import { sameJson } from '../../../api/same-json.js'
 import { hasReason, ignoreNotFound, internalError } from '../../../api/status.js'
 import type { Pod, ResourceQuota } from '../../../api/types/core-v1.js'
 import { addAmounts, type Amount, amountOf, compareAmounts, formatAmount, subtractAmounts } from '../../../api/resource-usage/amount.js'
@@ -61,7 +62,7 @@ export function resourceQuota({ access, clock }: AdmissionDeps): AdmissionPlugin
       return operation === 'UPDATE' && charged.has(about)
     },
     validate(request) {
-      if (request.namespace === '' || !request.object || keepsScope(request)) return undefined
+      if (request.namespace === '' || !request.object || keepsUsage(request)) return undefined
       const quotas = lister.list(request.namespace)
       if (quotas.length === 0) return undefined
       const usage = usageOf(request.resource, request.object)
@@ -86,13 +87,18 @@ export function resourceQuota({ access, clock }: AdmissionDeps): AdmissionPlugin
 }
 
 /** The resources whose updates can increase usage. */
-const charged = new Set(['pods', 'pods/resize', 'services', 'persistentvolumeclaims', 'resourceclaims.resource.k8s.io'])
+const charged = new Set(['pods', 'pods/resize', 'pods/status', 'services', 'persistentvolumeclaims', 'resourceclaims.resource.k8s.io'])
 
-/** Returns true for a pod update that cannot affect quota. Apart from a resize, only a move into the Terminating scope can. */
-function keepsScope({ operation, resource, subresource, object, oldObject }: AdmissionRequest): boolean {
-  if (operation !== 'UPDATE' || resourceText(resource, subresource) !== 'pods') return false
-  const ends = (pod: Pod) => pod.spec?.activeDeadlineSeconds !== undefined
-  return ends(object as unknown as Pod) === ends(oldObject as unknown as Pod)
+/**
+ * Returns true for a pod update that cannot increase usage. Apart from a resize, only a move into the Terminating scope can, or a status
+ * with the node allocatable resources of devices (KEP-5517).
+ */
+function keepsUsage({ operation, resource, subresource, object, oldObject }: AdmissionRequest): boolean {
+  if (operation !== 'UPDATE' || resourceText(resource) !== 'pods' || subresource === 'resize') return false
+  const [pod, old] = [object as unknown as Pod, oldObject as unknown as Pod]
+  if (subresource === '') return (pod.spec?.activeDeadlineSeconds === undefined) === (old.spec?.activeDeadlineSeconds === undefined)
+  const extra = pod.status?.extraNodeAllocatableResources
+  return !extra?.length || sameJson(extra, old.status?.extraNodeAllocatableResources)
 }
 
 const wasCovered = ({ oldObject, resource }: AdmissionRequest, quota: ResourceQuota): boolean =>
@@ -143,13 +149,14 @@ function chargeQuota(request: AdmissionRequest, quota: ResourceQuota, delta: Usa
   return { ...used, ...Object.fromEntries([...next].map(([name, amount]) => [name, formatAmount(amount)])) }
 }
 
-/** Requires every container to specify the CPU or memory that a quota constrains, unless the pod has pod-level resources (KEP-2837). */
+/** Requires every container to specify the CPU or memory that a quota constrains, unless the pod itself specifies it (KEP-2837). */
 function requireRequests(request: AdmissionRequest, quota: ResourceQuota): void {
   if (resourceText(request.resource) !== 'pods') return
   const pod = request.object as unknown as Pod
-  if (hasOwnResources(pod)) return
   const missing = new Map<string, string[]>()
-  const names = Object.keys(quota.status?.hard ?? {}).flatMap((name) => computeName(name) ?? [])
+  const names = Object.keys(quota.status?.hard ?? {})
+    .flatMap((name) => computeName(name) ?? [])
+    .filter(({ side, name }) => pod.spec?.resources?.[side]?.[name] === undefined)
   for (const container of [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])])
     for (const { full, side, name } of names)
       if (container.resources?.[side]?.[name] === undefined) missing.set(full, [...(missing.get(full) ?? []), container.name])
@@ -162,9 +169,4 @@ function computeName(full: string): { full: string; side: 'requests' | 'limits';
   const [prefix, rest] = full.includes('.') ? [full.slice(0, full.indexOf('.')), full.slice(full.indexOf('.') + 1)] : ['requests', full]
   if ((prefix !== 'requests' && prefix !== 'limits') || !['cpu', 'memory'].includes(rest)) return undefined
   return { full, side: prefix, name: rest }
-}
-
-function hasOwnResources({ spec }: Pod): boolean {
-  const names = [...Object.keys(spec?.resources?.requests ?? {}), ...Object.keys(spec?.resources?.limits ?? {})]
-  return names.some((name) => name === 'cpu' || name === 'memory' || name.startsWith('hugepages-'))
 }

@@ -6,7 +6,6 @@ import { liveObject } from '../../live-objects.js'
 import type { AdmissionPlugin, AdmissionRequest } from '../admission.js'
 import { type AdmissionDeps, on, admissionForbidden } from '../plugin.js'
 import { mergeTolerations } from './tolerations.js'
-import { wasEmptied } from '../../../api/codec/emptied.js'
 
 /** Applies the overhead, node selector and tolerations of a pod's RuntimeClass (KEP-585, KEP-688). */
 export function runtimeClassPlugin({ access }: AdmissionDeps): AdmissionPlugin {
@@ -24,8 +23,7 @@ export function runtimeClassPlugin({ access }: AdmissionDeps): AdmissionPlugin {
     async validate(request) {
       const { spec } = request.object as unknown as Pod
       const { overhead = {}, runtimeClassName } = spec ?? {}
-      // As upstream, an empty overhead counts as set.
-      if (Object.keys(overhead).length === 0 && !(spec && wasEmptied(spec, 'overhead'))) return
+      if (Object.keys(overhead).length === 0) return
       const found = runtimeClassName ? await find('', runtimeClassName) : undefined
       if (!found?.overhead?.podFixed)
         throw admissionForbidden(request, 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead')

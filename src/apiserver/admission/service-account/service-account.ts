@@ -107,35 +107,25 @@ function tokenVolume(name: string): Volume {
   }
 }
 
-/** Applies the enforce-mountable-secrets annotation of a ServiceAccount. An update checks only the ephemeral containers. */
+/** Applies the enforce-mountable-secrets annotation of a ServiceAccount. An update may keep the Secrets that the pod already uses. */
 function checkSecrets(request: AdmissionRequest, pod: Pod, account: ServiceAccount): void {
   if (!parseBool(account.metadata.annotations?.[enforceMountableSecretsAnnotation] ?? '')) return
-  const { spec } = pod
-  const isNew = request.operation === 'CREATE'
-  const containers = isNew ? initAndRegularContainers(spec) : ((spec?.ephemeralContainers ?? []) as Container[])
-  const mounted = isNew ? (spec?.volumes ?? []).flatMap(({ secret }) => (secret ? [secret.secretName] : [])) : []
-  const pulled = isNew ? (spec?.imagePullSecrets ?? []) : []
-  requireListedSecrets(request, account.secrets, [...mounted, ...containers.flatMap(secretsOfEnvironment)])
-  requireListedSecrets(
-    request,
-    account.imagePullSecrets,
-    pulled.map(({ name }) => name),
-  )
+  const old = request.oldObject as Pod | undefined
+  const allowed = new Set([...(account.secrets ?? []).map(({ name }) => name), ...(old ? mountedSecrets(old) : [])])
+  const unlisted = [...mountedSecrets(pod)].filter((name) => !allowed.has(name)).sort()
+  const reason = `not allowed because service account ${account.metadata.name} does not reference`
+  if (unlisted.length > 0)
+    throw admissionForbidden(
+      request,
+      `pod references secrets [${unlisted.map((name) => JSON.stringify(name)).join(' ')}] which are ${reason} them`,
+    )
+  if (old) return
+  const pullable = new Set((account.imagePullSecrets ?? []).map(({ name = '' }) => name))
+  for (const [i, { name = '' }] of (pod.spec?.imagePullSecrets ?? []).entries())
+    if (!pullable.has(name)) throw admissionForbidden(request, `imagePullSecrets[${i}].name="${name}" is ${reason} that imagePullSecret`)
 }
 
-function secretsOfEnvironment({ env, envFrom }: Container): (string | undefined)[] {
-  return [
-    ...(env ?? []).flatMap(({ valueFrom }) => (valueFrom?.secretKeyRef ? [valueFrom.secretKeyRef.name] : [])),
-    ...(envFrom ?? []).flatMap(({ secretRef }) => (secretRef ? [secretRef.name] : [])),
-  ]
-}
-
-function requireListedSecrets(
-  request: AdmissionRequest,
-  listed: readonly { readonly name?: string }[] | undefined,
-  used: readonly (string | undefined)[],
-): void {
-  const allowed = new Set((listed ?? []).map(({ name = '' }) => name))
-  const other = used.map((name = '') => name).find((name) => !allowed.has(name))
-  if (other !== undefined) throw admissionForbidden(request, `the pod's ServiceAccount does not reference the Secret "${other}"`)
+/** Returns the Secrets of a pod's volumes and environment. */
+function mountedSecrets(pod: Pod): ReadonlySet<string> {
+  return podReferences({ ...pod, spec: { containers: [], ...pod.spec, imagePullSecrets: [] } }).secrets
 }

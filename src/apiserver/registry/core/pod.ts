@@ -122,6 +122,9 @@ function keepOnlyResize(pod: Pod, old: Pod): void {
     else Object.assign(pod.spec, { [list]: requested[list] })
   }
   if (requested.resources) pod.spec.resources = requested.resources
+  // Validation rejects every change to a volume other than a new size limit.
+  if (requested.volumes) pod.spec.volumes = requested.volumes
+  else delete pod.spec.volumes
 }
 
 function takeResources(into: readonly Container[] = [], from: readonly Container[] = []): void {
@@ -144,9 +147,11 @@ function keepObservedGenerations(status: PodStatus, old: PodStatus = {}): void {
 }
 
 /** A client that does not know these fields drops them, and the pod could then never release its claims. An empty list clears them. */
-function keepClaimStatuses(status: PodStatus, { resourceClaimStatuses, extendedResourceClaimStatus }: PodStatus = {}): void {
+function keepClaimStatuses(status: PodStatus, old: PodStatus = {}): void {
+  const { resourceClaimStatuses, extendedResourceClaimStatus, extraNodeAllocatableResources: extra } = old
   if (resourceClaimStatuses && !isNonNil(status, 'resourceClaimStatuses')) status.resourceClaimStatuses = cloneJson(resourceClaimStatuses)
   if (extendedResourceClaimStatus) status.extendedResourceClaimStatus ??= cloneJson(extendedResourceClaimStatus)
+  if (extra && !isNonNil(status, 'extraNodeAllocatableResources')) status.extraNodeAllocatableResources = cloneJson(extra)
 }
 
 /** Copies legacy AppArmor annotations to the containers' appArmorProfile fields (KEP-24). */
