@@ -130,3 +130,7 @@ test.each(['clientCertificateKeyAlgorithm', 'serverCertificateKeyAlgorithm'])('%
   expect(read(`${field}: ML-DSA-44`).ignored).toMatchObject([{ setting: field }])
   expect(() => read(`${field}: RSA-1024`)).toThrow(`${field} "RSA-1024" is not a supported algorithm`)
 })
+
+test('the gate PodCertificateMLDSA can be switched on', () => {
+  expect(read('featureGates: {PodCertificateMLDSA: true}', '--feature-gates=PodCertificateMLDSA=true').ignored).toEqual([])
+})

@@ -5,6 +5,9 @@ import type { DocumentedFlags } from '../../component-base/flags/usage.js'
 import { compactNodeFlag, permissivePodsFlag } from '../../component-base/flags/own-flags.js'
 import { tlsFlags } from '../tls-limits.js'
 
+/** The gates that the kubelet switches. Each makes the node declare the feature of the same name. */
+export const switchedGates: readonly string[] = ['PodCertificateMLDSA']
+
 export const table: DocumentedFlags = {
   component: 'kubelet',
   description:

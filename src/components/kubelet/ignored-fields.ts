@@ -23,11 +23,11 @@ import {
 } from '../../component-base/ignored/ignored-settings.js'
 import { isCipherSuite, isTlsVersion } from '../tls-limits.js'
 import { flagDocuments } from './config-sources.js'
-import { table } from './flags.js'
+import { switchedGates, table } from './flags.js'
 import { harmlessFields } from './harmless-fields.js'
 import { supportedFields } from './supported-fields.js'
 
-const component = 'kubelet'
+const gateOptions = { component: 'kubelet', switched: switchedGates }
 const notImplemented: Explanation = { reason: "Quorate's kubelet does not implement this field", impact: changesResult }
 const defaults = readFields(kubeletFields, {}).values
 
@@ -63,7 +63,7 @@ export function ignoredKubeletFields(document: Document): IgnoredSetting[] {
     ...unsupported.map((setting) => ({ setting, ...(harmlessFields[setting] ?? notImplemented) })),
     ...ignoredFields(document, rules),
     ...unsupportedValues(values as KubeletConfiguration),
-    ...ignoredConfiguredGates(document.featureGates, { component }),
+    ...ignoredConfiguredGates(document.featureGates, gateOptions),
   ]
 }
 
@@ -77,7 +77,7 @@ export function ignoredKubeletFlags(flags: Flags): IgnoredSetting[] {
         !Object.hasOwn(flagsWithoutEffect, flag),
     )
     .flatMap(({ flag, document }) => ignoredKubeletFields(document).map((field) => ({ ...field, setting: `--${flag}` })))
-  return [...ignoredFlags(flags, { component }), ...ofFields]
+  return [...ignoredFlags(flags, gateOptions), ...ofFields]
 }
 
 function unsupportedValues(configuration: KubeletConfiguration): IgnoredSetting[] {

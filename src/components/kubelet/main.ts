@@ -52,7 +52,7 @@ import { guardProcess } from '../../kubelet/runtimes/native/guard-process.js'
 import { prepareCodeCaches } from '../../component-base/code-caches.js'
 import { containerComponents, programOf } from '../../component-base/components/programs.js'
 import { permissivePodsFlag, compactNodeFlag } from '../../component-base/flags/own-flags.js'
-import { table } from './flags.js'
+import { switchedGates, table } from './flags.js'
 import { componentMetrics } from '../../component-base/process-metrics.js'
 import { readFlagPath } from '../../component-base/flags/flag-files.js'
 import { usage } from '../../component-base/flags/usage.js'
@@ -82,7 +82,7 @@ export const kubelet: ComponentMain = {
   version: versionLine,
   flags: table,
   flagChecks: [
-    (flags) => featuresOf(flags, { component: 'kubelet', logger: silentLogger }),
+    (flags) => featuresOf(flags, { component: 'kubelet', switched: switchedGates, logger: silentLogger }),
     labelsOf,
     tlsLimits,
     (flags) => flagDocuments(flags, table.definitions),
@@ -185,7 +185,7 @@ async function start(
   // Unlike the fields of a file, the flags must name only supported TLS settings.
   tlsLimits(flags)
   const config = readKubeletConfig(flags, deps)
-  const gates = featuresOf(flags, { component: 'kubelet', logger, configured: config.configuration.featureGates })
+  const gates = featuresOf(flags, { component: 'kubelet', switched: switchedGates, logger, configured: config.configuration.featureGates })
   const rootDir = resolvePath(flags.string('root-dir'))
   const guard: SettingsGuard = deps.isLocalNode
     ? (ignored) => logTolerated(logger, ignored)
@@ -243,7 +243,7 @@ async function start(
     starts: counted.starts,
     cannotHonor: (setting, reason) => guard([{ setting, reason, impact: changesResult }]),
   })
-  const node = real?.node ?? description
+  const node = { ...(real?.node ?? description), gatedFeatures: switchedGates.filter(gates.isEnabled) }
   const features = real?.features
   const { clusterDomain } = config.configuration
   const permissive = flags.bool(permissivePodsFlag.name)

@@ -1,7 +1,6 @@
 import { quantityValue } from '../../api/quantity.js'
 import { podUsage } from '../../api/resource-usage/pod.js'
 import type { Pod } from '../../api/types/core-v1.js'
-import { limitsWithExtra } from '../pods/extra-resources.js'
 import { unitsOf } from '../pods/node-usage.js'
 import { formatAmount } from '../../api/resource-usage/amount.js'
 import type { PodUse } from './ranking.js'
@@ -21,10 +20,9 @@ export function localStorageViolation(pod: Pod, use: PodUse): { readonly signal:
     const message = `Pod ephemeral local storage usage exceeds the total limit of containers ${formatAmount(total)}. `
     return { signal: 'ephemeralpodfs.limit', message }
   }
-  for (const container of pod.spec?.containers ?? []) {
-    const { name } = container
-    const limit = limitsWithExtra(pod, container)['ephemeral-storage']
-    const used = use.containers.find((each) => each.name === name)?.diskBytes ?? 0
+  for (const { name, resources } of pod.spec?.containers ?? []) {
+    const limit = resources?.limits?.['ephemeral-storage']
+    const used = use.containers.find((container) => container.name === name)?.diskBytes ?? 0
     if (limit !== undefined && used > quantityValue(limit))
       return { signal: 'ephemeralcontainerfs.limit', message: `Container ${name} exceeded its local ephemeral storage limit "${limit}". ` }
   }

@@ -2,7 +2,6 @@ import { initAndRegularContainers } from '../../api/pods/containers.js'
 import { quantityValue } from '../../api/quantity.js'
 import { podUsage } from '../../api/resource-usage/pod.js'
 import type { Container, Pod } from '../../api/types/core-v1.js'
-import { extraOf, withExtra } from '../pods/extra-resources.js'
 import { unitsOf } from '../pods/node-usage.js'
 import type { Signal } from './signals.js'
 import { resourceOf } from './signals.js'
@@ -70,13 +69,13 @@ function requested(pod: Pod, resource: string): number {
 }
 
 /** Returns the containers whose usage exceeds their requests, for the eviction message. */
-export function offenders(pod: Pod, use: PodUse, signal: Signal): { container: Container; used: number; request: string }[] {
+export function offenders({ spec }: Pod, use: PodUse, signal: Signal): { container: Container; used: number; request: string }[] {
   const resource = resourceOf(signal)
   if (resource !== 'memory' && resource !== 'ephemeral-storage') return []
-  const all = initAndRegularContainers(pod.spec)
+  const all = initAndRegularContainers(spec)
   return all.flatMap((container) => {
     const found = use.containers.find(({ name }) => name === container.name)
-    const request = withExtra(container.resources?.requests?.[resource], extraOf(pod, container.name).requests?.[resource]) ?? '0'
+    const request = container.resources?.requests?.[resource] ?? '0'
     const used = resource === 'memory' ? (found?.memoryBytes ?? 0) : (found?.diskBytes ?? 0)
     return found && used > quantityValue(request) ? [{ container, used, request }] : []
   })

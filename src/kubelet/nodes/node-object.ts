@@ -31,6 +31,8 @@ export interface NodeDescription {
   readonly images?: () => readonly ContainerImage[]
   /** Returns the container runtime's handlers and optional features. */
   readonly abilities?: () => Pick<NodeStatus, 'runtimeHandlers' | 'features'>
+  /** The features to declare that are off by default. */
+  readonly gatedFeatures?: readonly string[]
 }
 
 /** A node condition without its timestamps. */
@@ -89,22 +91,20 @@ export function statusOfNode(description: NodeDescription, old: NodeStatus | und
     ...(description.volumesInUse ? { volumesInUse: [...description.volumesInUse()] } : {}),
     ...(description.images ? { images: [...description.images()] } : {}),
     ...description.abilities?.(),
-    declaredFeatures: [...declaredFeatures],
+    declaredFeatures: [...declaredFeatures, ...(description.gatedFeatures ?? [])].sort(),
   }
 }
 
 /**
- * The features that older kubelets within the version skew lack (KEP-5328). kube-scheduler and the API server check for them. The list is
- * sorted, and has only features that are enabled by default.
+ * The features that older kubelets within the version skew lack (KEP-5328). kube-scheduler and the API server check for them. The list has
+ * only features that are enabled by default.
  */
 const declaredFeatures = [
-  'DRAExtraNodeAllocatableResources',
   'DRAOptionalNodeOperations',
   'ExtendWebSocketsToKubelet',
   'InPlacePodLevelResourcesVerticalScaling',
   'InPlacePodVerticalScalingInitContainers',
   'InPlacePodVerticalScalingMemoryBackedVolumes',
-  'PodCertificateMLDSA',
   'RestartAllContainersOnContainerExits',
 ] as const
 

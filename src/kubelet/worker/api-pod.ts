@@ -54,7 +54,6 @@ function kubeletStatus(status: PodStatus): PodStatus {
     nominatedNodeName: _node,
     resourceClaimStatuses: _claims,
     extendedResourceClaimStatus: _extended,
-    extraNodeAllocatableResources: _extra,
     conditions = [],
     ...rest
   } = status

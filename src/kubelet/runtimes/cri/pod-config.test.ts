@@ -180,24 +180,3 @@ it("defaultPodSysctls apply to the pod's own namespaces, unless the pod override
     'user.max_user_namespaces': '0',
   })
 })
-
-it("the resources of DRA devices raise a container's requests and its existing limits", () => {
-  const limited = { ...container, resources: { requests: { cpu: '1', memory: '1Gi' }, limits: { memory: '1Gi' } } }
-  const other = { name: 'other', image: 'a' }
-  const extraNodeAllocatableResources = [
-    { containerName: '', requests: { memory: '2Gi' }, limits: { memory: '2Gi' } },
-    { containerName: 'main', requests: { cpu: '1' }, limits: { cpu: '4', memory: '2Gi', 'hugepages-2Mi': '2Mi' } },
-    { containerName: 'other', limits: { memory: '2Gi' } },
-  ]
-  const pod = { ...podWith({ containers: [limited, other] }), status: { extraNodeAllocatableResources } }
-  const node = { memoryBytes: 10 * 2 ** 30, cgroupVersion: 2 } as const
-  const resources = resourcesOf(pod, limited, node)
-  expect(resources).toMatchObject({
-    cpuShares: 2048,
-    memoryLimitInBytes: 3 * 2 ** 30,
-    oomScoreAdj: 800,
-    hugepageLimits: [{ pageSize: '2MB', limit: 2 ** 21 }],
-  })
-  expect(resources).not.toHaveProperty('cpuQuota')
-  expect(resourcesOf(pod, other, node)).not.toHaveProperty('memoryLimitInBytes')
-})

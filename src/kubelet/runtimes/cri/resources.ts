@@ -5,7 +5,6 @@ import type { Container, Pod } from '../../../api/types/core-v1.js'
 import { cpuQuotaUs, cpuShares } from '../../cgroups/limits.js'
 import { isSidecar } from '../../pods/containers.js'
 import { isCritical } from '../../pods/critical.js'
-import { extraMemoryRequest, extraOf, limitsWithExtra } from '../../pods/extra-resources.js'
 import { unitsOf } from '../../pods/node-usage.js'
 import { qosClassOf } from '../../../api/pods/qos.js'
 import type { Resources } from './api/types.js'
@@ -28,19 +27,16 @@ const guaranteedScore = -997
 const bestEffortScore = 1000
 
 export function resourcesOf(pod: Pod, container: AnyContainer, node: NodeResources): Resources {
-  const { requests = {}, limits: ownLimits = {} } = container.resources ?? {}
-  const limits = limitsWithExtra(pod, container)
+  const { requests = {}, limits = {} } = ('resources' in container ? container.resources : undefined) ?? {}
   // A container without a limit inherits the pod-level limit (KEP-2837).
   const whole = pod.spec?.resources?.limits ?? {}
   const cpuLimit = quantityMilliValue(limits.cpu) || quantityMilliValue(whole.cpu)
   // Shares come from the request, which defaults to the limit.
-  const ownCpu =
-    requests.cpu === undefined ? quantityMilliValue(ownLimits.cpu) || quantityMilliValue(whole.cpu) : quantityMilliValue(requests.cpu)
-  const cpu = ownCpu + quantityMilliValue(extraOf(pod, container.name).requests?.cpu)
+  const cpu = requests.cpu === undefined ? cpuLimit : quantityMilliValue(requests.cpu)
   const memoryLimit = quantityValue(limits.memory) || quantityValue(whole.memory)
   const hugepages = Object.entries(limits).filter(([name]) => name.startsWith('hugepages-'))
   const { enforcesQuota = true, cpuPeriodUs = periodUs } = node
-  const swap = swapOf(pod, quantityValue(requests.memory), quantityValue(ownLimits.memory), node)
+  const swap = swapOf(pod, quantityValue(requests.memory), quantityValue(limits.memory), node)
   const unified = {
     // As upstream, an OOM kill on cgroup v2 kills all of the container's processes by default.
     ...(node.killsSingleProcess ? {} : { 'memory.oom.group': '1' }),
@@ -76,16 +72,16 @@ export function oomScoreOf(pod: Pod, container: AnyContainer, memoryBytes: numbe
   if (qos === 'Guaranteed') return guaranteedScore
   if (qos === 'BestEffort') return bestEffortScore
   const { containers = [], initContainers = [] } = pod.spec ?? {}
-  const own = memoryRequest(pod, container)
+  const own = 'resources' in container ? memoryRequest(container) : 0
   const serves = initContainers.some((each) => each.name === container.name && isSidecar(each))
-  const served = serves ? Math.min(...containers.map((each) => memoryRequest(pod, each))) : 0
+  const served = serves ? Math.min(...containers.map(memoryRequest)) : 0
   const requested = Math.max(own, served) + shareOfWhole(pod)
   const score = memoryBytes > 0 ? bestEffortScore - Math.floor((1000 * requested) / memoryBytes) : bestEffortScore - 1
   return Math.min(Math.max(score, bestEffortScore + guaranteedScore), bestEffortScore - 1)
 }
 
-function memoryRequest(pod: Pod, { name, resources }: AnyContainer): number {
-  return quantityValue(resources?.requests?.memory) + extraMemoryRequest(pod, name)
+function memoryRequest({ resources }: Container): number {
+  return quantityValue(resources?.requests?.memory)
 }
 
 function shareOfWhole(pod: Pod): number {
