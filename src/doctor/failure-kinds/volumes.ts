@@ -111,10 +111,11 @@ export const volumeRules: readonly Rule[] = [
     id: 'host-path',
     patterns: [
       /hostPath type check failed: (?<path>\/[\w./-]{1,200}) is not a (?<type>\w+)/,
+      /hostPath (?<path>\/[\w./-]{1,200}) doesn't exist/,
       /NewMounter initialization failed.{0,300}path "(?<path>[\w./-]{1,200})" does not exist/,
     ],
-    explain: (error, { path, type = 'directory' }) => ({
-      cause: `needs the path ${path}, which is not a ${type} on its node`,
+    explain: (error, { path, type }) => ({
+      cause: `needs the path ${path}, which ${type ? `is not a ${type}` : 'does not exist'} on its node`,
       remedy:
         'Create it on the node, or correct the path or type of the volume. In kind and minikube, the node is a container or virtual machine with its own files.',
       commands: [showMounts(error)],

@@ -27,7 +27,7 @@ export function probeRemedy(kind: string, result: string, probe?: Probe): string
     return `The port speaks another protocol than the ${field}. Use the handler that fits it: grpc, tcpSocket, or httpGet with the right scheme.`
   if (/strconv\.Atoi: parsing|port "\S+" not found/.test(result))
     return `The ${field} names a port that the container does not declare. Add that name to its ports, or use the number.`
-  // A gRPC probe reports only a timeout if it cannot connect, whatever the reason.
+  // Before Kubernetes v1.38, a gRPC probe reports only a timeout if it cannot connect, whatever the reason.
   if (result.includes('failed to connect service'))
     return `Check that the application serves gRPC on the port of the ${field}.${slowStart[kind] ?? ''}`
   const failure = factOf(result)?.kind

@@ -39,7 +39,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     "Check the server's address, and open TCP port 2049 from the nodes to it.",
   ],
   [
-    /hostPath type check failed|path "[^"]*" does not exist/,
+    /hostPath type check failed|hostPath \S+ doesn't exist|path "[^"]*" does not exist/,
     'Create that path on the node, or correct the path and type of the volume. On kind and minikube, the node is a container or a VM.',
   ],
   [
