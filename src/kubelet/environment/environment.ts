@@ -5,7 +5,7 @@ import type { EnvironmentVariable } from '../volumes/pod-resources.js'
 import { envFileValue } from './env-file.js'
 import { expand } from './expansion.js'
 import { type FieldContext, fieldValue } from './field-ref.js'
-import { resourceFieldValue } from './resource-field-ref.js'
+import { defaultLimits, resourceFieldValue } from './resource-field-ref.js'
 import { serviceVariables } from './service-variables.js'
 
 /**
@@ -70,7 +70,7 @@ async function valueFrom(
     if (fieldRef) return fieldValue(pod, fieldRef.fieldPath, sources)
     if (resourceFieldRef) {
       const of = resourceFieldRef.containerName ? containerOf(pod, resourceFieldRef.containerName) : container
-      return resourceFieldValue(of, resourceFieldRef, sources.allocatable)
+      return resourceFieldValue(of, resourceFieldRef, defaultLimits(pod, sources.allocatable))
     }
   } catch (error) {
     throw missing((error as Error).message, error)

@@ -68,7 +68,8 @@ export class NodeMetrics {
     this.#calls.inc([operation])
     return this.#timed(answer, (seconds, failed) => {
       this.#callSeconds.observe([operation], seconds)
-      if (failed) this.#failedCalls.inc([operation])
+      // Adding zero creates the series, so that a rate includes the first failure.
+      this.#failedCalls.inc([operation], failed ? 1 : 0)
     })
   }
 

@@ -76,7 +76,8 @@ test("the resize policy RestartContainer overrides the pod's restart policy", as
   await node.turns(5_000)
   expect((await get('web')).status).toMatchObject({ phase: 'Running', containerStatuses: [{ restartCount: 1, ready: true }] })
   expect(await cpuOf('web')).toEqual(['1', '1'])
-  expect(node.runtime.given).toEqual([])
+  // Only the pod's cgroup is updated in place.
+  expect(node.runtime.given).toEqual(['1 -> 1'])
   expect(await condition('web', 'PodResizeInProgress')).toBeUndefined()
 })
 
@@ -118,21 +119,14 @@ test('a new sizeLimit of a memory-backed volume is a resize', async () => {
   await run('web', '500m', {}, { volumes: volumes('8Mi') })
   await node.pods.patch('default', 'web', { type: 'merge', body: { spec: { volumes: volumes('16Mi') } } }, { subresource: 'resize' })
   await node.turns()
+  expect((await node.eventsOf('web')).find(({ reason }) => reason === 'ResizeCompleted')?.message).toContain('"sizeLimit":"16Mi"')
   expect(node.runtime.given).toHaveLength(1)
   expect(await reasons('web')).toEqual(['ResizeStarted', 'ResizeCompleted'])
 })
 
 test("a resize of a container that is not running updates the pod's cgroup without events", async () => {
-  await run(
-    'web',
-    '500m',
-    {},
-    {
-      initContainers: [
-        { name: 'wait', image: 'i', restartPolicy: 'Always', startupProbe: { exec: { command: ['true'] }, initialDelaySeconds: 600 } },
-      ],
-    },
-  )
+  const containers = [{ name: 'c', image: 'i', resources: { requests: { cpu: '500m' } } }]
+  await node.run('web', { containers }, { 'sim.quorate.dev/c.image-pull-error': 'not found' })
   await resize('web', '1')
   expect(node.runtime.given).toHaveLength(1)
   expect(await reasons('web')).toEqual([])
@@ -145,12 +139,12 @@ test("kube-scheduler's evaluation of a deferred resize stays until the kubelet t
     await node.pods.patch('default', 'web', { type: 'strategic', body }, { subresource: 'status' })
     await node.turns(1_000)
   }
-  await run('large', '2')
+  await run('large', '1')
   await run('web', '500m')
-  await resize('web', '3')
+  await resize('web', '1500m')
   for (const [cpu, reason] of [
-    ['1500m', 'Deferred'],
-    ['1', undefined],
+    ['750m', 'Deferred'],
+    ['500m', undefined],
   ] as const) {
     await evaluate()
     expect(await condition('web', type)).toBeDefined()

@@ -78,9 +78,11 @@ export function resizeMessage(what: string, pod: Pod, generation: number, error?
       resources: { ...(limits ? { limits } : {}), ...(requests ? { requests } : {}) },
     }))
   const [inits, mains] = [pod.spec?.initContainers ?? [], pod.spec?.containers ?? []]
+  const volumes = (pod.spec?.volumes ?? []).flatMap(({ name, emptyDir }) => (emptyDir?.medium === 'Memory' ? { name, emptyDir } : []))
   const summary = {
     ...(inits.length > 0 ? { initContainers: of(inits) } : {}),
     containers: of(mains),
+    ...(volumes.length > 0 ? { volumes } : {}),
     generation,
     ...(error ? { error } : {}),
   }

@@ -204,13 +204,19 @@ describe('the volumes of a node', () => {
     await until(async () => expect(await readFile(join(path, 'labels'), 'utf8')).toBe('tier="back"'))
   })
 
+  it('rejects a missing hostPath that has a type', async () => {
+    await expect(volumes.setUp(podWith({ hostPath: { path: '/data', type: 'Directory' } }))).rejects.toThrow(
+      `MountVolume.SetUp failed for volume "v" : hostPath /data doesn't exist`,
+    )
+  })
+
   it.each([
-    ['Directory', 'MountVolume.SetUp failed for volume "v" : hostPath type check failed: /data is not a directory'],
     ['File', 'hostPath type check failed: /data is not a file'],
     ['Socket', 'hostPath type check failed: /data is not a socket file'],
     ['CharDevice', 'hostPath type check failed: /data is not a character device'],
     ['BlockDevice', 'hostPath type check failed: /data is not a block device'],
   ] as const)('checks a hostPath of type %s', async (type, message) => {
+    await mkdir(join(root, 'data'))
     await expect(volumes.setUp(podWith({ hostPath: { path: '/data', type } }))).rejects.toThrow(message)
   })
 

@@ -16,3 +16,10 @@ it("a file belongs to its item's user, then to the volume's default user, and ot
   expect(owners(configMapFiles(map, keys))).toEqual([undefined])
   expect(owners(downwardFiles({ metadata: {} }, items, { mode: 0o644, user: 1000, allocatable: {}, hostIps: [] }))).toEqual([0, 1000])
 })
+
+it("a container without a limit gets its pod's, or else the node's", () => {
+  const pod = { metadata: {}, spec: { resources: { limits: { cpu: '2' } }, containers: [{ name: 'c' }] } }
+  const items = ['cpu', 'memory'].map((path) => ({ path, resourceFieldRef: { containerName: 'c', resource: `limits.${path}` } }))
+  const files = downwardFiles(pod, items, { mode: 0o644, allocatable: { cpu: '8', memory: '1Ki' }, hostIps: [] })
+  expect([...files.values()].map(({ data }) => String(data))).toEqual(['2', '1024'])
+})

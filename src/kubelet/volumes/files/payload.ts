@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer'
 import type { ConfigMap, DownwardAPIVolumeFile, KeyToPath, Pod, Secret } from '../../../api/types/core-v1.js'
 import { containerOf } from '../../environment/environment.js'
 import { fieldValue } from '../../environment/field-ref.js'
-import { resourceFieldValue } from '../../environment/resource-field-ref.js'
+import { defaultLimits, resourceFieldValue } from '../../environment/resource-field-ref.js'
 import type { FileEntry } from './atomic-writer.js'
 
 /** Converts ConfigMaps, Secrets and pod fields to volume files. A missing required key fails with upstream's message. */
@@ -60,7 +60,11 @@ export function downwardFiles(pod: Pod, items: readonly DownwardAPIVolumeFile[],
     const text = fieldRef
       ? fieldValue(pod, fieldRef.fieldPath, { podIps: [], hostIps: context.hostIps })
       : resourceFieldRef
-        ? resourceFieldValue(containerOf(pod, resourceFieldRef.containerName ?? ''), resourceFieldRef, context.allocatable)
+        ? resourceFieldValue(
+            containerOf(pod, resourceFieldRef.containerName ?? ''),
+            resourceFieldRef,
+            defaultLimits(pod, context.allocatable),
+          )
         : ''
     files.set(path, { data: Buffer.from(text), mode: mode ?? context.mode, uid: user ?? context.user })
   }

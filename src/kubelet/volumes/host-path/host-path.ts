@@ -46,6 +46,7 @@ async function checkHostPath(path: string, { path: shown, type }: HostPathVolume
     await (await open(path, 'a', 0o644)).close()
   }
   found ??= await stat(path).catch(() => undefined)
+  if (!found) throw new Error(`hostPath ${shown} doesn't exist`)
   const [is, what] = kind
-  if (!found || !is(found)) throw new Error(`hostPath type check failed: ${shown} is not ${what}`)
+  if (!is(found)) throw new Error(`hostPath type check failed: ${shown} is not ${what}`)
 }
