@@ -3,6 +3,7 @@
  * from the default of Kubernetes, so a field that a new release adds is never ignored silently.
  */
 import { isDeepStrictEqual } from 'node:util'
+import { mlDsaAlgorithms } from '../../kubelet/certificates/key-algorithm.js'
 import { type KubeletConfiguration, kubeletFields } from '../../kubelet/configuration/kubelet-fields.js'
 import { type Document, readFields } from '../../kubelet/configuration/read.js'
 import { ignoredConfiguredGates } from '../../component-base/features/feature-gates.js'
@@ -22,11 +23,11 @@ import {
 } from '../../component-base/ignored/ignored-settings.js'
 import { isCipherSuite, isTlsVersion } from '../tls-limits.js'
 import { flagDocuments } from './config-sources.js'
-import { table } from './flags.js'
+import { switchedGates, table } from './flags.js'
 import { harmlessFields } from './harmless-fields.js'
 import { supportedFields } from './supported-fields.js'
 
-const component = 'kubelet'
+const gateOptions = { component: 'kubelet', switched: switchedGates }
 const notImplemented: Explanation = { reason: "Quorate's kubelet does not implement this field", impact: changesResult }
 const defaults = readFields(kubeletFields, {}).values
 
@@ -62,7 +63,7 @@ export function ignoredKubeletFields(document: Document): IgnoredSetting[] {
     ...unsupported.map((setting) => ({ setting, ...(harmlessFields[setting] ?? notImplemented) })),
     ...ignoredFields(document, rules),
     ...unsupportedValues(values as KubeletConfiguration),
-    ...ignoredConfiguredGates(document.featureGates, { component }),
+    ...ignoredConfiguredGates(document.featureGates, gateOptions),
   ]
 }
 
@@ -76,7 +77,7 @@ export function ignoredKubeletFlags(flags: Flags): IgnoredSetting[] {
         !Object.hasOwn(flagsWithoutEffect, flag),
     )
     .flatMap(({ flag, document }) => ignoredKubeletFields(document).map((field) => ({ ...field, setting: `--${flag}` })))
-  return [...ignoredFlags(flags, { component }), ...ofFields]
+  return [...ignoredFlags(flags, gateOptions), ...ofFields]
 }
 
 function unsupportedValues(configuration: KubeletConfiguration): IgnoredSetting[] {
@@ -93,6 +94,13 @@ function unsupportedValues(configuration: KubeletConfiguration): IgnoredSetting[
       'tlsCipherSuites',
       tlsCipherSuites.filter((name) => !isCipherSuite(name)),
       (suites) => `Kubernetes has no suite ${suites}`,
+    ),
+    ...(['clientCertificateKeyAlgorithm', 'serverCertificateKeyAlgorithm'] as const).flatMap((field) =>
+      report(
+        field,
+        mlDsaAlgorithms.filter((algorithm) => algorithm === configuration[field]),
+        (algorithm) => `the kubelet's own certificates can have ECDSA and RSA keys, but not ${algorithm}`,
+      ),
     ),
     ...report(
       'enforceNodeAllocatable',

@@ -76,7 +76,8 @@ test("the resize policy RestartContainer overrides the pod's restart policy", as
   await node.turns(5_000)
   expect((await get('web')).status).toMatchObject({ phase: 'Running', containerStatuses: [{ restartCount: 1, ready: true }] })
   expect(await cpuOf('web')).toEqual(['1', '1'])
-  expect(node.runtime.given).toEqual([])
+  // Only the pod's cgroup is updated in place.
+  expect(node.runtime.given).toEqual(['1 -> 1'])
   expect(await condition('web', 'PodResizeInProgress')).toBeUndefined()
 })
 
@@ -111,4 +112,44 @@ test('pod-level resources can be resized (KEP-5419)', async () => {
   expect(node.runtime.given).toHaveLength(1)
   expect((await get('web')).status).toMatchObject({ allocatedResources: { cpu: '1' }, resources: wanted })
   expect(await reasons('web')).toEqual(['ResizeStarted', 'ResizeCompleted'])
+})
+
+test('a new sizeLimit of a memory-backed volume is a resize', async () => {
+  const volumes = (sizeLimit: string) => [{ name: 'cache', emptyDir: { medium: 'Memory', sizeLimit } }]
+  await run('web', '500m', {}, { volumes: volumes('8Mi') })
+  await node.pods.patch('default', 'web', { type: 'merge', body: { spec: { volumes: volumes('16Mi') } } }, { subresource: 'resize' })
+  await node.turns()
+  expect((await node.eventsOf('web')).find(({ reason }) => reason === 'ResizeCompleted')?.message).toContain('"sizeLimit":"16Mi"')
+  expect(node.runtime.given).toHaveLength(1)
+  expect(await reasons('web')).toEqual(['ResizeStarted', 'ResizeCompleted'])
+})
+
+test("a resize of a container that is not running updates the pod's cgroup without events", async () => {
+  const containers = [{ name: 'c', image: 'i', resources: { requests: { cpu: '500m' } } }]
+  await node.run('web', { containers }, { 'sim.quorate.dev/c.image-pull-error': 'not found' })
+  await resize('web', '1')
+  expect(node.runtime.given).toHaveLength(1)
+  expect(await reasons('web')).toEqual([])
+})
+
+test("kube-scheduler's evaluation of a deferred resize stays until the kubelet tries the resize again", async () => {
+  const type = 'SchedulerEvaluationCompleted'
+  const evaluate = async () => {
+    const body = { status: { conditions: [{ type, status: 'True', reason: 'DeferredPodResize' }] } }
+    await node.pods.patch('default', 'web', { type: 'strategic', body }, { subresource: 'status' })
+    await node.turns(1_000)
+  }
+  await run('large', '1')
+  await run('web', '500m')
+  await resize('web', '1500m')
+  for (const [cpu, reason] of [
+    ['750m', 'Deferred'],
+    ['500m', undefined],
+  ] as const) {
+    await evaluate()
+    expect(await condition('web', type)).toBeDefined()
+    await resize('large', cpu)
+    expect((await condition('web', 'PodResizePending'))?.reason).toBe(reason)
+    expect(await condition('web', type)).toBeUndefined()
+  }
 })
