@@ -15,9 +15,16 @@ import type { Resources } from './resources.js'
 
 export type CacherDeps = Pick<CacherOptions, 'store' | 'freshness' | 'clock' | 'logger' | 'defer' | 'normalize'>
 
-export function addBuiltinResources(resources: Resources, strategies: ReadonlyMap<string, Strategy>, deps: CacherDeps): void {
+export function addBuiltinResources(
+  resources: Resources,
+  strategies: ReadonlyMap<string, Strategy>,
+  deps: CacherDeps,
+  disabledPodSubresources: readonly string[] = [],
+): void {
   const stored = new Map<string, StoredResource>()
-  const infos = builtinResources()
+  const infos = builtinResources().map((info) =>
+    info.group === '' && info.resource === 'pods' ? withoutSubresources(info, disabledPodSubresources) : info,
+  )
   const byVersion = (info: ResourceInfo, { group, version, resource }: { group: string; version: string; resource: string }) =>
     infos.find((each) => each.group === group && each.version === version && each.resource === resource) ?? info
   for (const info of infos) {
@@ -41,6 +48,11 @@ export function addBuiltinResources(resources: Resources, strategies: ReadonlyMa
     entry.versions.set(apiVersionOf(info), served)
     resources.add(served)
   }
+}
+
+function withoutSubresources(info: ResourceInfo, names: readonly string[]): ResourceInfo {
+  if (names.length === 0) return info
+  return { ...info, subresources: new Map([...info.subresources].filter(([name]) => !names.includes(name))) }
 }
 
 const deprecations: Readonly<Record<string, string>> = {

@@ -50,8 +50,6 @@ export interface FilterChainDeps {
   readonly routineClock: Clock
   readonly metrics: Metrics
   readonly requestTimeoutMs: number
-  /** Whether exec, attach and port-forward over WebSocket require the `create` verb, as they do over SPDY (KEP-4006). */
-  readonly upgradesCreate: boolean
   /** Returns false during startup, until CRDs and aggregated APIs are loaded. */
   knowsAllPaths(): boolean
   /** Resolves to true when all established CRDs are served, or to false if the store does not respond in time. */
@@ -158,9 +156,8 @@ export class FilterChain {
       const attributes = attributesOf(user, info, request)
       const pending = this.#authorize(attributes, audit)
       if (pending) await pending
-      // A WebSocket begins with a GET.
-      if (info.verb === 'get' && this.#deps.upgradesCreate && interactive.has(info.subresource))
-        await this.#authorize({ ...attributes, verb: 'create' })
+      // A WebSocket begins with a GET, but needs the same `create` verb as SPDY (KEP-4006).
+      if (info.verb === 'get' && interactive.has(info.subresource)) await this.#authorize({ ...attributes, verb: 'create' })
       await this.#serve(exchange, user, warnings)
     } catch (error) {
       if (!(error instanceof StatusError)) throw error

@@ -106,6 +106,8 @@ export interface ApiServerOptions {
   }
   /** Selects the built-in resources that clients see (--runtime-config). Defaults to all. */
   readonly isServed?: (info: ResourceInfo) => boolean
+  /** --disable-pod-subresources */
+  readonly disabledPodSubresources?: readonly string[]
   /** Returns whether a feature gate is enabled (--feature-gates). By default, every gate that the server checks is enabled. */
   readonly isEnabled?: (gate: string) => boolean
   /** How long after startup /livez ignores unfinished post-start hooks (--livez-grace-period). */
@@ -205,7 +207,12 @@ export class ApiServer {
     const deps = { access, clock, random }
     const allocators = defaultAllocators(deps, store, options.allocation)
     const strategies = defaultStrategies(deps, allocators, options.eventTtlSeconds)
-    addBuiltinResources(this.resources, options.allowPrivileged === false ? forbidPrivileged(strategies) : strategies, this.cacherDeps)
+    addBuiltinResources(
+      this.resources,
+      options.allowPrivileged === false ? forbidPrivileged(strategies) : strategies,
+      this.cacherDeps,
+      options.disabledPodSubresources,
+    )
     // The parts below must follow the resources, because they use their listers immediately.
     const authentication = defaultAuthenticators(options.authentication, { ...deps, metrics: this.metrics, logger })
     const authorization = defaultAuthorizers(options.authorizers ?? choicesOf(options.authorizationModes ?? ['AlwaysAllow']), {
@@ -244,7 +251,6 @@ export class ApiServer {
       defer,
       authorizer,
       watchSecondsMin,
-      watchList: isEnabled('WatchList'),
     }
     const connect = options.connect?.(this.access)
     const observed = new Map([['/componentstatuses', componentStatuses(options.componentProbes ?? {}, clock)]])
@@ -281,7 +287,6 @@ export class ApiServer {
       routineClock,
       metrics: this.metrics,
       requestTimeoutMs: limits.requestTimeoutMs,
-      upgradesCreate: isEnabled('AuthorizePodWebsocketUpgradeCreatePermission'),
       knowsAllPaths: () => this.#pathHooks.every(({ name }) => this.#stepsDone.has(name)),
       awaitLatestCrds,
       ...(options.audit ? { auditor: new Auditor(options.audit, { clock, random, metrics: this.metrics }) } : {}),

@@ -24,8 +24,6 @@ export interface RestDeps {
   readonly defer: (fn: () => void) => void
   /** A watch without timeoutSeconds ends after one to two times this value, which rebalances watches across servers. */
   readonly watchSecondsMin: number
-  /** Whether sendInitialEvents is supported (KEP-3157). */
-  readonly watchList: boolean
   /** Authorizes the `create` verb when a PUT or an apply creates its object. */
   readonly authorizer: Authorizer
 }

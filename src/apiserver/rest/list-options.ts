@@ -9,9 +9,9 @@ export function assertListOptions(query: URLSearchParams): void {
   throwIfInvalid(validateListOptions(query))
 }
 
-/** Validates the options of a watch. `sendsInitialEvents` is the WatchList feature gate. */
-export function assertWatchOptions(query: URLSearchParams, sendsInitialEvents: boolean): void {
-  throwIfInvalid(validateWatchOptions(query, sendsInitialEvents))
+/** Validates the options of a watch. */
+export function assertWatchOptions(query: URLSearchParams): void {
+  throwIfInvalid(validateWatchOptions(query))
 }
 
 function throwIfInvalid(errors: readonly FieldError[]): void {
@@ -35,19 +35,17 @@ function validateListOptions(query: URLSearchParams): FieldError[] {
 }
 
 /** Returns true for a legacy watch without a specific resourceVersion, which implies sendInitialEvents. */
-export function impliesInitialEvents(query: URLSearchParams, sendsInitialEvents: boolean): boolean {
+export function impliesInitialEvents(query: URLSearchParams): boolean {
   const version = query.get('resourceVersion') ?? ''
-  return sendsInitialEvents && !query.has('sendInitialEvents') && !query.get(path) && (version === '' || version === '0')
+  return !query.has('sendInitialEvents') && !query.get(path) && (version === '' || version === '0')
 }
 
-function validateWatchOptions(query: URLSearchParams, sendsInitialEvents: boolean): FieldError[] {
-  const isImplied = impliesInitialEvents(query, sendsInitialEvents)
+function validateWatchOptions(query: URLSearchParams): FieldError[] {
+  const isImplied = impliesInitialEvents(query)
   const match = isImplied ? 'NotOlderThan' : (query.get(path) ?? '')
   const errors: FieldError[] = []
   if (isImplied || query.has('sendInitialEvents')) {
     if (match !== 'NotOlderThan') errors.push(forbidden(path, `sendInitialEvents requires setting ${path} to NotOlderThan`))
-    const detail = 'sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled'
-    if (!sendsInitialEvents) errors.push(forbidden('sendInitialEvents', detail))
   } else if (match) errors.push(forbidden(path, `${path} is forbidden for watch unless sendInitialEvents is provided`))
   if (match && match !== 'NotOlderThan') errors.push(unsupported(match, ['NotOlderThan']))
   if (match && query.get('continue')) errors.push(forbidden(path, `${path} is forbidden when continue is provided`))

@@ -21,11 +21,9 @@ export async function watchObjects(rest: RestRequest, deps: RestDeps): Promise<v
   const { query } = request
   const accepted = negotiate(request.credentials.header('accept'), { custom: served.info.typeId === 'custom', watch: true })
   const selectors = selectorsOf(query)
-  const initialEvents = query.has('sendInitialEvents')
-    ? isTrue(query.get('sendInitialEvents'))
-    : impliesInitialEvents(query, deps.watchList) || undefined
+  const initialEvents = query.has('sendInitialEvents') ? isTrue(query.get('sendInitialEvents')) : impliesInitialEvents(query) || undefined
   const bookmarks = isTrue(query.get('allowWatchBookmarks'))
-  assertWatchOptions(query, deps.watchList)
+  assertWatchOptions(query)
   const filter = filterOf(served, rest, selectors)
   const asked = revisionOf(query.get('resourceVersion'))
   if (asked === undefined && (initialEvents !== undefined || !query.has('resourceVersion'))) await cacher.fresh()

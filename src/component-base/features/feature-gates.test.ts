@@ -12,28 +12,33 @@ const features = (...values: string[]) => {
     table,
     values.map((value) => `--feature-gates=${value}`),
   )
-  return featuresOf(flags, { component: 'a', switched: ['WatchList'], logger: silentLogger })
+  return featuresOf(flags, { component: 'a', switched: ['APIServerIdentity'], logger: silentLogger })
 }
 
 describe('--feature-gates', () => {
   it('sets gates, and exports their state and stage as a metric', () => {
-    const { isEnabled, measure } = features('kube:WatchList=false,NodeSwap=true', 'APIServingWithRoutine=T')
-    expect(['WatchList', 'NodeSwap', 'APIServingWithRoutine', 'OpenAPIEnums'].map(isEnabled)).toEqual([false, true, true, true])
+    const { isEnabled, measure } = features('kube:APIServerIdentity=false,PodLevelResources=true', 'APIServingWithRoutine=T')
+    expect(['APIServerIdentity', 'PodLevelResources', 'APIServingWithRoutine', 'OpenAPIEnums'].map(isEnabled)).toEqual([
+      false,
+      true,
+      true,
+      true,
+    ])
     const metrics = new Metrics()
     measure(metrics)
     const page = metrics.text()
-    expect(page).toContain('kubernetes_feature_enabled{name="WatchList",stage="BETA"} 0')
-    expect(page).toContain('kubernetes_feature_enabled{name="NodeSwap",stage=""} 1')
+    expect(page).toContain('kubernetes_feature_enabled{name="APIServerIdentity",stage="BETA"} 0')
+    expect(page).toContain('kubernetes_feature_enabled{name="PodLevelResources",stage=""} 1')
     expect(page.match(/^kubernetes_feature_enabled\{/gm)).toHaveLength(featureGates.size)
   })
 
   it("accepts the API server's gates on other components, with a warning", () => {
     const ignored = ignoredConfiguredGates(
-      { WatchList: false, AtomicFIFO: false, PodLevelResources: false, AllBeta: false },
+      { APIServerIdentity: false, AtomicFIFO: false, HPAScaleToZero: false, AllBeta: false },
       { component: 'a' },
     )
     expect(ignored.filter(({ impact }) => impact === changesResult).map(({ setting }) => setting)).toEqual([
-      'featureGates.PodLevelResources',
+      'featureGates.HPAScaleToZero',
       'featureGates.AllBeta',
     ])
     expect(ignored).toHaveLength(4)
@@ -42,9 +47,11 @@ describe('--feature-gates', () => {
 
   it.each<[string, string]>([
     ['Nonsense=true', 'unrecognized feature gate: Nonsense'],
-    ['WatchList', 'missing bool value for WatchList'],
-    ['WatchList=maybe', 'invalid value of WatchList=maybe'],
-    ['NodeSwap=false', 'cannot set feature gate NodeSwap to false, feature is locked to true'],
+    ['APIServerIdentity', 'missing bool value for APIServerIdentity'],
+    ['APIServerIdentity=maybe', 'invalid value of APIServerIdentity=maybe'],
+    ['PodLevelResources=false', 'cannot set feature gate PodLevelResources to false, feature is locked to true'],
+    ['NodeSwap=true', 'unrecognized feature gate: NodeSwap'],
+    ['WatchList=false', 'feature is locked to true'],
     ['KMSv1=true', 'not implemented in Quorate'],
     ['HPAScaleToZero=false', 'not implemented in Quorate'],
     ['AllBeta=false', 'not implemented in Quorate'],

@@ -34,13 +34,19 @@ export const featureGates: ReadonlyMap<string, FeatureGate> = new Map(gatesOf(gr
 
 /** Gates for Kubernetes internals, such as caching, queuing and logging, and for Windows nodes. Either value is accepted, but has no effect. */
 export const gatesWithoutEffect: ReadonlySet<string> = new Set([
+  'AllocatorPoolBufferCap',
   'APIServingWithRoutine',
   'ConcurrentWatchObjectDecode',
+  'ConsistentGetFromCache',
+  'CRIListStreaming',
   'DeclarativeValidationBeta',
   'DetectCacheInconsistency',
   'EtcdRangeStream',
   'HPAOptimizedSelectorStore',
   'NFTablesNetlink',
+  'OpenAPIV2LazyBuild',
+  'WatchCacheStallResume',
+  'WatchFromStorageWithoutPrevKV',
   'WatchListCompression',
   'ListFromCacheSnapshot',
   'StorageNamespaceIndex',
@@ -54,19 +60,17 @@ export const gatesWithoutEffect: ReadonlySet<string> = new Set([
   'OpportunisticBatching',
   'SchedulerAsyncAPICalls',
   'SchedulerAsyncPreemption',
+  'SchedulerPreQueueingHints',
   'WindowsCPUAndMemoryAffinity',
   'WindowsGracefulNodeShutdown',
-  'WindowsHostNetwork',
 ])
 
 /** The gates that kube-apiserver switches and no other component reads. Users often give one list of gates to all components. */
 export const apiServerGates: ReadonlySet<string> = new Set([
   'APIResponseCompression',
   'APIServerIdentity',
-  'AuthorizePodWebsocketUpgradeCreatePermission',
   'MutatingAdmissionPolicy',
   'PodTopologyLabelsAdmission',
-  'WatchList',
 ])
 
 /** Either value of this gate changes the default of some beta gates. */

@@ -11,6 +11,7 @@ import {
   oneStream,
   otherProxyMode,
   tuning,
+  unusedInKubernetes,
 } from './ignored-settings.js'
 
 interface FlagRule extends Explanation {
@@ -20,6 +21,7 @@ interface FlagRule extends Explanation {
 
 const wholeBatches: Explanation = { reason: 'batches of audit events are not split by size', impact: tuning }
 const ownSchedule: Explanation = { reason: 'the component does this work on its own schedule', impact: tuning }
+const alphaController: Explanation = { reason: 'the feature gate of its controller is off', impact: unusedInKubernetes }
 const ownCache: Explanation = { reason: 'the API server manages its caches itself', impact: tuning }
 
 export const flagsWithoutEffect: Readonly<Record<string, FlagRule>> = {
@@ -31,10 +33,13 @@ export const flagsWithoutEffect: Readonly<Record<string, FlagRule>> = {
     impact: { changesNoResult: 'it accepts no client certificate until it has the CAs' },
     honored: true,
   },
+  'concurrent-eviction-request-syncs': alphaController,
+  'concurrent-imperative-eviction-responder-syncs': alphaController,
   'config-sync-period': noResync,
   'contention-profiling': { ...noProfiler, honored: false },
   'controller-start-interval': ownSchedule,
   'delete-collection-workers': ownSchedule,
+  'enable-endpoint-load-metrics': { reason: 'the feature gate RequestCostAggregation is off', impact: unusedInKubernetes, honored: false },
   'etcd-count-metric-poll-period': ownSchedule,
   'etcd-db-metric-poll-interval': ownSchedule,
   'flex-volume-plugin-dir': noFlexVolumes,
@@ -62,5 +67,6 @@ export const flagsWithoutEffect: Readonly<Record<string, FlagRule>> = {
   'show-hidden-metrics-for-version': noHiddenMetrics,
   vmodule: noModuleVerbosity,
   'watch-cache': { ...ownCache, honored: true },
+  'watch-cache-max-events': ownCache,
   'watch-cache-sizes': ownCache,
 }

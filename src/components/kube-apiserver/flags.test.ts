@@ -24,7 +24,8 @@ describe('flags of the API server', () => {
     const server = await host.apiserver(
       '--runtime-config=batch/v1/cronjobs=false,autoscaling/v1=false',
       '--admission-control-config-file=/admission.yaml',
-      '--feature-gates=WatchList=false,MutatingAdmissionPolicy=false,APIServerIdentity=false',
+      '--feature-gates=MutatingAdmissionPolicy=false,APIServerIdentity=false',
+      '--disable-pod-subresources=exec,resize',
       '--tls-min-version=VersionTLS13',
       '--disable-admission-plugins=ServiceAccount',
       '--default-not-ready-toleration-seconds=7',
@@ -36,8 +37,8 @@ describe('flags of the API server', () => {
     ])
     expect((await server.ask('/apis/batch/v1', { client })).text).not.toContain('cronjobs')
 
-    const initial = '/api/v1/pods?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan'
-    expect((await server.ask(initial, { client })).text).toContain('unless the WatchList feature gate is enabled')
+    const core = (await server.ask('/api/v1', { client })).text
+    expect(['exec', 'resize', 'log'].map((name) => core.includes(`"pods/${name}"`))).toEqual([false, false, true])
     expect((await server.ask('/apis/coordination.k8s.io/v1/namespaces/kube-system/leases', { client })).json()).toMatchObject({ items: [] })
 
     const pod = { metadata: { name: 'p' }, spec: { hostNetwork: true, containers: [{ name: 'c', image: 'i' }] } }
@@ -47,6 +48,8 @@ describe('flags of the API server', () => {
     expect((await create('default')).text).toContain('violates PodSecurity \\"baseline:latest\\"')
     const made = await create('free')
     expect(made.status).toBe(201)
+    const subresources = ['exec', 'resize', 'status'].map((name) => status(`/api/v1/namespaces/free/pods/p/${name}`))
+    expect(await Promise.all(subresources)).toEqual([404, 404, 200])
     expect(made.json()).toMatchObject({ spec: { tolerations: [{ key: 'node.kubernetes.io/not-ready', tolerationSeconds: 7 }, {}] } })
 
     const old = new Promise((resolve, reject) => {

@@ -53,6 +53,7 @@ export const table: DocumentedFlags = {
     ...servingFlags,
     'allow-privileged',
     'runtime-config',
+    'disable-pod-subresources',
     'feature-gates',
     // This has no effect, because there is no profiler.
     'profiling',
@@ -88,11 +89,4 @@ export const table: DocumentedFlags = {
   ]),
 }
 
-export const switchedGates = [
-  'APIResponseCompression',
-  'APIServerIdentity',
-  'AuthorizePodWebsocketUpgradeCreatePermission',
-  'WatchList',
-  'WatchListCompression',
-  ...Object.keys(pluginGates),
-]
+export const switchedGates = ['APIResponseCompression', 'APIServerIdentity', 'WatchListCompression', ...Object.keys(pluginGates)]

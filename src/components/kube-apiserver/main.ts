@@ -24,6 +24,7 @@ import { etcdTls } from './client-certificates.js'
 import { openEncryption } from './encryption.js'
 import { readFlagFile } from '../../component-base/flags/flag-files.js'
 import { runtimeConfig } from './runtime-config.js'
+import { disabledPodSubresources } from './pod-subresources.js'
 import { ignoredValues } from './ignored-values.js'
 import { reportedVersion } from './reported-version.js'
 import type { HostedApiServer, HostedDeps } from '../../client/hosted.js'
@@ -60,6 +61,7 @@ export const kubeApiserver: ComponentMain = {
     checkAuthorizationFlags,
     checkAuditFlags,
     checkTestFlags,
+    disabledPodSubresources,
     (flags) => runtimeConfig(flags.list('runtime-config')),
     (flags) => checkPluginNames(flags.list('enable-admission-plugins'), flags.list('disable-admission-plugins')),
   ],

@@ -24,7 +24,6 @@ const versionsOffByDefault: readonly string[] = [
   'coordination.k8s.io/v1beta1',
   'internal.apiserver.k8s.io/v1alpha1',
   'resource.k8s.io/v1alpha3',
-  'resource.k8s.io/v1beta1',
   'resource.k8s.io/v1beta2',
   'storagemigration.k8s.io/v1beta1',
 ]

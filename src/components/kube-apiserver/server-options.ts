@@ -16,6 +16,7 @@ import { clientPair } from './client-certificates.js'
 import { remoteAuthentication } from './authentication.js'
 import { auditOptions } from './audit.js'
 import { readFlagFile, readFlagPath } from '../../component-base/flags/flag-files.js'
+import { disabledPodSubresources } from './pod-subresources.js'
 import { routeKwokAddress } from './kwok-route.js'
 import { nodePortRange } from './node-port-range.js'
 import { reportedVersion } from './reported-version.js'
@@ -110,6 +111,7 @@ export function serverOptions(
       minRequestTimeoutSeconds: flags.int('min-request-timeout'),
     },
     ...servedBy(flags),
+    disabledPodSubresources: disabledPodSubresources(flags),
     livezGraceMs: flags.durationMs('livez-grace-period'),
     self: { ip, port },
     reconcileEndpoints: flags.string('endpoint-reconciler-type') !== 'none',

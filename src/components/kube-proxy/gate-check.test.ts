@@ -17,12 +17,13 @@ afterEach(() => void vi.unstubAllEnvs())
 
 it.each([
   [removed, "Kubernetes' own kube-proxy"],
-  [{ NFTablesProxyMode: false }, 'locked to true'],
+  [{ WatchList: false }, 'locked to true'],
+  [{ NFTablesProxyMode: true }, 'no such feature gate'],
   [{ WatchList: 'yes' }, 'must be true or false'],
   [['WatchList'], 'must map the names'],
 ])('rejects %j', (gates, message) => expect(checking(gates)).toThrow(message))
 
-it.each([undefined, { NFTablesProxyMode: true, EventedPLEG: true, WatchList: false }])('starts with %j, as Kubernetes does', (gates) => {
+it.each([undefined, { EventedPLEG: true, WatchList: true }])('starts with %j, as Kubernetes does', (gates) => {
   expect(checking(gates)).not.toThrow()
 })
 
@@ -34,4 +35,5 @@ it("checks a pod's gates only if its manifest asks for that", () => {
   const env = { KUBERNETES_SERVICE_HOST: '10.96.0.1', KUBERNETES_SERVICE_PORT: '443' }
   expect(checking(removed, { env })).not.toThrow()
   expect(checking(removed, { env: { ...env, QUORATE_CHECK_FEATURE_GATES: 'true' } })).toThrow('IPv6DualStack')
+  expect(checking({ NFTablesProxyMode: true }, { env: { ...env, QUORATE_CHECK_FEATURE_GATES: 'true' } })).not.toThrow()
 })
