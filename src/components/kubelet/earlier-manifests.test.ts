@@ -8,8 +8,11 @@ function flagsOf(image: string, ...flags: string[]): string[] | undefined {
 }
 
 it.each(['v1.36.0_quorate.0.1.0', 'v1.37.0_quorate.0.6.0'])('drops only the settings that %s ignored', (tag) => {
-  const gates = '--feature-gates=ComponentSLIs=true,WatchList=false,kube:HPAScaleToZero=F,PodsAPI=true,Typo=true'
-  expect(flagsOf(`kube-apiserver:${tag}`, gates, '--v=2')).toEqual(['--feature-gates=WatchList=false,PodsAPI=true,Typo=true', '--v=2'])
+  const gates = '--feature-gates=ComponentSLIs=true,NodeSwap=true,APIServerIdentity=false,kube:HPAScaleToZero=F,PodsAPI=true,Typo=true'
+  expect(flagsOf(`kube-apiserver:${tag}`, gates, '--v=2')).toEqual([
+    '--feature-gates=APIServerIdentity=false,PodsAPI=true,Typo=true',
+    '--v=2',
+  ])
   expect(flagsOf(`kube-controller-manager:${tag}`, '--feature-gates=ComponentSLIs=true', '--concurrent-service-syncs=1')).toEqual([])
 })
 
@@ -22,7 +25,7 @@ it('drops only an unknown log format', () => {
 it('leaves a new manifest unchanged, whatever its tag', () => {
   const containers = [{ name: 'main', image: 'quorate/kube-scheduler:v1.37.0_quorate.0.6.0', command: ['program', '--config=/a'] }]
   const pod = { metadata: { annotations: { 'quorate.dev/current-flags': 'true' } }, spec: { containers } }
-  expect(withCurrentFlags(pod, silentLogger)).toBe(pod)
+  expect(withCurrentFlags(pod, silentLogger)).toEqual(pod)
 })
 
 it('lets an earlier scheduler keep its configuration file', () => {
@@ -39,4 +42,12 @@ it('lets an earlier API server keep api/all=true', () => {
 it.each(['v1.37.0_quorate.0.7.0', 'v1.37.0_quorate.0.10.0', 'v1.36.0'])('leaves a manifest with the tag %s unchanged', (tag) => {
   const flags = ['--feature-gates=ComponentSLIs=true', '--config=/a']
   expect(flagsOf(`kube-scheduler:${tag}`, ...flags)).toEqual(flags)
+})
+
+it('drops the gates of Kubernetes v1.37 only from a manifest of that version', () => {
+  const gates = '--feature-gates=NodeSwap=true,WatchList=false,H2CContainerProbe=false,ComponentSLIs=true'
+  const containers = [{ name: 'main', image: 'quorate/kube-apiserver:v1.37.0_quorate.0.6.0', command: [gates] }]
+  const pod = { metadata: { annotations: { 'quorate.dev/current-flags': 'true' } }, spec: { containers } }
+  expect(withCurrentFlags(pod, silentLogger).spec?.containers[0]?.command).toEqual(['--feature-gates=ComponentSLIs=true'])
+  expect(flagsOf('kube-apiserver:v1.38.0_quorate.0.6.0', gates)).toEqual([gates])
 })

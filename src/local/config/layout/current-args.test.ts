@@ -3,9 +3,9 @@ import { ignoredStoredSettings } from '../kind/stored-settings.js'
 import { withCurrentArgs } from './current-args.js'
 
 it('drops the stored gates that a component no longer accepts', () => {
-  const args = [{ name: 'feature-gates', value: 'HPAScaleToZero=false,WatchList=false' }]
+  const args = [{ name: 'feature-gates', value: 'HPAScaleToZero=false,NodeSwap=true,APIServerIdentity=false' }]
   expect(withCurrentArgs({ components: { 'kube-apiserver': { args } } }).components).toEqual({
-    'kube-apiserver': { args: [{ name: 'feature-gates', value: 'WatchList=false' }] },
+    'kube-apiserver': { args: [{ name: 'feature-gates', value: 'APIServerIdentity=false' }] },
   })
 })
 
