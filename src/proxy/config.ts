@@ -107,6 +107,7 @@ export function configOf(document: Document, hostnameOverride: string): KubeProx
       detectLocal: detectLocal(text(['detectLocalMode'], 'ClusterCIDR'), text, document),
       nodePortAddresses: nodePortAddresses(at('nodePortAddresses'), mode),
       localhostNodePorts: mode === 'iptables' && localhostNodePorts,
+      localhostListeners: mode === 'nftables',
       bindAddress: boundAddress(text(['bindAddress'], '0.0.0.0')),
     },
     conntrack: {

@@ -12,14 +12,17 @@ import type { Clock } from '../base/clock.js'
 import { messageOf } from '../base/errors.js'
 import type { Logger } from '../base/logger.js'
 import { nextTurn } from '../base/next-turn.js'
+import type { Random } from '../base/random.js'
 import { warning } from '../base/warning.js'
 import { deleteStaleFlows } from './conntrack/conntrack.js'
 import { FamilyRules } from './family-rules.js'
 import type { ProxyHealth } from './health/proxy-health.js'
+import { LocalhostNodePorts } from './localhost-node-ports.js'
+import { proxiedService } from './model/frontend.js'
 import { dialectOf, type OptionalExpression, tableName } from './nftables/base.js'
 import { readAffinityEntries } from './nftables/affinity-entries.js'
 import { missingExpressions } from './nftables/missing-expressions.js'
-import { localhost, type RuleConfig, rulesetOptions, topologyOf } from './node-view.js'
+import { listensOnLocalhost, localhost, type RuleConfig, rulesetOptions, topologyOf } from './node-view.js'
 import { PendingChanges } from './pending-changes.js'
 import type { RunProgram } from './program.js'
 import type { ProxyMetrics } from './proxy-metrics.js'
@@ -28,6 +31,7 @@ import { SyncRunner } from './sync-runner.js'
 
 export interface SyncSettings {
   readonly clock: Clock
+  readonly random: Random
   readonly logger: Logger
   readonly nodeName: string
   readonly rules: RuleConfig
@@ -63,6 +67,7 @@ export class FamilySync {
   readonly ready: Promise<void>
   readonly #settings: SyncSettings
   readonly #source: SyncSource
+  readonly #localhostPorts: LocalhostNodePorts | undefined
   /** Undefined if the whole table must be written. */
   #rules: FamilyRules | undefined
   #missingExpressions: readonly OptionalExpression[] | undefined
@@ -75,6 +80,7 @@ export class FamilySync {
     this.family = family
     this.#settings = settings
     this.#source = source
+    this.#localhostPorts = listensOnLocalhost(family, settings.rules) ? new LocalhostNodePorts(family, settings) : undefined
     this.ready = new Promise((resolve) => (this.#isReady = resolve))
   }
 
@@ -87,6 +93,7 @@ export class FamilySync {
 
   async stop(): Promise<void> {
     await this.#runner?.stop()
+    this.#localhostPorts?.close()
   }
 
   /** Schedules a sync of the pending changes. Does nothing before `start`. */
@@ -136,6 +143,7 @@ export class FamilySync {
       }
       for (const policy of ['internal', 'external'] as const)
         metrics.noLocalEndpoints.set([family, policy], rules.countNoLocalEndpoints(policy))
+      await this.#localhostPorts?.sync()
       await this.#source.written(keys)
     } catch (error) {
       this.#rules = undefined
@@ -189,6 +197,7 @@ export class FamilySync {
     let turnFromMs = clock.monotonic()
     for (const key of keys) {
       localCounts.set(key, rules.put(key, source.service(key), source.slices(key), topology))
+      this.#localhostPorts?.put(key, proxiedService(source.service(key), source.slices(key), this.family, topology).frontends)
       if (clock.monotonic() - turnFromMs < turnMs) continue
       await nextTurn()
       turnFromMs = clock.monotonic()
@@ -220,6 +229,7 @@ export class FamilySync {
   async #check(): Promise<void> {
     const { family } = this
     await this.#source.idle()
+    await this.#localhostPorts?.sync()
     try {
       await this.#source.run('nft', ['list', 'chain', dialectOf(family).ip, tableName, 'services'])
     } catch (error) {

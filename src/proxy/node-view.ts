@@ -23,11 +23,14 @@ export interface RuleConfig {
   readonly nodePortAddresses: 'primary' | readonly string[]
   /** Whether NodePorts are served on the IPv4 loopback addresses that `nodePortAddresses` includes. */
   readonly localhostNodePorts?: boolean
+  /** Whether a listener serves TCP NodePorts on each loopback address that `nodePortAddresses` includes explicitly. */
+  readonly localhostListeners?: boolean
   /** The value of --bind-address. It overrides the Node's primary IP of its family, unless it is empty or unspecified. */
   readonly bindAddress: string
 }
 
 export const localhost = '127.0.0.1'
+export const loopbackAddresses: Readonly<Record<IpFamily, string>> = { IPv4: localhost, IPv6: '::1' }
 
 export function topologyOf(name: string, node: Node | undefined): NodeTopology {
   return { name, zone: node?.metadata.labels?.[zoneLabel] ?? '' }
@@ -52,8 +55,19 @@ export function localhostRange({ localhostNodePorts, nodePortAddresses }: RuleCo
   if (!localhostNodePorts || nodePortAddresses === 'primary') return undefined
   const ranges = portRanges('IPv4', nodePortAddresses, [])
   if (ranges.length === 0) return '127.0.0.0/8'
-  const address = parseIp(localhost)
-  return ranges.map(parseCidr).some((range) => range && address && contains(range, address)) ? localhost : undefined
+  return includes(ranges, localhost) ? localhost : undefined
+}
+
+/** Returns whether the family's loopback address gets listeners. A /0 does not ask for them. */
+export function listensOnLocalhost(family: IpFamily, { localhostListeners, nodePortAddresses }: RuleConfig): boolean {
+  if (!localhostListeners || nodePortAddresses === 'primary') return false
+  const explicit = nodePortAddresses.flatMap((range) => cidrOf(family, range) ?? []).filter((range) => !range.endsWith('/0'))
+  return includes(explicit, loopbackAddresses[family])
+}
+
+function includes(ranges: readonly string[], ip: string): boolean {
+  const address = parseIp(ip)
+  return ranges.map(parseCidr).some((range) => range && address && contains(range, address))
 }
 
 function primaryIps({ bindAddress }: RuleConfig, node: Node | undefined, family: IpFamily): string[] {

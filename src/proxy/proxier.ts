@@ -3,7 +3,6 @@ import type { IpFamily } from '../api/ip.js'
 import { type KubeObject, keyOf } from '../api/object.js'
 import type { Node, Service } from '../api/types/core-v1.js'
 import type { EndpointSlice } from '../api/types/discovery-v1.js'
-import type { Random } from '../base/random.js'
 import type { Client } from '../client/client.js'
 import type { Informer } from '../client/informer.js'
 import { informerFactory } from '../client/informers/informers.js'
@@ -18,7 +17,6 @@ import { type StartedAhead, startedAhead } from './started-ahead.js'
 
 export interface ProxierOptions extends SyncSettings {
   readonly client: Client
-  readonly random: Random
   readonly families: readonly IpFamily[]
   readonly start: StartProgram
   readonly canConnect: CanConnect

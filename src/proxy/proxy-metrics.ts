@@ -56,6 +56,12 @@ export function proxyMetrics(metrics: Metrics, families: readonly IpFamily[]) {
       exponential,
     ),
     conntrackDeleted: metrics.counter('kubeproxy_conntrack_reconciler_deleted_entries_total', 'Stale conntrack entries deleted.', family),
+    localhostListeners: metrics.gauge('kubeproxy_nftables_localhost_nodeport_listeners', 'NodePorts that are served on localhost.', family),
+    localhostFailures: metrics.counter(
+      'kubeproxy_nftables_localhost_nodeport_listener_creation_failures_total',
+      'Failed attempts to listen on a NodePort on localhost.',
+      family,
+    ),
     healthz: metrics.counter('kubeproxy_proxy_healthz_total', 'Responses from /healthz, by status code.', ['code']),
     livez: metrics.counter('kubeproxy_proxy_livez_total', 'Responses from /livez, by status code.', ['code']),
   }
