@@ -8,6 +8,7 @@ import { dayMs } from '../base/duration.js'
 import { bits, boolean, type Der, explicit, implicit, integer, nothing, octets, oid, sequence, set, time, utf8 } from './der.js'
 import { elements } from './der-reader.js'
 import { generateKeys, type KeyAlgorithm, KeyPool, type Keys } from './key-pool.js'
+import { mlDsaVariantOf } from './ml-dsa.js'
 
 export interface KeyPair {
   /** PEM, PKCS #8. */
@@ -42,6 +43,7 @@ export const oids = {
   organization: '2.5.4.10',
   ecdsaWithSha256: '1.2.840.10045.4.3.2',
   rsaWithSha256: '1.2.840.113549.1.1.11',
+  ed25519: '1.3.101.112',
   subjectKeyIdentifier: '2.5.29.14',
   keyUsage: '2.5.29.15',
   subjectAltName: '2.5.29.17',
@@ -96,7 +98,7 @@ export async function createRequest(
     explicit(0, ...(extensions ? [sequence(oid(oids.extensionRequest), set(extensions))] : [])),
   )
   return {
-    request: pem('CERTIFICATE REQUEST', sequence(body, signatureAlgorithm(privateKey), bits(sign('sha256', body, privateKey)))),
+    request: pem('CERTIFICATE REQUEST', withSignature(body, privateKey)),
     key: privatePem(privateKey),
   }
 }
@@ -111,7 +113,19 @@ function alternativeNames({
   return [...dnsNames.map(dnsName), ...ipAddresses.map(ipName)]
 }
 
+/** Wraps the body of a certificate or a request with its signature. */
+export function withSignature(body: Der, key: KeyObject): Der {
+  return sequence(body, signatureAlgorithm(key), bits(sign(digestFreeAlgorithm(key) ? null : 'sha256', body, key)))
+}
+
+/** Returns the OID of an algorithm that takes no separate digest. */
+function digestFreeAlgorithm(key: KeyObject): string | undefined {
+  return key.asymmetricKeyType === 'ed25519' ? oids.ed25519 : mlDsaVariantOf(key)?.id
+}
+
 export function signatureAlgorithm(key: KeyObject): Der {
+  const digestFree = digestFreeAlgorithm(key)
+  if (digestFree) return sequence(oid(digestFree))
   return key.asymmetricKeyType === 'ec' ? sequence(oid(oids.ecdsaWithSha256)) : sequence(oid(oids.rsaWithSha256), nothing)
 }
 
@@ -172,18 +186,17 @@ export interface Unsigned {
 
 /** Returns a version 3 certificate as PEM (RFC 5280, 4.1). */
 function signed({ issuer, subject, notBeforeMs, notAfterMs, publicKey, signingKey, extensions }: Unsigned): string {
-  const algorithm = signatureAlgorithm(signingKey)
   const body = sequence(
     explicit(0, integer(Uint8Array.of(2))),
     integer(serialNumber()),
-    algorithm,
+    signatureAlgorithm(signingKey),
     issuer,
     sequence(time(notBeforeMs), time(notAfterMs)),
     subject,
     publicKey.export({ type: 'spki', format: 'der' }),
     explicit(3, sequence(...extensions)),
   )
-  return pem('CERTIFICATE', sequence(body, algorithm, bits(sign('sha256', body, signingKey))))
+  return pem('CERTIFICATE', withSignature(body, signingKey))
 }
 
 /** Encodes the organizations and then the common name, each in its own set. Go reads a multi-valued set differently. */

@@ -1,14 +1,14 @@
 /** Creates the keys and requests for pod certificates, and checks the requests and certificates that the API server receives. */
-import { generateKeyPair, type KeyObject, type KeyPairKeyObjectResult, sign, X509Certificate } from 'node:crypto'
+import { generateKeyPair, type KeyObject, type KeyPairKeyObjectResult, X509Certificate } from 'node:crypto'
 import { promisify } from 'node:util'
 import { pemBlocks } from '../base/pem.js'
-import { pem, privatePem, signatureAlgorithm } from './certificates.js'
-import { bits, explicit, integer, oid, sequence } from './der.js'
+import { pem, privatePem, withSignature } from './certificates.js'
+import { explicit, implicit, integer, octets, oid, sequence } from './der.js'
+import { mlDsaVariantOf, requireMlDsa } from './ml-dsa.js'
 import { requireCertificates } from './pem.js'
 import { parseRequest } from './request-reader.js'
 
 const generate = promisify(generateKeyPair)
-const ed25519 = '1.3.101.112'
 const keyGenerators: Readonly<Record<string, () => Promise<KeyPairKeyObjectResult>>> = {
   RSA3072: () => generate('rsa', { modulusLength: 3072 }),
   RSA4096: () => generate('rsa', { modulusLength: 4096 }),
@@ -16,6 +16,15 @@ const keyGenerators: Readonly<Record<string, () => Promise<KeyPairKeyObjectResul
   ECDSAP384: () => generate('ec', { namedCurve: 'P-384' }),
   ECDSAP521: () => generate('ec', { namedCurve: 'P-521' }),
   ED25519: () => generate('ed25519'),
+  MLDSA44: () => generateMlDsa('ml-dsa-44'),
+  MLDSA65: () => generateMlDsa('ml-dsa-65'),
+  MLDSA87: () => generateMlDsa('ml-dsa-87'),
+}
+
+function generateMlDsa(type: string): Promise<KeyPairKeyObjectResult> {
+  requireMlDsa()
+  // The type declarations of Node.js 20 lack ML-DSA, whose keys also take no options.
+  return generate(type as 'ed25519')
 }
 
 /** Returns a new private key as PEM, and a base64 PKCS #10 request without a subject that proves possession of the key. */
@@ -24,10 +33,15 @@ export async function createStubRequest(keyType: string): Promise<{ key: string;
   if (!generator) throw new TypeError(`unknown key type ${JSON.stringify(keyType)}`)
   const { publicKey, privateKey } = await generator()
   const body = sequence(integer(Uint8Array.of(0)), sequence(), publicKey.export({ type: 'spki', format: 'der' }), explicit(0))
-  const isEdwards = keyType === 'ED25519'
-  const algorithm = isEdwards ? sequence(oid(ed25519)) : signatureAlgorithm(privateKey)
-  const request = sequence(body, algorithm, bits(sign(isEdwards ? null : 'sha256', body, privateKey)))
-  return { key: privatePem(privateKey), request: Buffer.from(request).toString('base64') }
+  return { key: keyPem(privateKey), request: Buffer.from(withSignature(body, privateKey)).toString('base64') }
+}
+
+/** Writes an ML-DSA key as its seed alone. OpenSSL adds the expanded key, and Go cannot read that form. */
+function keyPem(key: KeyObject): string {
+  const variant = mlDsaVariantOf(key)
+  if (!variant) return privatePem(key)
+  const seed = Buffer.from(String(key.export({ format: 'jwk' })['priv']), 'base64url')
+  return pem('PRIVATE KEY', sequence(integer(Uint8Array.of(0)), sequence(oid(variant.id)), octets(implicit(0, seed))))
 }
 
 /** Returns the key of a base64 request. Throws a TypeError if the request is invalid or its key type is not supported. */
@@ -39,8 +53,8 @@ export function requestedKey(request: string): KeyObject {
   } else if (publicKey.asymmetricKeyType === 'ec') {
     const isSupported = ['prime256v1', 'secp384r1', 'secp521r1'].includes(namedCurve)
     if (!isSupported) throw new TypeError('elliptic public keys must use curve P256, P384, or P521')
-  } else if (publicKey.asymmetricKeyType !== 'ed25519') {
-    throw new TypeError('unknown public key type; supported types are Ed25519, ECDSA, and RSA')
+  } else if (publicKey.asymmetricKeyType !== 'ed25519' && !mlDsaVariantOf(publicKey)) {
+    throw new TypeError('unknown public key type; supported types are Ed25519, ECDSA, RSA, and ML-DSA')
   }
   return publicKey
 }

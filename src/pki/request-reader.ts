@@ -10,6 +10,7 @@ import { oids } from './certificates.js'
 import { type Element, elements, hasOid, readDer, readString, tags } from './der-reader.js'
 import { type Der, sequence, set } from './der.js'
 import { pemBlocks } from '../base/pem.js'
+import { isMlDsaKey, requireMlDsa } from './ml-dsa.js'
 import { isSignedBy } from './request-signature.js'
 
 export interface ParsedRequest {
@@ -58,6 +59,7 @@ function requestBytes(pem: string): Der {
 }
 
 function verifiedKey(key: Element, algorithm: Element, body: Element, signature: Element): KeyObject {
+  if (isMlDsaKey(key.whole)) requireMlDsa()
   try {
     const publicKey = createPublicKey({ key: Buffer.from(key.whole), format: 'der', type: 'spki' })
     if (isSignedBy(publicKey, algorithm, body, signature)) return publicKey

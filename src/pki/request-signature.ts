@@ -2,6 +2,7 @@
 import { constants, type KeyObject, verify } from 'node:crypto'
 import { oids } from './certificates.js'
 import { type Element, elements, hasOid } from './der-reader.js'
+import { mlDsaVariantOf } from './ml-dsa.js'
 
 const rsaPss = '1.2.840.113549.1.1.10'
 
@@ -15,7 +16,7 @@ const signatureDigests: Readonly<Record<string, string | null>> = {
   [oids.rsaWithSha256]: 'sha256',
   '1.2.840.113549.1.1.12': 'sha384',
   '1.2.840.113549.1.1.13': 'sha512',
-  '1.3.101.112': null,
+  [oids.ed25519]: null,
 }
 
 const pssDigests: Readonly<Record<string, string>> = {
@@ -31,6 +32,8 @@ export function isSignedBy(key: KeyObject, algorithm: Element, body: Element, si
   const [id, parameters] = elements(algorithm.content)
   if (signature.content[0] !== 0) return false
   const bytes = signature.content.subarray(1)
+  const mlDsa = mlDsaVariantOf(key)
+  if (mlDsa) return hasOid(id, mlDsa.id) && !parameters && verify(null, body.whole, key, bytes)
   if (hasOid(id, rsaPss)) {
     const hash = firstChild(firstChild(firstChild(parameters)))
     const digest = Object.entries(pssDigests).find(([oid]) => hasOid(hash, oid))?.[1] ?? 'sha1'

@@ -1,5 +1,6 @@
 /** Signs JSON Web Tokens (RFC 7515, 7519) with the key of service accounts. */
 import { createHash, createPrivateKey, createPublicKey, type KeyObject, sign } from 'node:crypto'
+import { mlDsaVariantOf } from './ml-dsa.js'
 
 export type SignToken = (claims: Readonly<Record<string, unknown>>) => string
 
@@ -9,7 +10,7 @@ const ecAlgorithms: Readonly<Record<string, { name: string; digest: string }>> =
   secp521r1: { name: 'ES512', digest: 'sha512' },
 }
 
-/** Throws a TypeError when the text holds no RSA or ECDSA private key. */
+/** Throws a TypeError when the text holds no RSA, ECDSA or ML-DSA private key. */
 export function tokenSigner(privateKeyPem: string): SignToken {
   const key = createPrivateKey(privateKeyPem)
   const { name, digest } = algorithmOf(key)
@@ -25,7 +26,9 @@ export function tokenSigner(privateKeyPem: string): SignToken {
   }
 }
 
-function algorithmOf(key: KeyObject): { name: string; digest: string } {
+function algorithmOf(key: KeyObject): { name: string; digest: string | null } {
+  const mlDsa = mlDsaVariantOf(key)
+  if (mlDsa) return { name: mlDsa.name, digest: null }
   if (key.asymmetricKeyType === 'rsa') return { name: 'RS256', digest: 'sha256' }
   const algorithm = ecAlgorithms[key.asymmetricKeyDetails?.namedCurve ?? '']
   if (!algorithm) throw new TypeError(`a key of type ${key.asymmetricKeyType ?? 'unknown'} cannot sign ServiceAccount tokens`)

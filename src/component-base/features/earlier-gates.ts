@@ -35,10 +35,12 @@ const earlierSettings: ReadonlySet<string> = new Set([
   // Kubernetes has locked these gates to the other value.
   'AuthorizePodWebsocketUpgradeCreatePermission=false',
   'WatchList=false',
+  'WatchListClient=false',
   // These were the defaults, and Quorate implements only the new ones.
   'AtomicWriteVolumeUserFields=false',
   'ContainerStopSignals=false',
   'DefaultPodSysctls=false',
+  'DRAFractionalCapacityRange=false',
   'DRAListTypeAttributes=false',
   'DRAOptionalNodeOperations=false',
   'EmptyDirVolumeMode=false',

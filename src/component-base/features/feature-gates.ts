@@ -51,11 +51,13 @@ export const gatesWithoutEffect: ReadonlySet<string> = new Set([
   'ListFromCacheSnapshot',
   'StorageNamespaceIndex',
   'AtomicFIFO',
+  'ClientsAllowConnectionPool',
+  'ClientsAllowConnectionPoolFailureAvoidance',
   'ClientsAllowTLSCacheGC',
   'InOrderInformersBatchProcess',
   'InformerResourceVersion',
   'UnlockWhileProcessingFIFO',
-  'WatchListClient',
+  'WatchListClientConcurrentDecoding',
   'ContextualLogging',
   'OpportunisticBatching',
   'SchedulerAsyncAPICalls',
@@ -65,12 +67,15 @@ export const gatesWithoutEffect: ReadonlySet<string> = new Set([
   'WindowsGracefulNodeShutdown',
 ])
 
-/** The gates that kube-apiserver switches and no other component reads. Users often give one list of gates to all components. */
+/** The gates that kube-apiserver switches. The other components accept them, because users often give one list of gates to all. */
 export const apiServerGates: ReadonlySet<string> = new Set([
   'APIResponseCompression',
   'APIServerIdentity',
+  'CertificateSigningRequestMLDSA',
   'MutatingAdmissionPolicy',
+  'PodCertificateMLDSA',
   'PodTopologyLabelsAdmission',
+  'ServiceAccountTokenMLDSA',
 ])
 
 /** Either value of this gate changes the default of some beta gates. */
@@ -178,7 +183,7 @@ function ignoredGate({ setting, name, value }: GateSetting, { component, switche
   if (gate.locked)
     return { setting, reason: `the feature gate is locked to ${gate.enabled}. ${useOtherVersion(component)}`, impact: changesResult }
   if (switched.includes(name)) return []
-  if (apiServerGates.has(name)) return { setting, reason: 'only kube-apiserver reads this gate', impact: unusedInKubernetes }
+  if (apiServerGates.has(name)) return { setting, reason: `${component} does not read this gate`, impact: unusedInKubernetes }
   return {
     setting,
     reason: `changing this gate is not implemented in Quorate's ${component}. ${useUpstream(component)}`,

@@ -89,4 +89,12 @@ export const table: DocumentedFlags = {
   ]),
 }
 
-export const switchedGates = ['APIResponseCompression', 'APIServerIdentity', 'WatchListCompression', ...Object.keys(pluginGates)]
+export const switchedGates = [
+  'APIResponseCompression',
+  'APIServerIdentity',
+  'CertificateSigningRequestMLDSA',
+  'PodCertificateMLDSA',
+  'ServiceAccountTokenMLDSA',
+  'WatchListCompression',
+  ...Object.keys(pluginGates),
+]

@@ -17,6 +17,7 @@ import { remoteAuthentication } from './authentication.js'
 import { auditOptions } from './audit.js'
 import { readFlagFile, readFlagPath } from '../../component-base/flags/flag-files.js'
 import { disabledPodSubresources } from './pod-subresources.js'
+import { checkTokenSigningKey } from '../token-signing-key.js'
 import { routeKwokAddress } from './kwok-route.js'
 import { nodePortRange } from './node-port-range.js'
 import { reportedVersion } from './reported-version.js'
@@ -55,6 +56,7 @@ export function serverOptions(
   const read = (name: string) => readFlagFile(flags, name, resolvePath)
   const issuers = flags.list('service-account-issuer')
   const signingKeyPem = read('service-account-signing-key-file')
+  checkTokenSigningKey('service-account-signing-key-file', signingKeyPem, isEnabled)
   const tokenFile = read('token-auth-file')
   const keyPems = flags.list('service-account-key-file').map((file) => readFlagPath('service-account-key-file', resolvePath(file)))
   const { first, last } = nodePortRange(flags.string('service-node-port-range'))

@@ -9,6 +9,8 @@ import { controllerMakers, makeControllers } from '../../controllers/registry.js
 import { VolumeMetrics } from '../../controllers/volume-metrics/volume-metrics.js'
 import definitionsJson from '../../component-base/flags/data/kube-controller-manager.json' with { type: 'json' }
 import { silentLogger } from '../../base/logger.js'
+import { checkTokenSigningKey, mlDsaTokenGate } from '../token-signing-key.js'
+import { readFlagFile } from '../../component-base/flags/flag-files.js'
 import { featuresOf } from '../../component-base/features/feature-gates.js'
 import { FlagError, type FlagDefinition, type Flags, parseFlags } from '../../component-base/flags/flags.js'
 import type { HostedDeps } from '../../client/hosted.js'
@@ -30,6 +32,8 @@ import { type Candidacy, runCandidate, scaledElection } from '../candidate.js'
 import { tlsLimits } from '../tls-limits.js'
 
 const name = 'kube-controller-manager'
+const gates = { component: name, switched: [mlDsaTokenGate] }
+const tokenKeyFlag = 'service-account-private-key-file'
 const definitions = [...(definitionsJson as readonly FlagDefinition[]), ...controllerManagerOwnFlags]
 const concurrency = concurrencyFlags(definitions)
 
@@ -68,13 +72,13 @@ export const kubeControllerManager: ComponentMain = {
   version: versionLine,
   flags: table,
   flagChecks: [
-    (flags) => featuresOf(flags, { component: name, logger: silentLogger }),
+    (flags) => featuresOf(flags, { ...gates, logger: silentLogger }),
     enabledControllers,
     checkElection,
     loadBalancerRange,
     tlsLimits,
   ],
-  ignoredFlags: (flags) => ignoredFlags(flags, { component: name }),
+  ignoredFlags: (flags) => ignoredFlags(flags, gates),
   help: () => usage(table),
   start(argv, deps) {
     const flags = parseFlags(table, argv)
@@ -116,8 +120,10 @@ function checkElection(flags: Flags): void {
 async function startManager(flags: Flags, enabled: ReadonlySet<string>, deps: HostedDeps, { identity, onLost }: Candidacy) {
   const { clock, random, logger } = deps
   const metrics = componentMetrics()
-  featuresOf(flags, { component: name, logger }).measure(metrics)
-  logIgnored(logger, ignoredFlags(flags, { component: name }))
+  const { isEnabled, measure } = featuresOf(flags, { ...gates, logger })
+  measure(metrics)
+  checkTokenSigningKey(tokenKeyFlag, readFlagFile(flags, tokenKeyFlag, deps.resolvePath), isEnabled)
+  logIgnored(logger, ignoredFlags(flags, gates))
   const observeQueue = queueMetrics(metrics, clock)
   const observe = requestMetrics(metrics, clock)
   const leads = metrics.gauge('leader_election_master_status', '1 if this process is the leader, and 0 if it is a standby.', ['name'])

@@ -4,7 +4,9 @@ import type { FieldErrors } from '../field-errors.js'
 import { mustBeAnnotations, mustBeFreePath } from '../names.js'
 import { validateSignerName } from './signer-name.js'
 
-const keyTypes = ['RSA3072', 'RSA4096', 'ECDSAP256', 'ECDSAP384', 'ECDSAP521', 'ED25519']
+export const keyTypes: readonly string[] = ['RSA3072', 'RSA4096', 'ECDSAP256', 'ECDSAP384', 'ECDSAP521', 'ED25519']
+/** The API server rejects these unless the feature gate PodCertificateMLDSA is on. */
+export const mlDsaKeyTypes: readonly string[] = ['MLDSA44', 'MLDSA65', 'MLDSA87']
 const daySeconds = 86_400
 export const lifetimeSecondsMin = 3_600
 
@@ -32,7 +34,7 @@ export function validatePodCertificateProjection(
   const { signerName = '', keyType = '', maxExpirationSeconds: seconds } = source
   validateSignerName(errors, `${path}.signerName`, signerName)
   validateUserAnnotations(errors, `${path}.userAnnotations`, source.userAnnotations)
-  if (!keyTypes.includes(keyType)) errors.notSupported(`${path}.keyType`, keyType, keyTypes)
+  if (!keyTypes.includes(keyType) && !mlDsaKeyTypes.includes(keyType)) errors.notSupported(`${path}.keyType`, keyType, keyTypes)
   if (seconds !== undefined && (seconds < lifetimeSecondsMin || seconds > lifetimeSecondsMax(signerName))) {
     const bound = seconds < lifetimeSecondsMin ? `>= ${lifetimeSecondsMin}` : `<= ${lifetimeSecondsMax(signerName)}`
     errors.invalid(`${path}.maxExpirationSeconds`, seconds, `if provided, maxExpirationSeconds must be ${bound}`)

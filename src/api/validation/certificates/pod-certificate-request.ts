@@ -35,8 +35,7 @@ function validateSpec(errors: FieldErrors, { spec }: PodCertificateRequest): voi
 function validateConditions(errors: FieldErrors, { status }: PodCertificateRequest): void {
   let decisions = 0
   for (const [index, { type, status: value }] of (status?.conditions ?? []).entries()) {
-    // Kubernetes puts a dot before the index of this path.
-    const path = `status.conditions.[${index}]`
+    const path = `status.conditions[${index}]`
     if (!outcomes.includes(type)) {
       errors.notSupported(`${path}.type`, type, outcomes)
       continue

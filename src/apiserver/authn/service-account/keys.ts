@@ -2,12 +2,13 @@ import { createHash, createPrivateKey, createPublicKey, type KeyObject } from 'n
 import { exportJWK } from 'jose'
 import { QuorateError, messageOf } from '../../../base/errors.js'
 import { pemBlocks } from '../../../base/pem.js'
+import { isMlDsaKey, type MlDsaVariant, mlDsaVariantOf, requireMlDsa } from '../../../pki/ml-dsa.js'
 
 /** A public key that verifies service-account tokens. */
 export interface VerificationKey {
   /** The key ID (`kid`). As upstream, it is the base64url SHA-256 hash of the SubjectPublicKeyInfo. */
   readonly id: string
-  readonly algorithm: 'RS256' | 'ES256' | 'ES384' | 'ES512'
+  readonly algorithm: 'RS256' | 'ES256' | 'ES384' | 'ES512' | MlDsaVariant['name']
   readonly publicKey: KeyObject
 }
 
@@ -20,7 +21,13 @@ export interface SigningKey extends VerificationKey {
 export function parseVerificationKeys(pem: string): VerificationKey[] {
   const keys = pemBlocks(pem)
     .filter(({ type }) => type !== 'EC PARAMETERS')
-    .map(({ text }) => describe(wrap(() => createPublicKey(text))))
+    .map(({ text, der }) =>
+      wrap(() => {
+        if (isMlDsaKey(der)) requireMlDsa()
+        return createPublicKey(text)
+      }),
+    )
+    .map(describe)
   if (keys.length === 0) throw keyError('it contains no PEM-encoded public key, certificate or private key')
   return keys
 }
@@ -35,6 +42,8 @@ function describe(publicKey: KeyObject): VerificationKey {
     .update(publicKey.export({ type: 'spki', format: 'der' }))
     .digest('base64url')
   if (publicKey.asymmetricKeyType === 'rsa') return { id, publicKey, algorithm: 'RS256' }
+  const mlDsa = mlDsaVariantOf(publicKey)
+  if (mlDsa) return { id, publicKey, algorithm: mlDsa.name }
   const curves = { prime256v1: 'ES256', secp384r1: 'ES384', secp521r1: 'ES512' } as const
   const curve = publicKey.asymmetricKeyDetails?.namedCurve
   if (publicKey.asymmetricKeyType === 'ec' && curve && Object.hasOwn(curves, curve))
@@ -53,7 +62,7 @@ function wrap(read: () => KeyObject): KeyObject {
 function keyError(what: string, cause?: unknown): QuorateError {
   return new QuorateError('ServiceAccountKeyInvalid', `invalid ServiceAccount key: ${what}`, {
     cause,
-    remedy: 'Specify a PEM file with an RSA or ECDSA (P-256, P-384, P-521) key.',
+    remedy: 'Specify a PEM file with an RSA, ECDSA (P-256, P-384, P-521) or ML-DSA key.',
   })
 }
 

@@ -4,9 +4,9 @@ import { timestamp } from '../../../base/clock.js'
 import type { CertificateSigningRequest, CertificateSigningRequestCondition } from '../../../api/types/certificates-v1.js'
 import type { FieldError } from '../../../api/status.js'
 import { requireCertificates } from '../../../pki/pem.js'
-import { readRequest } from '../../../pki/signing-requests.js'
 import type { UserInfo } from '../../authn/authenticator.js'
 import type { Strategy, StrategyContext } from '../strategy.js'
+import { validateRequest } from './request-key.js'
 
 type Request = CertificateSigningRequest
 const decisions = ['Approved', 'Denied']
@@ -28,11 +28,11 @@ export const certificateSigningRequestStrategy: Strategy<Request> = {
     request.spec = cloneJson(old.spec)
     setConditions(request, withOldDecisions(request, old), old, context)
   },
-  validate: ({ spec }, old) => (old ? [] : readable('spec.request', spec.request, spec.request, readRequest)),
+  validate: (request, old) => (old ? [] : validateRequest(request, { allowsMlDsa: false })),
   validateStatus({ status }, old) {
     const { certificate } = status ?? {}
     if (!certificate || certificate === old.status?.certificate) return []
-    return readable('status.certificate', certificate, '<certificate data>', requireCertificates)
+    return validateCertificate(certificate)
   },
   subresources: {
     approval: {
@@ -72,13 +72,12 @@ function withOldDecisions(request: Request, old: Request): CertificateSigningReq
   return conditions
 }
 
-/** Checks that base64-encoded PEM data parses. `shown` is the value that appears in the error. */
-function readable(path: string, base64: string, shown: string, read: (pem: string) => unknown): FieldError[] {
+function validateCertificate(base64: string): FieldError[] {
   try {
-    read(atob(base64 ?? ''))
+    requireCertificates(atob(base64))
     return []
   } catch (error) {
-    return [{ path, reason: 'FieldValueInvalid', value: shown, detail: (error as Error).message }]
+    return [{ path: 'status.certificate', reason: 'FieldValueInvalid', value: '<certificate data>', detail: (error as Error).message }]
   }
 }
 

@@ -8,7 +8,6 @@ const bundleBytesMax = 1024 * 1024
 
 export const clusterTrustBundleStrategy: Strategy<ClusterTrustBundle> = {
   resource: { group: 'certificates.k8s.io', resource: 'clustertrustbundles' },
-  generation: 'none',
   allowUnconditionalUpdate: false,
   validate({ spec }, old) {
     const errors = new FieldErrors()

@@ -14,7 +14,6 @@ const chainPath = 'status.certificateChain'
 
 export const podCertificateRequestStrategy: Strategy<PodCertificateRequest> = {
   resource: { group: 'certificates.k8s.io', resource: 'podcertificaterequests' },
-  generation: 'none',
   allowUnconditionalUpdate: false,
   validate: (request, old) => (old ? [] : [...FieldErrors.collect((errors) => validateKey(errors, request))]),
   validateStatus(request, old, { clock }) {
