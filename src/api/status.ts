@@ -167,12 +167,13 @@ export const serviceUnavailable = (message: string, retryAfterSeconds?: number) 
 /** Omit `retryAfterSeconds` if the request may have taken effect, so that the client does not retry it. */
 export const timeout = (message: string, retryAfterSeconds?: number) =>
   failure(504, 'Timeout', `Timeout: ${message}`, retryAfterSeconds === undefined ? {} : { retryAfterSeconds })
-/** No handler serves the path. The response is plain text, as from upstream's mux. */
+/** No handler serves the path, although a CRD or an APIService could. */
 export class UnknownPathError extends StatusError {}
 /** The user is not authorized to make the request. */
 export class AccessError extends StatusError {}
-export const unknownPath = () =>
-  new UnknownPathError(failure(404, 'NotFound', 'the server could not find the requested resource', {}).status)
+export const unknownPath = () => new UnknownPathError(failure(404, 'NotFound', '404 page not found').status)
+/** A built-in API group has no such version, resource or subresource. */
+export const unknownResource = () => failure(404, 'NotFound', 'the server could not find the requested resource', {})
 
 const errorTitles: Record<FieldError['reason'], string> = {
   FieldValueRequired: 'Required value',

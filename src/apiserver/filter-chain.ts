@@ -15,6 +15,7 @@ import {
   timeout,
   unauthorized,
   unknownPath,
+  unknownResource,
   UnknownPathError,
   wrongMethod,
 } from '../api/status.js'
@@ -252,7 +253,7 @@ export class FilterChain {
   /** Returns the 404 error for an unknown resource. As upstream, only a built-in group responds with a Status body. */
   #unknown({ group }: RequestInfo): Error {
     const isBuiltin = this.#deps.resources.infos().some((info) => info.group === group && info.typeId !== 'custom')
-    return isBuiltin ? new StatusError(unknownPath().status) : unknownPath()
+    return isBuiltin ? unknownResource() : unknownPath()
   }
 }
 

@@ -1,6 +1,6 @@
 /** Serves the non-resource paths, such as discovery, version, health, metrics and the OpenID documents. */
 import { apiGroup, apiGroupList, apiResourceList, apiVersions } from '../api/discovery/discovery.js'
-import { StatusError, unknownPath, wrongMethod } from '../api/status.js'
+import { unknownPath, unknownResource, wrongMethod } from '../api/status.js'
 import { kubernetesMinor } from '../api/version.js'
 import type { Metrics } from '../base/metrics.js'
 import { AggregatedDiscovery } from './aggregated-discovery.js'
@@ -53,6 +53,7 @@ export class NonResources {
     const { path, query } = request
     const accept = request.credentials.header('accept')
     const health = await this.#deps.health.answer(path, query)
+    if (health?.status === 404) throw unknownPath()
     if (health) return text(responder, health.status, health.text)
     const { metrics, health: checks } = this.#deps
     const measures = path === '/metrics' ? metrics : path === '/metrics/slis' ? checks.metrics : undefined
@@ -99,7 +100,7 @@ export class NonResources {
     const isBuiltin =
       (root === 'api' && group !== undefined) ||
       (root === 'apis' && this.#deps.resources.infos().some((info) => info.group === group && info.typeId !== 'custom'))
-    return isBuiltin ? new StatusError(unknownPath().status) : unknownPath()
+    return isBuiltin ? unknownResource() : unknownPath()
   }
 
   /** Returns the discovery document for a path, or 'core' or 'groups' if the client wants aggregated discovery. */

@@ -74,6 +74,7 @@ import { Resources } from './resources.js'
 import { serverAccess } from './server-access.js'
 import { type ComponentProbes, componentStatuses } from './virtual/component-statuses.js'
 import type { FallbackApi } from './aggregation/fallback-api.js'
+import { withMlDsaGates } from './registry/certificates/ml-dsa-gates.js'
 import { forbidPrivileged } from './registry/core/privileged-containers.js'
 import { cacheSyncStep, checkNamesOf } from './bootstrap/startup-checks.js'
 import { retried, warning } from '../base/warning.js'
@@ -108,7 +109,7 @@ export interface ApiServerOptions {
   readonly isServed?: (info: ResourceInfo) => boolean
   /** --disable-pod-subresources */
   readonly disabledPodSubresources?: readonly string[]
-  /** Returns whether a feature gate is enabled (--feature-gates). By default, every gate that the server checks is enabled. */
+  /** Returns whether a feature gate is enabled (--feature-gates). Without it, every gate has its default. */
   readonly isEnabled?: (gate: string) => boolean
   /** How long after startup /livez ignores unfinished post-start hooks (--livez-grace-period). */
   readonly livezGraceMs?: number
@@ -206,7 +207,7 @@ export class ApiServer {
     this.access = access
     const deps = { access, clock, random }
     const allocators = defaultAllocators(deps, store, options.allocation)
-    const strategies = defaultStrategies(deps, allocators, options.eventTtlSeconds)
+    const strategies = withMlDsaGates(defaultStrategies(deps, allocators, options.eventTtlSeconds), options.isEnabled)
     addBuiltinResources(
       this.resources,
       options.allowPrivileged === false ? forbidPrivileged(strategies) : strategies,
@@ -241,7 +242,6 @@ export class ApiServer {
     })
     const virtual = virtualResources(deps, authentication, authorizer)
     const watchSecondsMin = limits.minRequestTimeoutSeconds ?? 1800
-    const isEnabled = options.isEnabled ?? (() => true)
     const rest = {
       objects: this.objects,
       store,
@@ -346,7 +346,7 @@ export class ApiServer {
         ...allocators,
         authenticationInfo: options.authenticationInfo ?? {},
         ...(options.reconcileEndpoints === undefined ? {} : { reconcileEndpoints: options.reconcileEndpoints }),
-        ...(options.identity && isEnabled('APIServerIdentity') ? { identity: options.identity } : {}),
+        ...(options.identity && options.isEnabled?.('APIServerIdentity') !== false ? { identity: options.identity } : {}),
       }),
     ]
     this.#addHealthChecks()
@@ -506,6 +506,11 @@ export class ApiServer {
     const watches = ['component', 'group', 'resource', 'scope', 'subresource', 'verb', 'version']
     this.metrics.gaugeOf('apiserver_longrunning_requests', 'Number of open watches.', watches, () =>
       cachers().map(({ info, cacher }) => [['apiserver', info.group, info.resource, '', '', 'WATCH', info.version], cacher.watcherCount]),
+    )
+    this.metrics.gaugeOf('apiserver_watch_shards_total', 'Number of open watches with a shard selector.', ['group', 'resource'], () =>
+      cachers()
+        .filter(({ cacher }) => cacher.shardedWatcherCount > 0)
+        .map(({ info, cacher }) => [[info.group, info.resource], cacher.shardedWatcherCount]),
     )
     this.metrics.gaugeOf(
       'apiserver_watch_cache_resource_version',

@@ -164,6 +164,10 @@ export class Cacher {
     return this.#cells.bytes
   }
 
+  get shardedWatcherCount(): number {
+    return this.#watchers.shardedCount
+  }
+
   get watcherCount(): number {
     return this.#watchers.count
   }

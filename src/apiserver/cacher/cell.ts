@@ -26,7 +26,7 @@ export interface Cell {
   readonly fields: readonly string[]
   /** The parsed object, for as long as other code holds a reference to it. */
   parsed?: WeakRef<UnknownObject>
-  /** Lazily computed data for other list formats. */
+  /** Lazily computed data for other list formats and for shards. */
   forms?: CellForms
 }
 
@@ -37,6 +37,8 @@ export interface CellForms {
   row?: { readonly info: ResourceInfo; readonly row: Row }
   /** The object as a protobuf list item. */
   protobuf?: Uint8Array
+  /** The hash of the object's UID, for shard selectors. */
+  uidHash?: bigint
 }
 
 /** The JSON prefix and selectable fields that all cells of a resource share. */

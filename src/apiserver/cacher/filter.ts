@@ -1,7 +1,8 @@
 import { badRequest } from '../../api/status.js'
 import type { FieldRequirement } from '../../api/selectors/field.js'
 import type { Selector } from '../../api/selectors/label.js'
-import { type Cell, type Layout, nameOfKey } from './cell.js'
+import { type ShardSelector, shardHash } from '../../api/selectors/shard.js'
+import { type Cell, type Layout, nameOfKey, peekObject } from './cell.js'
 
 /** The namespace and selectors of a list or watch. */
 export interface Scope {
@@ -19,6 +20,8 @@ export interface Filter {
   readonly text: string
   /** Is undefined if every key under the prefix matches. */
   readonly matches: ((cell: Cell) => boolean) | undefined
+  /** The text of the shard selector, if there is one. */
+  readonly shard?: string
 }
 
 /** Throws BadRequest for a field that is not selectable. */
@@ -34,6 +37,27 @@ export function compileFilter(layout: Layout, scope: Scope): Filter {
   const [first, second] = tests
   if (first && !second) return { prefix, text, matches: first }
   return { prefix, text, matches: (cell) => tests.every((test) => test(cell)) }
+}
+
+/** Returns a filter for the objects of `filter` that are in the shard. */
+export function withinShard({ prefix, text, matches }: Filter, shard: ShardSelector): Filter {
+  const hashOf = shard.field === 'object.metadata.uid' ? uidHash : namespaceHash
+  return {
+    prefix,
+    text: `${text}${shard.text}`,
+    matches: (cell) => (!matches || matches(cell)) && shard.includes(hashOf(cell)),
+    shard: shard.text,
+  }
+}
+
+/** The cell keeps the hash, so that the clients of all shards together parse an object only once. */
+function uidHash(cell: Cell): bigint {
+  const forms = (cell.forms ??= {})
+  return (forms.uidHash ??= shardHash(peekObject(cell).metadata.uid ?? ''))
+}
+
+function namespaceHash({ key }: Cell): bigint {
+  return shardHash(nameOfKey(key).namespace)
 }
 
 interface FieldValues {

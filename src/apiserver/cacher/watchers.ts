@@ -18,6 +18,10 @@ export class Watchers {
     return this.#places.size
   }
 
+  get shardedCount(): number {
+    return [...this.#places.values()].filter(({ filter }) => filter.shard !== undefined).length
+  }
+
   /** Adds a watcher for all future events. Returns a function that removes it. */
   add(watcher: Watcher, { filter, form }: Pick<WatcherOptions, 'filter' | 'form'>): () => void {
     const key = keyOf({ filter, form })

@@ -1,5 +1,5 @@
 /** Routes a resource request to its handler, and rejects unsupported verbs and subresources with upstream's errors. */
-import { badRequest, methodNotSupported, notFound, StatusError, unknownPath, wrongMethod } from '../../api/status.js'
+import { badRequest, methodNotSupported, notFound, type StatusError, unknownResource, wrongMethod } from '../../api/status.js'
 import type { Verb } from '../../api/kinds.js'
 import { pathSegmentErrors } from '../../api/validation/name-errors.js'
 import { trackCreated } from '../registry/field-tracking.js'
@@ -116,7 +116,7 @@ function notAllowed({ served, info }: RestRequest): StatusError {
 /** Returns the 404 Status for an unknown subpath of a known resource. */
 function unknownSubresource({ served, info }: RestRequest): StatusError {
   if (served.info.typeId === 'custom') return notFound(served.info, info.name)
-  return new StatusError(unknownPath().status)
+  return unknownResource()
 }
 
 async function createVirtual(rest: RestRequest, deps: RestDeps, special: VirtualResource): Promise<void> {

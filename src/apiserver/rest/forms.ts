@@ -84,7 +84,11 @@ export function virtualResponder({ request, responder, warnings }: RestRequest):
 export async function renderList(rendering: Rendering & { readonly page: Page; readonly key?: string }, turns: Turns): Promise<void> {
   const { served, accepted, page, responder, warnings, key } = rendering
   assertShown(accepted, true)
-  const metadata = listMetadata(page, served.info.typeId === 'custom' && accepted.as === 'object')
+  // As upstream, a Table has no shardInfo.
+  const metadata = listMetadata(
+    accepted.as === 'Table' ? { ...page, shard: undefined } : page,
+    served.info.typeId === 'custom' && accepted.as === 'object',
+  )
   const table = accepted.as === 'Table' ? tableOptions(rendering) : undefined
   const spliced = await splicedList({ served, cells: page.cells, metadata, accepted, key, ...(table ? { table } : {}), turns })
   if (spliced) {

@@ -74,3 +74,18 @@ it.each(['', 'resourceVersion=0&', 'sendInitialEvents=true&resourceVersionMatch=
     expect(events[1]?.object.metadata.annotations).toEqual({ 'k8s.io/initial-events-end': 'true' })
   },
 )
+
+it('a get with an invalid resourceVersion is Invalid', async () => {
+  expect(await send('GET', `${path}/a?resourceVersion=x`)).toMatchObject({ code: 422, details: { name: 'a', kind: 'configmaps' } })
+})
+
+it('the Status of a deletion has the resourceVersion from which the object is gone', async () => {
+  const created = await send('POST', path, { metadata: { name: 'brief' } })
+  expect((await send('DELETE', `${path}/brief?dryRun=All`)).metadata).toEqual({ resourceVersion: created.metadata.resourceVersion })
+  const { metadata } = await send('DELETE', `${path}/brief`)
+  expect(Number(metadata.resourceVersion)).toBeGreaterThan(Number(created.metadata.resourceVersion))
+})
+
+it.each(['/nothing', '/apis/example.com/v1/widgets', '/healthz/nothing'])('the unknown path %s gets a Status', async (unknown) => {
+  expect(await send('GET', unknown)).toMatchObject({ kind: 'Status', code: 404, reason: 'NotFound', message: '404 page not found' })
+})

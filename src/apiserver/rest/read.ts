@@ -6,15 +6,16 @@
  *
  * Later pages of a list are read from the store at the revision of the first page.
  */
-import { badRequest, expired, notFound, StatusError, unexplained } from '../../api/status.js'
+import { badRequest, expired, invalid, notFound, StatusError, unexplained } from '../../api/status.js'
 import { messageOf } from '../../base/errors.js'
 import { apiVersionOf } from '../../api/object.js'
 import { type FieldRequirement, parseFieldSelector } from '../../api/selectors/field.js'
 import { parseLabelSelector, type Selector } from '../../api/selectors/label.js'
+import { parseShardSelector } from '../../api/selectors/shard.js'
 import { CompactedError, FutureRevisionError } from '../../storage/store.js'
 import { type Cell, cellOf } from '../cacher/cell.js'
 import { tooLargeRevision } from '../cacher/cacher.js'
-import { compileFilter, type Filter } from '../cacher/filter.js'
+import { compileFilter, type Filter, withinShard } from '../cacher/filter.js'
 import { jsonHeaders } from '../handler.js'
 import { objectKey, type ServedResource } from '../registry/resource.js'
 import { parseResourceVersion } from '../registry/revision.js'
@@ -28,23 +29,25 @@ import { listChunks, respondStored } from './respond.js'
 import { sharedList, shareList } from './shared-lists.js'
 import { withWarnings } from './warnings.js'
 
-/**
- * Parses the resourceVersion parameter, and returns undefined if it is unset. As upstream, an invalid value is 400 for a list and otherwise
- * 500.
- */
-export function revisionOf(text: string | null, isList = false): number | undefined {
+/** Parses the resourceVersion parameter, and returns undefined if it is unset. As upstream, each verb has its own error for an invalid value. */
+export function revisionOf({ served, info, request }: RestRequest): number | undefined {
+  const text = request.query.get('resourceVersion')
   if (text === null || text === '') return undefined
   const revision = parseResourceVersion(text)
   if (typeof revision === 'number') return revision
+  if (info.verb === 'get') {
+    const error = { path: 'resourceVersion', reason: 'FieldValueInvalid', value: text, detail: revision } as const
+    throw invalid({ group: served.info.group, kind: served.info.resource }, info.name, [error])
+  }
   const why = `resourceVersion: Invalid value: ${JSON.stringify(text)}: ${revision}`
-  throw isList ? badRequest(`invalid resource version: ${why}`) : unexplained(500, why)
+  throw info.verb === 'watch' ? unexplained(500, why) : badRequest(`invalid resource version: ${why}`)
 }
 
 export async function getObject(rest: RestRequest, deps: RestDeps): Promise<void> {
   const { served, info, request, responder, warnings } = rest
   const { cacher } = served.stored
   const accepted = negotiate(request.credentials.header('accept'), formsOf(rest))
-  const asked = revisionOf(request.query.get('resourceVersion'))
+  const asked = revisionOf(rest)
   // One object that a webhook cannot convert stops the watch cache. The other objects must stay readable.
   if (asked === undefined && served.stored.webhook) {
     const object = await deps.objects.read({ served, namespace: info.namespace, name: info.name }, true)
@@ -81,6 +84,12 @@ export function filterOf(served: ServedResource, { info }: Pick<RestRequest, 'in
   })
 }
 
+/** Narrows a filter to the request's shard, if it names one. */
+export function withShardOf(query: URLSearchParams, filter: Filter): Filter {
+  const selector = query.get('shardSelector')
+  return selector ? withinShard(filter, parseShardSelector(selector)) : filter
+}
+
 export async function listObjects(rest: RestRequest, deps: RestDeps): Promise<void> {
   const { served, request, responder, warnings } = rest
   const accepted = negotiate(request.credentials.header('accept'), { custom: served.info.typeId === 'custom', list: true })
@@ -95,7 +104,7 @@ export async function listObjects(rest: RestRequest, deps: RestDeps): Promise<vo
 
 /** Lists with the same key have the same objects. */
 function keyOf({ info, request }: RestRequest, { revision, cells, next = '' }: Page): string {
-  const asked = ['labelSelector', 'fieldSelector', 'continue'].map((name) => request.query.get(name) ?? '')
+  const asked = ['labelSelector', 'fieldSelector', 'shardSelector', 'continue'].map((name) => request.query.get(name) ?? '')
   return [revision, cells.length, next, info.namespace, ...asked].join('\0')
 }
 
@@ -111,24 +120,30 @@ function chunksOf(served: ServedResource, page: Page, deps: RestDeps): Promise<U
 
 /** Returns the objects that a list or deletecollection request selects. */
 export async function pageOf(rest: RestRequest): Promise<Page> {
-  const { served, request } = rest
-  const { cacher } = served.stored
-  const { query } = request
+  const { query } = rest.request
   const wanted = wholeNumber(query, 'limit')
   const limit = wanted > 0 ? wanted : Number.POSITIVE_INFINITY
   wholeNumber(query, 'timeoutSeconds')
   const selectors = selectorsOf(query)
   assertListOptions(query)
-  const filter = filterOf(served, rest, selectors)
+  const filter = withShardOf(query, filterOf(rest.served, rest, selectors))
+  const page = await readPage(rest, filter, limit, namesOne(rest, selectors))
+  return filter.shard ? { ...page, shard: filter.shard } : page
+}
+
+/** `isOne` is true if the request selects one name. */
+async function readPage(rest: RestRequest, filter: Filter, limit: number, isOne: boolean): Promise<Page> {
+  const { served } = rest
+  const { query } = rest.request
+  const { cacher } = served.stored
   const token = query.get('continue')
   // The limit is ignored with resourceVersion "0".
   const pageLimit = query.get('resourceVersion') === '0' ? Number.POSITIVE_INFINITY : limit
   if (token) return storedPage(served, filter, pageLimit, parseToken(token, query.get('resourceVersion')))
-  const asked = revisionOf(query.get('resourceVersion'), true)
+  const asked = revisionOf(rest)
   const match = query.get('resourceVersionMatch') ?? ''
   // A limit with a specific resourceVersion implies Exact, as it did before resourceVersionMatch existed.
   const isExact = match === 'Exact' || (match === '' && asked !== undefined && asked > 0 && Number.isFinite(limit))
-  const isOne = namesOne(rest, selectors)
   if (isExact) {
     const page = await storedPage(served, filter, limit, { revision: asked as number, after: '' })
     return isOne ? { cells: page.cells, revision: page.revision } : page

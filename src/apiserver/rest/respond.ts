@@ -1,6 +1,6 @@
 /** Writes objects, lists and Status errors as responses. */
-import { AccessError, type StatusError, UnknownPathError } from '../../api/status.js'
-import type { Headers, Responder } from '../handler.js'
+import { AccessError, type StatusError } from '../../api/status.js'
+import type { Responder } from '../handler.js'
 import { jsonHeaders } from '../handler.js'
 import type { RestRequest } from './context.js'
 import { encodeValue } from './encode.js'
@@ -15,12 +15,6 @@ const encoder = new TextEncoder()
 /** Sends a document that is not an API object, always as indented JSON. */
 export function respondPage(responder: Responder, value: unknown): void {
   responder.respond(200, jsonHeaders, [encoder.encode(JSON.stringify(value, null, 2))])
-}
-
-const plainText: Headers = {
-  'content-type': 'text/plain; charset=utf-8',
-  'cache-control': 'no-cache, private',
-  'x-content-type-options': 'nosniff',
 }
 
 /** Sends stored JSON with a trailing newline, so that the output of `kubectl get --raw` ends its line. */
@@ -45,7 +39,6 @@ export function respondValue(
 }
 
 export function respondStatus(responder: Responder, error: StatusError, accept?: string): void {
-  if (error instanceof UnknownPathError) return responder.respond(404, plainText, [encoder.encode('404 page not found\n')])
   const { retryAfterSeconds } = error.status.details ?? {}
   const { contentType, bytes } = encodeValue(error.status, encodingOf(accept))
   const headers = {

@@ -8,7 +8,7 @@ import { watchForm } from './watch-forms.js'
 import { contentTypes } from './encode.js'
 import { type Encoding, negotiate } from './negotiation.js'
 import { assertWatchOptions, impliesInitialEvents } from './list-options.js'
-import { filterOf, revisionOf, selectorsOf, wholeNumber } from './read.js'
+import { filterOf, revisionOf, selectorsOf, wholeNumber, withShardOf } from './read.js'
 import { withWarnings } from './warnings.js'
 import { isFromKubernetes } from '../control-plane-users.js'
 
@@ -24,8 +24,8 @@ export async function watchObjects(rest: RestRequest, deps: RestDeps): Promise<v
   const initialEvents = query.has('sendInitialEvents') ? isTrue(query.get('sendInitialEvents')) : impliesInitialEvents(query) || undefined
   const bookmarks = isTrue(query.get('allowWatchBookmarks'))
   assertWatchOptions(query)
-  const filter = filterOf(served, rest, selectors)
-  const asked = revisionOf(query.get('resourceVersion'))
+  const filter = withShardOf(query, filterOf(served, rest, selectors))
+  const asked = revisionOf(rest)
   if (asked === undefined && (initialEvents !== undefined || !query.has('resourceVersion'))) await cacher.fresh()
   else await cacher.ready(asked || undefined)
   const seconds = wholeNumber(query, 'timeoutSeconds') || deps.watchSecondsMin * (1 + deps.random.next())

@@ -120,10 +120,11 @@ export async function deleteObject(rest: RestRequest, deps: RestDeps): Promise<v
   const { object, gone } = await deps.objects.delete(write, options)
   if (!gone || returnsDeleted(served.info)) return answer(!gone && cascades ? 202 : 200, { object })
   const { resource, group } = served.info
-  respondDeleted(rest, { details: { name: info.name, ...(group ? { group } : {}), kind: resource, uid: object.metadata.uid } })
+  const { uid, resourceVersion } = object.metadata
+  respondDeleted(rest, { metadata: { resourceVersion }, details: { name: info.name, ...(group ? { group } : {}), kind: resource, uid } })
 }
 
-function respondDeleted(rest: RestRequest, fields: { readonly details: object; readonly code?: number }): void {
+function respondDeleted(rest: RestRequest, fields: { readonly metadata?: object; readonly details: object; readonly code?: number }): void {
   // Use the encoding that the object would have had.
   const { encoding } = negotiate(rest.request.credentials.header('accept'), { custom: rest.served.info.typeId === 'custom' })
   respondValue(rest, 200, { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', ...fields }, encoding)
