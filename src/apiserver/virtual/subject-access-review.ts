@@ -42,7 +42,7 @@ export function accessReviews(authorizer: Authorizer): VirtualResource[] {
         validateSubject(errors, spec)
         validateMetadata(errors, object)
       })
-      return { ...withoutOptions(object), status: await review(spec, subjectOf(spec)) }
+      return { ...object, status: await review(spec, subjectOf(spec)) }
     }),
     of('selfsubjectaccessreviews', async (object, { user }) => {
       const spec = specOf(object)
@@ -50,7 +50,7 @@ export function accessReviews(authorizer: Authorizer): VirtualResource[] {
         validateAttribute(errors, spec)
         validateMetadata(errors, object)
       })
-      return { ...withoutOptions(object), status: await review(spec, user) }
+      return { ...object, status: await review(spec, user) }
     }),
     of('localsubjectaccessreviews', async (object, { namespace }) => {
       const spec = specOf(object)
@@ -60,7 +60,7 @@ export function accessReviews(authorizer: Authorizer): VirtualResource[] {
         validateMetadata(errors, object, true)
         validateLocal(errors, spec, namespace)
       })
-      return { ...withoutOptions(object), status: await review(spec, subjectOf(spec)) }
+      return { ...object, status: await review(spec, subjectOf(spec)) }
     }),
     of('selfsubjectrulesreviews', async (object, { user }) => {
       const { namespace } = (object['spec'] ?? {}) as { namespace?: string }
@@ -70,12 +70,6 @@ export function accessReviews(authorizer: Authorizer): VirtualResource[] {
       return Promise.resolve({ kind: object.kind, apiVersion: object.apiVersion, metadata: {}, spec: {}, status: { ...rules } })
     }),
   ]
-}
-
-/** Drops `spec.authorizationOptions`, because the feature gate ConditionalAuthorization is off. */
-function withoutOptions(review: UnknownObject): UnknownObject {
-  const { authorizationOptions: _, ...spec } = review['spec'] as SubjectAccessReviewSpec
-  return { ...review, spec }
 }
 
 function subjectOf({ user, uid, groups, extra }: SubjectAccessReviewSpec): UserInfo {
