@@ -71,6 +71,8 @@ export const admissionPlugins: ReadonlyMap<string, PluginEntry> = new Map([
   ['MutatingAdmissionPolicy', on(mutatingAdmissionPolicy)],
   ['MutatingAdmissionWebhook', on((deps) => deps.webhooks && mutatingAdmissionWebhook(deps, deps.webhooks))],
   ['ValidatingAdmissionPolicy', on(validatingAdmissionPolicy)],
+  // It acts only with the feature gate ConditionalAuthorization, which is off.
+  ['AuthorizationConditionsEnforcer', on()],
   ['ValidatingAdmissionWebhook', on((deps) => deps.webhooks && validatingAdmissionWebhook(deps, deps.webhooks))],
   ['ResourceQuota', on(resourceQuota)],
   ['AlwaysDeny', off(() => alwaysDenyAll)],
