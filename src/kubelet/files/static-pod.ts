@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto'
 import { isStringInSchema } from '../../api/codec/yaml/string-fields.js'
 import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
+import { defaultHttpProtocol } from '../../api/pods/http-protocols.js'
 import { kindCodec } from '../../api/scheme.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { configHashAnnotation, configSeenAnnotation, configSourceAnnotation } from '../../api/well-known.js'
@@ -26,7 +27,7 @@ export function staticPodOf(text: string, { nodeName, file, seenAtMs, warn }: Ma
   if (fullName.length > nameMax)
     throw new Error(`metadata.name: must be no more than ${nameMax} characters, including the node name suffix`)
   checkContainers(pod)
-  const uid = createHash('md5').update(`host:${nodeName};file:${file};`).update(JSON.stringify(pod)).digest('hex')
+  const uid = createHash('md5').update(`host:${nodeName};file:${file};`).update(JSON.stringify(pod, withoutDefaultProtocol)).digest('hex')
   return {
     ...pod,
     apiVersion: 'v1',
@@ -52,6 +53,11 @@ export function staticPodOf(text: string, { nodeName, file, seenAtMs, warn }: Ma
     },
     status: { phase: 'Pending' },
   }
+}
+
+/** Kubernetes v1.38 added this default. If it changed the UID, an upgrade of the kubelet would recreate every static pod with a probe. */
+function withoutDefaultProtocol(key: string, value: unknown): unknown {
+  return key === 'protocol' && value === defaultHttpProtocol ? undefined : value
 }
 
 /** Returns the Pod of a manifest with its defaults. Throws if the manifest is not a v1 Pod. */
