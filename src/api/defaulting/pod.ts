@@ -1,5 +1,6 @@
 /** Sets the defaults of pods and pod templates in place. */
 import { allContainers, initAndRegularContainers } from '../pods/containers.js'
+import { defaultHttpProtocol, httpActions } from '../pods/http-protocols.js'
 import { isLimitOnly } from '../resource-usage/pod.js'
 import type { Container, PodSpec, Probe, Volume } from '../types/core-v1.js'
 import { roundAmounts, roundRequirements } from './amounts.js'
@@ -22,8 +23,10 @@ export function defaultPodSpec(spec: PodSpec, isPod = false): void {
   if (isPod) defaultOwnFields(spec)
 }
 
-/** Defaults requests and host ports. These defaults apply to pods but not to templates. */
+/** Defaults requests, host ports and HTTP protocols. These defaults apply to pods but not to templates. */
 function defaultOwnFields(spec: PodSpec): void {
+  for (const container of allContainers(spec))
+    for (const action of httpActions(container)) if (action) action.protocol ??= defaultHttpProtocol
   for (const { resources, ports } of initAndRegularContainers(spec)) {
     if (resources?.limits) {
       const requestable = Object.entries(resources.limits).filter(([name]) => !isLimitOnly(name))
