@@ -1,7 +1,7 @@
-/** Reads the recorded cases. Each has a series of requests in its own namespace, and kube-apiserver's responses. */
+/** Reads and writes the recorded cases. Each has a series of requests in its own namespace, and kube-apiserver's responses. */
 import { parseJson, stringifyJson } from '../../../src/api/codec/exact-json.js'
-import { readdirSync, readFileSync } from 'node:fs'
-import { gunzipSync } from 'node:zlib'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { gunzipSync, gzipSync } from 'node:zlib'
 
 export interface Step {
   /** "POST /api/v1/namespaces/{ns}/pods" */
@@ -48,6 +48,7 @@ export interface Case {
 }
 
 const folder = new URL('./cases/', import.meta.url)
+const changedFile = new URL('./changed-cases.jsonl.gz', import.meta.url)
 const extension = '.jsonl.gz'
 
 function casesIn<T>(file: URL): T[] {
@@ -57,9 +58,9 @@ function casesIn<T>(file: URL): T[] {
 
 export const nameOf = ({ area, name }: Case): string => `${area}/${name}`
 
-/** Returns the cases that were recorded again, because the served release answers them differently than v1.36.0. */
+/** Returns the cases that were recorded again, because the served release answers them differently. */
 export function changedCases(): Case[] {
-  return casesIn(new URL('./changed-cases.jsonl.gz', import.meta.url))
+  return casesIn(changedFile)
 }
 
 /** Returns all cases, each with its newest recording. */
@@ -71,6 +72,27 @@ export function recordedCases(): Case[] {
     return casesIn<Omit<Case, 'area'>>(new URL(file, folder)).map((one) => ({ area, ...one }))
   })
   return original.map((one) => changed.get(nameOf(one)) ?? one)
+}
+
+function writeCases(file: URL, cases: readonly object[]): void {
+  writeFileSync(file, gzipSync(cases.map((one) => `${stringifyJson(one)}\n`).join(''), { level: 9 }))
+}
+
+/** Adds newer recordings of existing cases. */
+export function saveChangedCases(cases: readonly Case[]): void {
+  const byName = new Map([...changedCases(), ...cases].map((one) => [nameOf(one), one]))
+  writeCases(
+    changedFile,
+    [...byName.values()].sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1)),
+  )
+}
+
+/** Replaces all cases of an area. */
+export function saveArea(area: string, cases: readonly Case[]): void {
+  writeCases(
+    new URL(`${area}${extension}`, folder),
+    cases.map(({ area: _, ...one }) => one),
+  )
 }
 
 const clusterWide = ['"globalDefault":true', 'is-default-class":"true', '"nodePort":3', '"clusterIP":"10.', '"healthCheckNodePort":3']

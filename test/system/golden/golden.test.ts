@@ -1,12 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { ApiServer } from '../../../src/apiserver/server.js'
-import { type Case, changedCases, nameOf, recordedCases, mustRunAlone } from './case.js'
+import { type Case, changedCases, nameOf, recordedCases } from './case.js'
 import { changedUpstream, groupsUnderWay, knownDifferences } from './ledger.js'
-import { replay } from './replay.js'
+import { differencesFrom, forEachCase, replay } from './replay.js'
 import { goldenServer, inProcess, overHttps, type Target } from './target.js'
 
-/** Cases spend most of their time waiting for watches to go idle or for policies to take effect. */
-const parallelCases = 24
 /** All cases in these areas also run over HTTPS. In other areas, one in ten does. */
 const wireAreas = new Set(['rest', 'negotiation', 'watching'])
 
@@ -15,17 +13,13 @@ const isUnderWay = (name: string) => Object.keys(groupsUnderWay).some((group) =>
 
 async function replayAll(target: Target, chosen: readonly Case[], run: string): Promise<Map<string, string[]>> {
   const found = new Map<string, string[]>()
-  const replayOne = async (one: Case) => {
-    const lines = await replay(target, one, run).catch((error: unknown) => [`error ${String(error)}`])
+  await forEachCase(chosen, async (one) => {
+    const lines = await replay(target, one, run).then(
+      (outcomes) => differencesFrom(one, outcomes),
+      (error: unknown) => [`error ${String(error)}`],
+    )
     if (lines.length > 0) found.set(nameOf(one), lines)
-  }
-  const queue = chosen.filter((one) => !mustRunAlone(one)).values()
-  await Promise.all(
-    Array.from({ length: parallelCases }, async () => {
-      for (const one of queue) await replayOne(one)
-    }),
-  )
-  for (const one of chosen) if (mustRunAlone(one)) await replayOne(one)
+  })
   return found
 }
 

@@ -3,15 +3,12 @@
  */
 
 /** The keys are "area/name". */
-export const knownDifferences: Readonly<Record<string, string>> = {
-  'workloads/controllerrevision-data-immutable':
-    'kube-apiserver compares the data of a ControllerRevision as the text that was sent: of one that was made with spaces in it (as the recorder writes) nothing can be patched. Here it is compared as data, as it comes out for clients that send none',
-}
+export const knownDifferences: Readonly<Record<string, string>> = {}
 
 /** Groups with unfinished work, by a prefix of "area/name". Remove a group when no case differs, and list its cases above when few do. */
 export const groupsUnderWay: Readonly<Record<string, string>> = {}
 
-/** Cases whose v1.36.0 recording is replaced by a newer one in changed-cases.jsonl.gz, under the change in Kubernetes. */
+/** Cases whose recording is replaced by a newer one in changed-cases.jsonl.gz, under the reason. */
 export const changedUpstream: Readonly<Record<string, readonly string[]>> = {
   'v1.37 counts the generation of a HorizontalPodAutoscaler': [
     'admission-policy/match-policy-exact-skips',
@@ -49,4 +46,27 @@ export const changedUpstream: Readonly<Record<string, readonly string[]>> = {
     'storage/csidriver-token-requests',
   ],
   'v1.37 gives a CSINode a status': ['storage/csinode-basic-and-table'],
+  'v1.38 defaults the protocol of an HTTP probe in a pod': ['containers/probe-http-defaults'],
+  'v1.38 validates and stores stop signals': ['containers/lifecycle-stop-signal', 'features-v1.37/alpha-pod-fields-are-dropped'],
+  'v1.38 returns a Status for an unknown path': [
+    'crd-definition/delete-returns-terminating-then-gone',
+    'crd-definition/unserved-version-is-404',
+    'crd-objects/short-name-is-not-a-path',
+    'negotiation/discovery-group',
+    'negotiation/double-slash-and-escapes',
+    'rbac/cluster-admin-role',
+    'rbac/non-resource-urls',
+    'rbac/superuser-group',
+    'workloads/deployment-old-api-versions-absent',
+  ],
+  'v1.38 reports TooFew and TooShort for custom resources': ['crd-objects/object-size-bounds', 'crd-objects/string-length-bounds'],
+  'v1.38 counts the generation of a ClusterTrustBundle and a PodCertificateRequest': [
+    'features-v1.37/pod-certificate-request-rules',
+    'features-v1.37/trust-bundle-rules',
+  ],
+  'v1.38 reports a changed value of a PriorityClass as invalid': ['policy-and-misc/prio-immutable'],
+  'v1.38 reports a missing storageClassName of a CSIStorageCapacity as required': ['storage/csicapacity-rules'],
+  'the first recording sent JSON with spaces, and Kubernetes compares the data of a ControllerRevision as text': [
+    'workloads/controllerrevision-data-immutable',
+  ],
 }

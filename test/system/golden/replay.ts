@@ -2,7 +2,7 @@
 import { parseJson, stringifyJson } from '../../../src/api/codec/exact-json.js'
 import { createHash } from 'node:crypto'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import type { Case, Impersonated, Outcome, Step } from './case.js'
+import { type Case, type Impersonated, mustRunAlone, type Outcome, type Step } from './case.js'
 import { differences, normalized } from './normalize.js'
 import type { TargetResponse, Request, Target } from './target.js'
 
@@ -12,8 +12,32 @@ const watchTimeoutMs = 3_000
 const expectedEventsTimeoutMs = 20_000
 const rawCharactersMax = 4_000
 
-/** `run` keeps the namespaces of several runs against one server apart. */
-export async function replay(target: Target, one: Case, run: string): Promise<string[]> {
+/** Cases spend most of their time waiting for watches to go idle or for policies to take effect. */
+const parallelCases = 24
+
+/** Calls `use` for each case, concurrently unless a case must run alone. */
+export async function forEachCase(cases: readonly Case[], use: (one: Case) => Promise<void>): Promise<void> {
+  const queue = cases.filter((one) => !mustRunAlone(one)).values()
+  await Promise.all(
+    Array.from({ length: parallelCases }, async () => {
+      for (const one of queue) await use(one)
+    }),
+  )
+  for (const one of cases) if (mustRunAlone(one)) await use(one)
+}
+
+/** Returns one line for each difference between the recorded responses of a case and `outcomes`. */
+export function differencesFrom({ steps }: Case, outcomes: readonly Outcome[]): string[] {
+  return steps.flatMap((step, index) => {
+    const outcome = outcomes[index]
+    // Quorate need not copy an internal error of the recorded server, so any error passes.
+    if (step.expect.code === 500 && outcome && outcome.code >= 400) return []
+    return differences(step.expect, outcome).map((line) => `step ${index} ${step.do} ${line}`)
+  })
+}
+
+/** Returns the response to each step. `run` keeps the namespaces of several runs against one server apart. */
+export async function replay(target: Target, one: Case, run: string): Promise<Outcome[]> {
   const namespace = namespaceOf(one, run)
   const created = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } }
   await send(target, 'POST', '/api/v1/namespaces', created)
@@ -22,16 +46,13 @@ export async function replay(target: Target, one: Case, run: string): Promise<st
     await send(target, 'POST', `/api/v1/namespaces/${namespace}/serviceaccounts`, account)
   }
   const variables = new Map([['ns', namespace]])
-  const found: string[] = []
-  for (const [index, step] of one.steps.entries()) {
+  const outcomes: Outcome[] = []
+  for (const step of one.steps) {
     // Most in-process requests need no turn of the event loop. Without this, they would starve a request that needs one until it timed out.
     await nextTurn()
-    const outcome = parseJson(stringifyJson(await runStep(target, step, variables)).replaceAll(namespace, '{ns}')) as Outcome
-    // Quorate need not copy an internal error of the recorded server, so any error passes.
-    if (step.expect.code === 500 && outcome.code >= 400) continue
-    found.push(...differences(step.expect, outcome).map((line) => `step ${index} ${step.do} ${line}`))
+    outcomes.push(parseJson(stringifyJson(await runStep(target, step, variables)).replaceAll(namespace, '{ns}')) as Outcome)
   }
-  return found
+  return outcomes
 }
 
 function namespaceOf({ area, name }: Case, run: string): string {

@@ -1,4 +1,4 @@
-/** The in-process API server that the cases are replayed against, directly or over HTTPS. */
+/** The API servers that the cases are replayed against, directly or over HTTPS. */
 import { generateKeyPairSync } from 'node:crypto'
 import { Agent, request as httpsRequest } from 'node:https'
 import type { IncomingMessage } from 'node:http'
@@ -161,6 +161,17 @@ export async function overHttps(server: ApiServer): Promise<Target & { close(): 
   const handle: Parameters<typeof listen>[0]['handle'] = (request, responder) => server.handle(request, responder)
   const { port, close } = await listen({ host: '127.0.0.1', port: 0, ...leaf, maxRequestBytes, handle })
   const agent = new Agent({ keepAlive: true, ca: servingCa.cert })
+  return {
+    ...atLoopbackPort(port, agent),
+    async close() {
+      agent.destroy()
+      await close(0)
+    },
+  }
+}
+
+/** Returns a target for the API server that listens on a port of 127.0.0.1. */
+export function atLoopbackPort(port: number, agent: Agent): Target {
   const send = ({ method, path, headers, body }: Request, onAnswer: (message: IncomingMessage) => void, reject: (error: Error) => void) => {
     const length = body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) }
     const options = {
@@ -203,10 +214,6 @@ export async function overHttps(server: ApiServer): Promise<Target & { close(): 
           reject,
         )
       }),
-    async close() {
-      agent.destroy()
-      await close(0)
-    },
   }
 }
 
