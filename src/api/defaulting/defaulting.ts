@@ -123,7 +123,6 @@ function defaultPod({ spec, status }: Pod): void {
       roundAmounts(allocatedResources)
       roundRequirements(resources)
     }
-  for (const entry of status.extraNodeAllocatableResources ?? []) roundRequirements(entry)
 }
 
 function defaultDevices(claim: DeviceClaim | undefined): void {

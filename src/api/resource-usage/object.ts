@@ -4,7 +4,7 @@ import type { ResourceClaim } from '../types/resource-v1.js'
 import { betaStorageClassAnnotation } from '../well-known.js'
 import { addAmounts, type Amount, amountOf, countAmount, wholeAmount } from './amount.js'
 import { noLookups, claimUsage } from './claim.js'
-import { chargedUsage, podUsage } from './pod.js'
+import { chargedLimits, podUsage } from './pod.js'
 
 /** An object's usage of each quota resource. Admission and the quota controller share this computation. */
 
@@ -55,11 +55,11 @@ function addPod(usage: Map<string, Amount>, pod: Pod, nowMs: number): void {
     Date.parse(deletionTimestamp) + deletionGracePeriodSeconds * 1000 < nowMs
   if (phase === 'Succeeded' || phase === 'Failed' || overdue) return
   usage.set('pods', one)
-  for (const [name, amount] of chargedUsage(pod, 'requests')) {
+  for (const [name, amount] of podUsage(pod, 'requests')) {
     usage.set(`requests.${name}`, amount)
     if (!name.includes('/')) usage.set(name, amount)
   }
-  for (const [name, amount] of chargedUsage(pod, 'limits')) if (computeNames.includes(name)) usage.set(`limits.${name}`, amount)
+  for (const [name, amount] of chargedLimits(pod)) if (computeNames.includes(name)) usage.set(`limits.${name}`, amount)
 }
 
 const computeNames = ['cpu', 'memory', 'ephemeral-storage']

@@ -12,28 +12,16 @@ export function podUsage({ spec }: Pod, side: Side): Map<string, Amount> {
   return withPodLevel(containersUsage(spec, side), spec, side)
 }
 
-/**
- * Returns the requests or limits that a pod is charged for. Unlike `podUsage`, they include the resources of its devices, and have no CPU
- * or memory limit if one container is unlimited.
- */
-export function chargedUsage(pod: Pod, side: Side): Map<string, Amount> {
-  const total = containersUsage(pod.spec, side)
-  const extra = extraUsage(pod, side)
-  // A device raises a limit on ephemeral storage, but does not create one.
-  if (side === 'limits' && !total.has('ephemeral-storage')) extra.delete('ephemeral-storage')
-  addAll(total, extra)
-  if (side === 'limits') for (const name of ['cpu', 'memory']) if (hasUnlimitedContainer(pod.spec, name)) total.delete(name)
-  return withPodLevel(total, pod.spec, side)
+/** Returns the limits that a quota charges. Unlike `podUsage`, they have no CPU or memory if one container is unlimited. */
+export function chargedLimits({ spec }: Pod): Map<string, Amount> {
+  const total = containersUsage(spec, 'limits')
+  for (const name of ['cpu', 'memory']) if (hasUnlimitedContainer(spec, name)) total.delete(name)
+  return withPodLevel(total, spec, 'limits')
 }
 
 /** Returns whether a container has no limit for CPU or memory. A limit of zero means the same. */
 export function hasUnlimitedContainer(spec: PodSpec | undefined, name: string): boolean {
   return initAndRegularContainers(spec).some(({ resources }) => amountOf(resources?.limits?.[name]).nanos === 0n)
-}
-
-/** Returns the node allocatable resources that the whole pod gets through its devices (KEP-5517). */
-export function extraUsage({ status }: Pod, side: Side): Map<string, Amount> {
-  return amountsOf(status?.extraNodeAllocatableResources?.find(({ containerName }) => !containerName)?.[side])
 }
 
 /** Returns the larger of the containers plus sidecars, and any init container plus the sidecars before it (KEP-753). */

@@ -61,8 +61,18 @@ describe('a new pod', () => {
     const variables = (name: string) => ({ containers: [{ name: 'c', image: 'i', envFrom: [{ secretRef: { name } }] }] })
     await using(volume('mine'))
     await using(variables('mine'))
-    for (const other of [volume('pull'), variables('other'), { imagePullSecrets: [{ name: 'mine' }] }])
-      expect(await rejection(using(other))).toMatch(/^403 .*does not reference the Secret/)
+    const projected = (name: string) => ({ volumes: [{ name: 'v', projected: { sources: [{ secret: { name } }] } }] })
+    await using({ ...projected('mine'), imagePullSecrets: [{ name: 'pull' }] })
+    for (const other of [volume('pull'), variables('other'), projected('other'), { imagePullSecrets: [{ name: 'mine' }] }])
+      expect(await rejection(using(other))).toMatch(/^403 .*service account strict does not reference/)
+
+    const old = pod({ serviceAccountName: 'strict', ...volume('earlier') })
+    const debug = (name: string) => {
+      const object = pod({ serviceAccountName: 'strict', ...volume('earlier'), ephemeralContainers: variables(name).containers })
+      return admit({ operation: 'UPDATE', subresource: 'ephemeralcontainers', object, old })
+    }
+    await debug('earlier')
+    expect(await rejection(debug('other'))).toContain('pod references secrets ["other"]')
   })
 
   it('gets overhead, selector and tolerations of its runtime class', async () => {

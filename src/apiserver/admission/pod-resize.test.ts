@@ -23,6 +23,16 @@ describe('a scheduled pod', () => {
     expect(error).toMatchObject({ code: 403, status: { details: { causes: [{ reason: 'NodeCapacity' }] } } })
   })
 
+  it('can resize a memory-backed volume if the node declares the feature, even on a node that is too small', async () => {
+    const { admit, access } = setUp()
+    const sized = (sizeLimit: string) => ({ ...asking('3'), volumes: [{ name: 'v', emptyDir: { medium: 'Memory', sizeLimit } }] })
+    const request = { ...resized(sized('2Gi')), old: running(sized('1Gi'), 1) }
+    access.add(resources.nodes, node({}))
+    expect(await rejection(admit(request))).toMatch(/InPlacePodVerticalScalingMemoryBackedVolumes/)
+    access.add(resources.nodes, node({ declaredFeatures: ['InPlacePodVerticalScalingMemoryBackedVolumes'] }))
+    await admit(request)
+  })
+
   it('can resize pod-level resources only if the node declares the feature', async () => {
     const { admit, access } = setUp()
     const whole = resized({ ...asking('1'), resources: { requests: { cpu: '2' } } })

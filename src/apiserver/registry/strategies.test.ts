@@ -74,7 +74,7 @@ describe('pods', () => {
     const spec = {
       ...pod().spec,
       schedulingGroup: { podGroupName: 'g' },
-      containers: [{ name: 'c', lifecycle: { stopSignal: 'SIGUSR1' } }],
+      containers: [{ name: 'c', hostCgroupNamespace: true }],
     }
     expect(created('/pods', { metadata: {}, spec })['spec']).toEqual({ containers: [{ name: 'c' }] })
     expect(created('apps/replicasets', { metadata: {}, spec: { template: { spec } } })['spec']).toEqual({
@@ -83,9 +83,21 @@ describe('pods', () => {
     expect(updated('/pods', { metadata: {}, spec }, { metadata: {}, spec })['spec']).toEqual(spec)
   })
 
+  it('drop only the default pod network, so that validation rejects an isolated pod', () => {
+    expect(created('/pods', pod({ podNetwork: 'Default' }))['spec']).not.toHaveProperty('podNetwork')
+    expect(created('/pods', pod({ podNetwork: 'Isolated' }))['spec']).toHaveProperty('podNetwork', 'Isolated')
+  })
+
+  it('that were stored without an HTTP protocol do not get the default in an update', () => {
+    const probed = (httpGet: object) => pod({ containers: [{ name: 'c', livenessProbe: { httpGet } }] })
+    const stored = probed({ port: 80 })
+    expect(updated('/pods', probed({ port: 80, protocol: 'HTTP1' }), stored)['spec']).toEqual(stored.spec)
+  })
+
   it('drop disabled fields from their status', () => {
     const status = {
-      nodeAllocatableResourceClaimStatuses: [{ resourceClaimName: 'c' }],
+      extraNodeAllocatableResources: [{ containerName: '' }],
+      volumeStatuses: [{ name: 'v', healthStatus: {} }],
       containerStatuses: [{ name: 'c', volumeMounts: [{ name: 'v', volumeStatus: {} }] }],
     }
     const reported = (old: object) => {
@@ -365,6 +377,21 @@ describe('other kinds', () => {
     const now = object({ ...copy, metadata: { annotations: { 'deprecated.daemonset.template.generation': '0', a: 'b' } } })
     strategyOf('apps/daemonsets').prepareForStatusUpdate?.(now, made, context)
     expect(now.metadata.annotations).toEqual({ ...made.metadata.annotations, a: 'b' })
+  })
+
+  it('Nodes drop disabled fields from the status that they are created with', () => {
+    const node = (features: object) => ({ metadata: {}, status: { runtimeHandlers: [{ features }] } })
+    expect(created('/nodes', node({ cgroupNamespaces: true, userNamespaces: true }))).toEqual(node({ userNamespaces: true }))
+  })
+
+  it('ResourceSlices drop disabled fields from every counter', () => {
+    const slice = (counter: object) => ({
+      metadata: {},
+      spec: { sharedCounters: [{ name: 's', counters: { a: { ...counter }, b: { ...counter } } }] },
+    })
+    expect(created('resource.k8s.io/resourceslices', slice({ value: '1', consumptionPolicy: {} }))['spec']).toEqual(
+      slice({ value: '1' }).spec,
+    )
   })
 
   it('Leases drop the disabled fields for coordinated leader election', () => {

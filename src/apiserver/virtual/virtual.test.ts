@@ -53,7 +53,10 @@ function setUp() {
         beforeUpdate()
         return change((access.lister(resources.pods).get('ns/p') ?? { metadata: {} }) as UnknownObject)
       },
-      deleteParent: (options) => access.client.resource(resources.pods).delete('ns', name, options),
+      deleteParent: async (options) => {
+        await access.client.resource(resources.pods).delete('ns', name, options)
+        return { metadata: { resourceVersion: '7' } } as UnknownObject
+      },
     })
   }
   return { access, create, before: (change: () => void) => void (beforeUpdate = change) }

@@ -4,7 +4,6 @@ import { qosClassOf } from '../../pods/qos.js'
 import { amountOf, sameQuantity } from '../../resource-usage/amount.js'
 import { sameJson } from '../../same-json.js'
 import type { FieldErrors } from '../field-errors.js'
-import { validateExtraResourcesCovered } from './extra-resources.js'
 
 type Amounts = Readonly<Record<string, string>>
 const resizable = ['cpu', 'memory'] as const
@@ -14,10 +13,7 @@ export function validatePodResize(errors: FieldErrors, pod: Pod, old: Pod): void
     errors.invalid('spec', pod.status?.qosClass ?? '', 'Pod QOS Class may not change as a result of resizing')
   const [now, before] = [pod.spec?.resources, old.spec?.resources]
   const hasPodLevel = hasAmounts(now) || hasAmounts(before)
-  if (hasPodLevel) {
-    validatePodLevel(errors, now, before)
-    validateExtraResourcesCovered(errors, pod, old)
-  }
+  if (hasPodLevel) validatePodLevel(errors, now, before)
   if (!sameOrder(errors, pod, old)) return
   const pairs = containerPairs(pod, old)
   for (const { path, isInit, next, container } of pairs) {

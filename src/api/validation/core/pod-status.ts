@@ -7,7 +7,6 @@ import { isRestarted, mayRestartAll } from '../../pods/restart.js'
 import { amountOf } from '../../resource-usage/amount.js'
 import type { FieldErrors } from '../field-errors.js'
 import { mustBeIp, mustBeLabel, mustBeQualified, mustBeSubdomain, mustDifferInFamily, utf8Length } from '../names.js'
-import { validateExtraResources } from './extra-resources.js'
 
 const systemConditions = new Set(['Initialized', 'PodScheduled', 'Ready'])
 
@@ -37,7 +36,6 @@ export function validatePodStatus(errors: FieldErrors, pod: Pod, old: Pod): void
   transitions(errors, 'status.ephemeralContainerStatuses', now, had, () => false)
   validateClaimStatus(errors, pod)
   validateExtendedClaim(errors, 'status.extendedResourceClaimStatus', pod)
-  validateExtraResources(errors, pod)
   for (const [path, statuses, containers] of [
     ['status.containerStatuses', status.containerStatuses, spec?.containers],
     ['status.initContainerStatuses', status.initContainerStatuses, spec?.initContainers],

@@ -18,6 +18,26 @@ describe('LimitRanger', () => {
     )
   })
 
+  it.each(['Container', 'Pod'])('checks only the resources of a %s that a resize changes', async (type) => {
+    const { admit, access } = setUp()
+    access.add(resources.limitRanges, range({ type, min: { cpu: '3' } }))
+    const asking = (cpu: string, memory: string) =>
+      pod({ containers: [{ name: 'c', image: 'i', resources: { requests: { cpu, memory } } }] })
+    const resize = (object: KubeObject) => admit({ operation: 'UPDATE', subresource: 'resize', object, old: asking('1', '1Gi') })
+    await resize(asking('1', '2Gi'))
+    expect(await rejection(resize(asking('2', '1Gi')))).toContain('minimum cpu usage')
+  })
+
+  it('checks the request of an updated PVC only if it changes', async () => {
+    const { admit, access } = setUp()
+    access.add(resources.limitRanges, range({ type: 'PersistentVolumeClaim', max: { storage: '1Gi' } }))
+    const claim = (storage: string) => ({ metadata: { name: 'c', namespace: 'ns' }, spec: { resources: { requests: { storage } } } })
+    const update = (storage: string) =>
+      admit({ operation: 'UPDATE', resource: resources.persistentVolumeClaims, object: claim(storage), old: claim('2Gi') })
+    await update('2Gi')
+    expect(await rejection(update('3Gi'))).toContain('maximum storage usage')
+  })
+
   it.each([
     [
       { type: 'Container', max: { cpu: '1' } },

@@ -1,6 +1,6 @@
 import { initAndRegularContainers } from '../../../api/pods/containers.js'
 import { compareAmounts, amountOf, zero } from '../../../api/resource-usage/amount.js'
-import { amountsOf, chargedUsage } from '../../../api/resource-usage/pod.js'
+import { amountsOf, podUsage } from '../../../api/resource-usage/pod.js'
 import { sameJson } from '../../../api/same-json.js'
 import { StatusError } from '../../../api/status.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
@@ -25,7 +25,7 @@ export function podResizeValidator({ access }: AdmissionDeps): AdmissionPlugin {
       if (system !== 'linux')
         throw forbiddenWithCause(request, 'UnsupportedPlatform', `pod resize is only supported on linux nodes, not on ${system}`)
       if (sameJson(requestsOf(pod), requestsOf(request.oldObject as unknown as Pod))) return
-      const wanted = chargedUsage(pod, 'requests')
+      const wanted = podUsage(pod, 'requests')
       const lacking = ['cpu', 'memory'].filter(
         (resource) => compareAmounts(wanted.get(resource) ?? zero, amountOf(node.status?.allocatable?.[resource])) > 0,
       )

@@ -45,6 +45,14 @@ describe('ResourceQuota', () => {
     expect(usedOf(access)).toEqual({ [name]: '1' })
   })
 
+  it('requires of the containers each resource that the pod itself does not specify', async () => {
+    const { admit, access } = setUp()
+    access.add(resources.resourceQuotas, quota({ cpu: '3', 'limits.memory': '1Gi' }))
+    const requests = { cpu: '1' }
+    expect(await rejection(admit({ object: pod({ resources: { requests } }) }))).toMatch(/must specify limits.memory for: c$/)
+    await admit({ object: pod({ resources: { requests, limits: { memory: '1Gi' } } }) })
+  })
+
   it('charges nothing on dry run', async () => {
     const { admit, access } = setUp()
     access.add(resources.resourceQuotas, quota({ pods: '1' }))

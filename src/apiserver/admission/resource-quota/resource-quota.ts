@@ -1,6 +1,5 @@
 import { Turns } from '../../../base/turns.js'
 import type { GroupVersionResource, KubeObject } from '../../../api/object.js'
-import { sameJson } from '../../../api/same-json.js'
 import { hasReason, ignoreNotFound, internalError } from '../../../api/status.js'
 import type { Pod, ResourceQuota } from '../../../api/types/core-v1.js'
 import { addAmounts, type Amount, amountOf, compareAmounts, formatAmount, subtractAmounts } from '../../../api/resource-usage/amount.js'
@@ -62,7 +61,7 @@ export function resourceQuota({ access, clock }: AdmissionDeps): AdmissionPlugin
       return operation === 'UPDATE' && charged.has(about)
     },
     validate(request) {
-      if (request.namespace === '' || !request.object || keepsUsage(request)) return undefined
+      if (request.namespace === '' || !request.object || keepsScope(request)) return undefined
       const quotas = lister.list(request.namespace)
       if (quotas.length === 0) return undefined
       const usage = usageOf(request.resource, request.object)
@@ -87,18 +86,13 @@ export function resourceQuota({ access, clock }: AdmissionDeps): AdmissionPlugin
 }
 
 /** The resources whose updates can increase usage. */
-const charged = new Set(['pods', 'pods/resize', 'pods/status', 'services', 'persistentvolumeclaims', 'resourceclaims.resource.k8s.io'])
+const charged = new Set(['pods', 'pods/resize', 'services', 'persistentvolumeclaims', 'resourceclaims.resource.k8s.io'])
 
-/**
- * Returns true for a pod update that cannot increase usage. Apart from a resize, only a move into the Terminating scope can, or a status
- * with the node allocatable resources of devices (KEP-5517).
- */
-function keepsUsage({ operation, resource, subresource, object, oldObject }: AdmissionRequest): boolean {
-  if (operation !== 'UPDATE' || resourceText(resource) !== 'pods' || subresource === 'resize') return false
-  const [pod, old] = [object as unknown as Pod, oldObject as unknown as Pod]
-  if (subresource === '') return (pod.spec?.activeDeadlineSeconds === undefined) === (old.spec?.activeDeadlineSeconds === undefined)
-  const extra = pod.status?.extraNodeAllocatableResources
-  return !extra?.length || sameJson(extra, old.status?.extraNodeAllocatableResources)
+/** Returns true for a pod update that cannot affect quota. Apart from a resize, only a move into the Terminating scope can. */
+function keepsScope({ operation, resource, subresource, object, oldObject }: AdmissionRequest): boolean {
+  if (operation !== 'UPDATE' || resourceText(resource, subresource) !== 'pods') return false
+  const ends = (pod: Pod) => pod.spec?.activeDeadlineSeconds !== undefined
+  return ends(object as unknown as Pod) === ends(oldObject as unknown as Pod)
 }
 
 const wasCovered = ({ oldObject, resource }: AdmissionRequest, quota: ResourceQuota): boolean =>

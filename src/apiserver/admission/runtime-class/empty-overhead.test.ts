@@ -3,7 +3,7 @@ import type { Pod, PodSpec } from '../../../api/types/core-v1.js'
 import { resources } from '../../../client/resources.js'
 import { testApiServer } from '../../../client/testdata/api-server.js'
 
-it('rejects even an empty overhead in a pod without a RuntimeClass', async () => {
+it('accepts only an empty overhead in a pod without a RuntimeClass', async () => {
   const { client, stop } = await testApiServer()
   onTestFinished(stop)
   await client.resource(resources.serviceAccounts).create({ metadata: { name: 'default', namespace: 'default' } })
@@ -11,6 +11,6 @@ it('rejects even an empty overhead in a pod without a RuntimeClass', async () =>
     client
       .resource<Pod>(resources.pods)
       .create({ metadata: { name: 'a', namespace: 'default' }, spec: { containers: [{ name: 'c', image: 'i' }], ...more } })
-  await expect(create({ overhead: {} })).rejects.toThrow('Pod Overhead set without corresponding RuntimeClass')
-  await expect(create({})).resolves.toMatchObject({ metadata: { name: 'a' } })
+  await expect(create({ overhead: { cpu: '1' } })).rejects.toThrow('Pod Overhead set without corresponding RuntimeClass')
+  await expect(create({ overhead: {} })).resolves.toMatchObject({ metadata: { name: 'a' } })
 })

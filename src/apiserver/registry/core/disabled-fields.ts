@@ -28,6 +28,7 @@ const podStatus = {
   containerStatuses: containerStatus,
   ephemeralContainerStatuses: containerStatus,
   initContainerStatuses: containerStatus,
+  extraNodeAllocatableResources: 'DRANodeAllocatableResources',
   // DynamicNodeLocalEphemeralVolumes, which also uses this list, is off too.
   volumeStatuses: 'CSIVolumeHealth',
 }
@@ -61,6 +62,7 @@ const disabledFields: Readonly<Record<string, Fields>> = {
     spec: {
       devices: {
         consumesCounters: { compatibilityGroups: 'DRADeviceCompatibilityGroups', counters: { '*': { valueFrom: sharedCapacity } } },
+        nodeAllocatableResources: 'DRANodeAllocatableResources',
       },
       partitionTypeAttribute: 'DRAPartitionableDevicesType',
       sharedCounters: { counters: { '*': { consumptionPolicy: sharedCapacity } } },

@@ -3,6 +3,7 @@ import { groupBy } from '../../../api/lists.js'
 import { cloneJson } from '../../../api/clone-json.js'
 import type { LabelSelector } from '../../../api/types/meta-v1.js'
 import type { Container, Pod, PodAffinityTerm, PodSpec, PodStatus } from '../../../api/types/core-v1.js'
+import { keepAbsentHttpProtocols } from '../../../api/pods/http-protocols.js'
 import { qosClassOf } from '../../../api/pods/qos.js'
 import { appArmorAdvice, appArmorProfileOf, namesProfiles } from '../../../api/validation/core/pod-annotations.js'
 import { appArmorContainerPrefix } from '../../../api/well-known.js'
@@ -43,7 +44,9 @@ export const podStrategy: Strategy<Pod> = {
   prepareForUpdate(pod, old) {
     // This keeps the SchedulingGated condition after the gates are removed, until the scheduler replaces it.
     pod.status = cloneJson(old.status ?? {})
-    if (pod.spec) keepPodResources(pod.spec, old)
+    if (!pod.spec) return
+    keepPodResources(pod.spec, old)
+    keepAbsentHttpProtocols(pod.spec, old.spec)
   },
   prepareForStatusUpdate(pod, old) {
     if (old.metadata.ownerReferences) pod.metadata.ownerReferences = cloneJson(old.metadata.ownerReferences)
@@ -147,11 +150,9 @@ function keepObservedGenerations(status: PodStatus, old: PodStatus = {}): void {
 }
 
 /** A client that does not know these fields drops them, and the pod could then never release its claims. An empty list clears them. */
-function keepClaimStatuses(status: PodStatus, old: PodStatus = {}): void {
-  const { resourceClaimStatuses, extendedResourceClaimStatus, extraNodeAllocatableResources: extra } = old
+function keepClaimStatuses(status: PodStatus, { resourceClaimStatuses, extendedResourceClaimStatus }: PodStatus = {}): void {
   if (resourceClaimStatuses && !isNonNil(status, 'resourceClaimStatuses')) status.resourceClaimStatuses = cloneJson(resourceClaimStatuses)
   if (extendedResourceClaimStatus) status.extendedResourceClaimStatus ??= cloneJson(extendedResourceClaimStatus)
-  if (extra && !isNonNil(status, 'extraNodeAllocatableResources')) status.extraNodeAllocatableResources = cloneJson(extra)
 }
 
 /** Copies legacy AppArmor annotations to the containers' appArmorProfile fields (KEP-24). */

@@ -111,7 +111,7 @@ export const pods = (): Descriptions => ({
       allocatedResources: 'Total resource requests that the node has allocated to the pod.',
       resources: 'Pod-level requests and limits that are currently in effect.',
       extraNodeAllocatableResources:
-        'Node allocatable resources, such as CPU and memory, that the pod received through ResourceClaims. The scheduler sets them, and they count in addition to the resources in the spec.',
+        'Node allocatable resources, such as CPU and memory, that the pod received through ResourceClaims. The feature is off, so the API server drops this field.',
     },
   ],
   PodCondition: [
