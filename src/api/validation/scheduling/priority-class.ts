@@ -26,7 +26,7 @@ export const priorityClassRules: KindRules<PriorityClass> = {
     if (preemptionPolicy !== undefined) errors.word('preemptionPolicy', preemptionPolicy, policies)
   },
   update(errors, one, old) {
-    if (one.value !== old.value) errors.forbidden('value', 'may not be changed in an update.')
+    if (one.value !== old.value) errors.invalid('value', one.value ?? 0, immutable)
     if (one.preemptionPolicy !== old.preemptionPolicy) errors.invalid('preemptionPolicy', one.preemptionPolicy ?? null, immutable)
   },
 }
