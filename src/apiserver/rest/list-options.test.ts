@@ -20,11 +20,11 @@ it('allows resourceVersionMatch only with a resourceVersion and without continue
 })
 
 it('allows sendInitialEvents only for a watch with NotOlderThan (KEP-3157)', () => {
-  const watch = (query: URLSearchParams) => assertWatchOptions(query, true)
   expect(causes('sendInitialEvents=true')).toEqual(['Forbidden sendInitialEvents'])
-  expect(causes('sendInitialEvents=true&resourceVersionMatch=NotOlderThan', watch)).toEqual([])
-  expect(causes('sendInitialEvents=false', watch)).toEqual(['Forbidden resourceVersionMatch'])
-  expect(causes('resourceVersionMatch=Exact', watch)).toEqual(['Forbidden resourceVersionMatch', 'NotSupported resourceVersionMatch'])
-  const without = (query: URLSearchParams) => assertWatchOptions(query, false)
-  expect(causes('sendInitialEvents=true&resourceVersionMatch=NotOlderThan', without)).toEqual(['Forbidden sendInitialEvents'])
+  expect(causes('sendInitialEvents=true&resourceVersionMatch=NotOlderThan', assertWatchOptions)).toEqual([])
+  expect(causes('sendInitialEvents=false', assertWatchOptions)).toEqual(['Forbidden resourceVersionMatch'])
+  expect(causes('resourceVersionMatch=Exact', assertWatchOptions)).toEqual([
+    'Forbidden resourceVersionMatch',
+    'NotSupported resourceVersionMatch',
+  ])
 })

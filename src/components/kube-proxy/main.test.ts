@@ -66,6 +66,7 @@ describe('quorate kube-proxy', () => {
         detectLocal: { mode: 'ClusterCIDR', ranges: [] },
         nodePortAddresses: ['0.0.0.0/0', '::/0'],
         localhostNodePorts: true,
+        localhostListeners: false,
         bindAddress: '0.0.0.0',
       },
       conntrack: {

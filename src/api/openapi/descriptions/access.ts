@@ -236,7 +236,8 @@ export const certificates = (): Descriptions => ({
       signerName: 'Name of the signer that should issue the certificate, such as kubernetes.io/kube-apiserver-client.',
       expirationSeconds:
         'Requested lifetime of the certificate, in seconds. Must be at least 600. The signer can choose a different lifetime.',
-      usages: 'Key usages to include in the certificate, such as "client auth". An ML-DSA key needs a usage that signs, and permits none that encrypts.',
+      usages:
+        'Key usages to include in the certificate, such as "client auth". An ML-DSA key needs a usage that signs, and permits none that encrypts.',
       username: 'Name of the user who created the request. Set by the API server.',
       uid: 'UID of the user who created the request. Set by the API server.',
       groups: 'Groups of the user who created the request. Set by the API server.',

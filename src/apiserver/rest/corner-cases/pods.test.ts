@@ -29,8 +29,10 @@ it('honors orphanDependents in an eviction', async () => {
 
 it('drops the disabled fields of an ephemeral container', async () => {
   await send('POST', `${core}/pods`, { metadata: { name: 'b' }, spec })
-  const ephemeralContainers = [{ name: 'e', image: 'i', lifecycle: { stopSignal: 'SIGUSR1' } }]
-  expect((await send('PATCH', `${core}/pods/b/ephemeralcontainers`, { spec: { ephemeralContainers } }, merge)).code).toBe(200)
+  const ephemeralContainers = [{ name: 'e', image: 'i', hostCgroupNamespace: true }]
+  const { code, body } = await send('PATCH', `${core}/pods/b/ephemeralcontainers`, { spec: { ephemeralContainers } }, merge)
+  expect(code).toBe(200)
+  expect(body).not.toHaveProperty('spec.ephemeralContainers.0.hostCgroupNamespace')
 })
 
 it('forbids creating the default PriorityClass again', async () => {
