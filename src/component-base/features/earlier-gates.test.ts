@@ -12,7 +12,7 @@ it('knows removed gates, locked gates and former defaults', () => {
 
 it('lists no setting that is still accepted', () => {
   const listed = [...featureGates.keys()].flatMap((name) =>
-    [true, false].flatMap((value) => (isEarlierGate(name, value) ? { [name]: value } : [])),
+    [true, false].filter((value) => isEarlierGate(name, value)).map((value) => ({ [name]: value })),
   )
   expect(listed.filter((gates) => ignoredConfiguredGates(gates, { component: 'a' })[0]?.impact !== changesResult)).toEqual([])
 })

@@ -1,5 +1,4 @@
 /** Validates the PKCS #10 request of a new CertificateSigningRequest, and the usages that its key permits. */
-import type { KeyObject } from 'node:crypto'
 import type { FieldError } from '../../../api/status.js'
 import type { CertificateSigningRequest } from '../../../api/types/certificates-v1.js'
 import { FieldErrors } from '../../../api/validation/field-errors.js'
@@ -13,13 +12,12 @@ const encryptingUsages: readonly string[] = ['data encipherment', 'decipher only
 
 export function validateRequest({ spec }: CertificateSigningRequest, { allowsMlDsa }: { allowsMlDsa: boolean }): FieldError[] {
   const invalid = (detail: string): FieldError[] => [{ path: 'spec.request', reason: 'FieldValueInvalid', value: spec.request, detail }]
-  let key: KeyObject
   try {
-    key = parseRequest(atob(spec.request ?? '')).publicKey
+    const { publicKey } = parseRequest(atob(spec.request ?? ''))
+    if (!mlDsaVariantOf(publicKey)) return []
   } catch (error) {
     return invalid(messageOf(error))
   }
-  if (!mlDsaVariantOf(key)) return []
   if (!allowsMlDsa) return invalid('ML-DSA keys cannot be used for requests')
   return [...FieldErrors.collect((errors) => validateMlDsaUsages(errors, spec.usages ?? []))]
 }
