@@ -74,6 +74,7 @@ import { Resources } from './resources.js'
 import { serverAccess } from './server-access.js'
 import { type ComponentProbes, componentStatuses } from './virtual/component-statuses.js'
 import type { FallbackApi } from './aggregation/fallback-api.js'
+import { withMlDsaGates } from './registry/certificates/ml-dsa-gates.js'
 import { forbidPrivileged } from './registry/core/privileged-containers.js'
 import { cacheSyncStep, checkNamesOf } from './bootstrap/startup-checks.js'
 import { retried, warning } from '../base/warning.js'
@@ -106,7 +107,9 @@ export interface ApiServerOptions {
   }
   /** Selects the built-in resources that clients see (--runtime-config). Defaults to all. */
   readonly isServed?: (info: ResourceInfo) => boolean
-  /** Returns whether a feature gate is enabled (--feature-gates). By default, every gate that the server checks is enabled. */
+  /** --disable-pod-subresources */
+  readonly disabledPodSubresources?: readonly string[]
+  /** Returns whether a feature gate is enabled (--feature-gates). Without it, every gate has its default. */
   readonly isEnabled?: (gate: string) => boolean
   /** How long after startup /livez ignores unfinished post-start hooks (--livez-grace-period). */
   readonly livezGraceMs?: number
@@ -204,8 +207,13 @@ export class ApiServer {
     this.access = access
     const deps = { access, clock, random }
     const allocators = defaultAllocators(deps, store, options.allocation)
-    const strategies = defaultStrategies(deps, allocators, options.eventTtlSeconds)
-    addBuiltinResources(this.resources, options.allowPrivileged === false ? forbidPrivileged(strategies) : strategies, this.cacherDeps)
+    const strategies = withMlDsaGates(defaultStrategies(deps, allocators, options.eventTtlSeconds), options.isEnabled)
+    addBuiltinResources(
+      this.resources,
+      options.allowPrivileged === false ? forbidPrivileged(strategies) : strategies,
+      this.cacherDeps,
+      options.disabledPodSubresources,
+    )
     // The parts below must follow the resources, because they use their listers immediately.
     const authentication = defaultAuthenticators(options.authentication, { ...deps, metrics: this.metrics, logger })
     const authorization = defaultAuthorizers(options.authorizers ?? choicesOf(options.authorizationModes ?? ['AlwaysAllow']), {
@@ -234,7 +242,6 @@ export class ApiServer {
     })
     const virtual = virtualResources(deps, authentication, authorizer)
     const watchSecondsMin = limits.minRequestTimeoutSeconds ?? 1800
-    const isEnabled = options.isEnabled ?? (() => true)
     const rest = {
       objects: this.objects,
       store,
@@ -244,7 +251,6 @@ export class ApiServer {
       defer,
       authorizer,
       watchSecondsMin,
-      watchList: isEnabled('WatchList'),
     }
     const connect = options.connect?.(this.access)
     const observed = new Map([['/componentstatuses', componentStatuses(options.componentProbes ?? {}, clock)]])
@@ -281,7 +287,6 @@ export class ApiServer {
       routineClock,
       metrics: this.metrics,
       requestTimeoutMs: limits.requestTimeoutMs,
-      upgradesCreate: isEnabled('AuthorizePodWebsocketUpgradeCreatePermission'),
       knowsAllPaths: () => this.#pathHooks.every(({ name }) => this.#stepsDone.has(name)),
       awaitLatestCrds,
       ...(options.audit ? { auditor: new Auditor(options.audit, { clock, random, metrics: this.metrics }) } : {}),
@@ -341,7 +346,7 @@ export class ApiServer {
         ...allocators,
         authenticationInfo: options.authenticationInfo ?? {},
         ...(options.reconcileEndpoints === undefined ? {} : { reconcileEndpoints: options.reconcileEndpoints }),
-        ...(options.identity && isEnabled('APIServerIdentity') ? { identity: options.identity } : {}),
+        ...(options.identity && options.isEnabled?.('APIServerIdentity') !== false ? { identity: options.identity } : {}),
       }),
     ]
     this.#addHealthChecks()
@@ -501,6 +506,11 @@ export class ApiServer {
     const watches = ['component', 'group', 'resource', 'scope', 'subresource', 'verb', 'version']
     this.metrics.gaugeOf('apiserver_longrunning_requests', 'Number of open watches.', watches, () =>
       cachers().map(({ info, cacher }) => [['apiserver', info.group, info.resource, '', '', 'WATCH', info.version], cacher.watcherCount]),
+    )
+    this.metrics.gaugeOf('apiserver_watch_shards_total', 'Number of open watches with a shard selector.', ['group', 'resource'], () =>
+      cachers()
+        .filter(({ cacher }) => cacher.shardedWatcherCount > 0)
+        .map(({ info, cacher }) => [[info.group, info.resource], cacher.shardedWatcherCount]),
     )
     this.metrics.gaugeOf(
       'apiserver_watch_cache_resource_version',

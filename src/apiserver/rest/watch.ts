@@ -8,7 +8,7 @@ import { watchForm } from './watch-forms.js'
 import { contentTypes } from './encode.js'
 import { type Encoding, negotiate } from './negotiation.js'
 import { assertWatchOptions, impliesInitialEvents } from './list-options.js'
-import { filterOf, revisionOf, selectorsOf, wholeNumber } from './read.js'
+import { filterOf, revisionOf, selectorsOf, wholeNumber, withShardOf } from './read.js'
 import { withWarnings } from './warnings.js'
 import { isFromKubernetes } from '../control-plane-users.js'
 
@@ -21,13 +21,11 @@ export async function watchObjects(rest: RestRequest, deps: RestDeps): Promise<v
   const { query } = request
   const accepted = negotiate(request.credentials.header('accept'), { custom: served.info.typeId === 'custom', watch: true })
   const selectors = selectorsOf(query)
-  const initialEvents = query.has('sendInitialEvents')
-    ? isTrue(query.get('sendInitialEvents'))
-    : impliesInitialEvents(query, deps.watchList) || undefined
+  const initialEvents = query.has('sendInitialEvents') ? isTrue(query.get('sendInitialEvents')) : impliesInitialEvents(query) || undefined
   const bookmarks = isTrue(query.get('allowWatchBookmarks'))
-  assertWatchOptions(query, deps.watchList)
-  const filter = filterOf(served, rest, selectors)
-  const asked = revisionOf(query.get('resourceVersion'))
+  assertWatchOptions(query)
+  const filter = withShardOf(query, filterOf(served, rest, selectors))
+  const asked = revisionOf(rest)
   if (asked === undefined && (initialEvents !== undefined || !query.has('resourceVersion'))) await cacher.fresh()
   else await cacher.ready(asked || undefined)
   const seconds = wholeNumber(query, 'timeoutSeconds') || deps.watchSecondsMin * (1 + deps.random.next())

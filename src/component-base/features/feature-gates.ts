@@ -34,39 +34,48 @@ export const featureGates: ReadonlyMap<string, FeatureGate> = new Map(gatesOf(gr
 
 /** Gates for Kubernetes internals, such as caching, queuing and logging, and for Windows nodes. Either value is accepted, but has no effect. */
 export const gatesWithoutEffect: ReadonlySet<string> = new Set([
+  'AllocatorPoolBufferCap',
   'APIServingWithRoutine',
   'ConcurrentWatchObjectDecode',
+  'ConsistentGetFromCache',
+  'CRIListStreaming',
   'DeclarativeValidationBeta',
   'DetectCacheInconsistency',
   'EtcdRangeStream',
   'HPAOptimizedSelectorStore',
   'NFTablesNetlink',
+  'OpenAPIV2LazyBuild',
+  'WatchCacheStallResume',
+  'WatchFromStorageWithoutPrevKV',
   'WatchListCompression',
   'ListFromCacheSnapshot',
   'StorageNamespaceIndex',
   'AtomicFIFO',
+  'ClientsAllowConnectionPool',
+  'ClientsAllowConnectionPoolFailureAvoidance',
   'ClientsAllowTLSCacheGC',
   'InOrderInformersBatchProcess',
   'InformerResourceVersion',
   'UnlockWhileProcessingFIFO',
-  'WatchListClient',
+  'WatchListClientConcurrentDecoding',
   'ContextualLogging',
   'OpportunisticBatching',
   'SchedulerAsyncAPICalls',
   'SchedulerAsyncPreemption',
+  'SchedulerPreQueueingHints',
   'WindowsCPUAndMemoryAffinity',
   'WindowsGracefulNodeShutdown',
-  'WindowsHostNetwork',
 ])
 
-/** The gates that kube-apiserver switches and no other component reads. Users often give one list of gates to all components. */
+/** The gates that kube-apiserver switches. The other components accept them, because users often give one list of gates to all. */
 export const apiServerGates: ReadonlySet<string> = new Set([
   'APIResponseCompression',
   'APIServerIdentity',
-  'AuthorizePodWebsocketUpgradeCreatePermission',
+  'CertificateSigningRequestMLDSA',
   'MutatingAdmissionPolicy',
+  'PodCertificateMLDSA',
   'PodTopologyLabelsAdmission',
-  'WatchList',
+  'ServiceAccountTokenMLDSA',
 ])
 
 /** Either value of this gate changes the default of some beta gates. */
@@ -174,7 +183,7 @@ function ignoredGate({ setting, name, value }: GateSetting, { component, switche
   if (gate.locked)
     return { setting, reason: `the feature gate is locked to ${gate.enabled}. ${useOtherVersion(component)}`, impact: changesResult }
   if (switched.includes(name)) return []
-  if (apiServerGates.has(name)) return { setting, reason: 'only kube-apiserver reads this gate', impact: unusedInKubernetes }
+  if (apiServerGates.has(name)) return { setting, reason: `${component} does not read this gate`, impact: unusedInKubernetes }
   return {
     setting,
     reason: `changing this gate is not implemented in Quorate's ${component}. ${useUpstream(component)}`,

@@ -53,6 +53,7 @@ export const table: DocumentedFlags = {
     ...servingFlags,
     'allow-privileged',
     'runtime-config',
+    'disable-pod-subresources',
     'feature-gates',
     // This has no effect, because there is no profiler.
     'profiling',
@@ -91,8 +92,9 @@ export const table: DocumentedFlags = {
 export const switchedGates = [
   'APIResponseCompression',
   'APIServerIdentity',
-  'AuthorizePodWebsocketUpgradeCreatePermission',
-  'WatchList',
+  'CertificateSigningRequestMLDSA',
+  'PodCertificateMLDSA',
+  'ServiceAccountTokenMLDSA',
   'WatchListCompression',
   ...Object.keys(pluginGates),
 ]
