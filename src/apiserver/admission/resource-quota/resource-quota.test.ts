@@ -68,7 +68,7 @@ describe('ResourceQuota', () => {
     expect(await rejection(admit({ object: pod() }))).toMatch(/status unknown for quota: q, resources: pods$/)
     access.add(resources.resourceQuotas, quota({ 'limits.cpu': '1' }))
     expect(await rejection(admit({ object: pod() }))).toMatch(/failed quota: q: must specify limits.cpu for: c$/)
-    await admit({ object: pod({ resources: { requests: { memory: '1Mi' } } }) })
+    await admit({ object: pod({ resources: { limits: { cpu: '1' } } }) })
     // This also applies to a Service that uses no node ports.
     access.add(resources.resourceQuotas, { ...quota({}), status: { hard: { 'services.nodeports': '1' } } } as KubeObject)
     expect(await rejection(admit({ resource: resources.services, object: { metadata: { name: 's' }, spec: {} } }))).toMatch(
