@@ -15,7 +15,7 @@ const dockershimRemoved = 24
 /** The changes of the kubelet that need a later containerd. The metric kubelet_cri_losing_support announces the second. */
 const containerdNeeds = [
   { minor: 26, major: 1, containerdMinor: 6, feature: 'version v1 of the CRI' },
-  { minor: 38, major: 2, containerdMinor: 0, feature: "the CRI's RuntimeConfig call" },
+  { minor: 39, major: 2, containerdMinor: 0, feature: "the CRI's RuntimeConfig call" },
 ] as const
 /** A kubelet warns about a runtime for some releases before it rejects it. */
 const noticeMinors = 3

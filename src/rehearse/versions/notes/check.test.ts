@@ -537,3 +537,49 @@ test('findings name the nodes that they concern', async () => {
   expect(await reasons('1.35', nodes, configs(shared({ failCgroupV1: false })))).toEqual([expect.stringContaining(' on a1, ')])
   expect(await reasons('1.37', [node('v1.36.1'), staticPod('etcd', 'etcd:3.6.8-0')])).toEqual([expect.stringContaining(' on a1, ')])
 })
+
+describe('the notes of v1.38', () => {
+  const component = (name, ...flags) => staticPod(name, `registry.k8s.io/${name}:v1.37.4`, { command: [name, ...flags] })
+  const manager = (...flags) => component('kube-controller-manager', ...flags)
+
+  test.each([
+    [[node('v1.37.4')], notChecked],
+    [[node('v1.37.4'), manager()], notChecked],
+    [[node('v1.37.4-eks-1a2b3c')], 'not-applicable'],
+    [[node('v1.37.4'), manager(), component('kube-scheduler')], 'not-applicable'],
+    [
+      [node('v1.37.4'), manager('--feature-gates=SeparateTaintEvictionController=true'), component('kube-scheduler')],
+      'not-applicable, kube-controller-manager (feature gate SeparateTaintEvictionController)',
+    ],
+  ])('removed gates need a command only if the flags are hidden: case %#', async (objects, expected) => {
+    expect(await result(141789, '1.38', objects)).toBe(expected)
+  })
+
+  test.each([
+    ['containers', { fileKeyRef: { volumeName: 'config', path: 'app.env', key: 'A' } }, notChecked],
+    ['initContainers', { fileKeyRef: { volumeName: 'config', path: 'app.env', key: 'A' } }, notChecked],
+    ['containers', { fieldRef: { fieldPath: 'metadata.name' } }, 'not-applicable'],
+  ])('env files concern only workloads that read one: %s with %j', async (list, valueFrom, expected) => {
+    const spec = { containers: [{ name: 'main', image: 'web' }], [list]: [{ name: 'app', image: 'web', env: [{ name: 'A', valueFrom }] }] }
+    const pod = exported('v1', 'Pod', 'web', { spec }, { namespace: 'default' })
+    expect(await result(143221, '1.38', [node('v1.37.4'), pod])).toBe(expected)
+  })
+
+  test.each([
+    [[node('v1.37.2')], notChecked],
+    [[node('v1.37.3')], 'passed'],
+    [[node('v1.37.3'), node('v1.36.6', { name: 'a2' })], notChecked],
+    [[node('v1.37.3'), node('v1.36.7', { name: 'a2' })], 'passed'],
+    [[app('web')], notChecked],
+  ])('the ID range concerns only kubelets without the patch: case %#', async (objects, expected) => {
+    expect(await result(141345, '1.38', objects.flat())).toBe(expected)
+  })
+
+  test.each([
+    [[node('v1.37.4', { operatingSystem: 'windows' })], notChecked],
+    [[node('v1.37.4', { labels: { 'kubernetes.io/os': 'windows' } })], notChecked],
+    [[node('v1.37.4', { operatingSystem: 'linux' }), node('v1.37.4', { name: 'b1', operatingSystem: 'windows' })], 'not-applicable'],
+  ])('the memory metrics concern only selected Windows nodes: case %#', async (objects, expected) => {
+    expect(await result(144030, '1.38', objects)).toBe(expected)
+  })
+})

@@ -1,7 +1,7 @@
 /** The small part of a survey that the upgrade notes need. It outlives the copy, because only the rehearsal selects the nodes. */
 import { groupBy } from '../../../api/lists.js'
 import { keyOf } from '../../../api/object.js'
-import { isMirrorPod } from '../../../api/pods/pod-state.js'
+import { isMirrorPod, PodSpec } from '../../../api/pods/pod-state.js'
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
 import { objectsOfKind } from '../../../copy/copy.js'
 import type { ApiUse, ComponentSettings, KubeletConfigFacts } from '../../../copy/version-facts.js'
@@ -15,6 +15,8 @@ export interface Evidence {
   /** The static pods of the cluster's own etcd. */
   readonly etcdPods: readonly Pod[]
   readonly kubeadm: ComponentSettings | undefined
+  /** The components whose flags the source shows. */
+  readonly visibleComponents: ReadonlySet<string>
   /** The kubelet's arguments in the annotation of k3s or RKE2, by node. */
   readonly kubeletArguments: ReadonlyMap<string | undefined, ComponentSettings>
   /** By node. kubeadm's shared configuration has the key undefined. */
@@ -27,6 +29,7 @@ export interface Evidence {
   readonly failedResizes: readonly string[]
   readonly usesClaims: boolean
   readonly usesDra: boolean
+  readonly usesEnvFiles: boolean
   readonly usesFlexVolumes: boolean
 }
 
@@ -43,6 +46,7 @@ export function evidenceOf(survey: Survey): Evidence {
     mirrorPods: pods.filter(isMirrorPod),
     etcdPods: pods.filter(({ metadata, spec }) => metadata.namespace === 'kube-system' && metadata.name === `etcd-${spec?.nodeName}`),
     kubeadm: facts.settings.find(({ component }) => component === 'kubeadm'),
+    visibleComponents: new Set(facts.settings.map(({ component }) => component)),
     kubeletArguments: new Map(facts.settings.filter(({ component }) => component === 'kubelet').map((each) => [each.node, each])),
     kubeletConfigs: groupBy(facts.kubeletConfigs, ({ node }) => node),
     storedUses: facts.apiUses.filter(({ evidence }) => evidence === 'export'),
@@ -51,8 +55,13 @@ export function evidenceOf(survey: Survey): Evidence {
     usesClaims: claims.length > 0 || hasClaimTemplates || volumes.some((volume) => volume.persistentVolumeClaim ?? volume.ephemeral),
     usesDra:
       objects.some(({ apiVersion }) => apiVersion?.startsWith('resource.k8s.io/')) || workloads.some(({ spec }) => spec.resourceClaims),
+    usesEnvFiles: workloads.some(({ spec }) => readsEnvFile(spec)),
     usesFlexVolumes: volumes.some(({ flexVolume }) => flexVolume) || persistentVolumes.some(({ spec }) => spec?.flexVolume),
   }
+}
+
+function readsEnvFile({ initContainers = [], containers = [] }: PodSpec): boolean {
+  return [...initContainers, ...containers].some(({ env }) => env?.some(({ valueFrom }) => valueFrom?.fileKeyRef))
 }
 
 function hasFailedResize({ status }: PersistentVolumeClaim): boolean {

@@ -77,7 +77,7 @@ export function checkNftablesKernel({ nodes }: Upgrade): Outcome {
   return nodes.length > 0 && nodes.every(isRecent) ? passed('Each Linux node has a kernel that is recent enough.') : unchecked
 }
 
-function isWindows({ metadata, status }: Node): boolean {
+export function isWindows({ metadata, status }: Node): boolean {
   return (status?.nodeInfo?.operatingSystem || metadata.labels?.[osLabel]) === 'windows'
 }
 

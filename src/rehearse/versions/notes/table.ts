@@ -6,11 +6,12 @@
 import { checkEtcd36, checkEtcd37 } from './etcd.js'
 import { checkEventRate } from './event-rate.js'
 import { hasProviderControlPlane } from './installers.js'
-import { checkCgroups, checkNftablesKernel } from './kernels.js'
+import { checkCgroups, checkNftablesKernel, isWindows } from './kernels.js'
 import { checkKubeletOrder } from './kubelet-order.js'
 import { checkResizeCheckpoint, removedFlags } from './kubelets.js'
 import { type Check, type Note, notApplicable, unchecked } from './note.js'
 import { checkFailedResizes, checkStaticPods, unreadableObjects } from './objects.js'
+import { checkUserNamespaceIds, userNamespacePatches } from './user-namespaces.js'
 
 type Common = Omit<Note, 'pullRequests' | 'summary' | 'check'>
 
@@ -23,7 +24,7 @@ const etcd: Common = { of: 'control plane', command: 'etcd --version', runOn: 'a
 const userNamespaceIds = {
   summary: "The kubelet does not start if pods' user IDs reach 4294967295.",
   of: 'nodes',
-  check: neverVisible,
+  check: checkUserNamespaceIds,
   command: "grep -s '^kubelet:' /etc/subuid /etc/subgid",
   runOn: 'each node',
 } as const
@@ -157,7 +158,7 @@ const v35: readonly Note[] = [
     check: unreadableObjects('storagemigration.k8s.io/v1alpha1'),
     command: 'kubectl api-versions | grep storagemigration.k8s.io/v1alpha1',
   },
-  { pullRequests: [143215], patch: 11, ...userNamespaceIds },
+  { pullRequests: [143215], patch: userNamespacePatches[35], ...userNamespaceIds },
 ]
 
 const v36: readonly Note[] = [
@@ -187,7 +188,7 @@ const v36: readonly Note[] = [
   },
   { pullRequests: [135393], summary: 'PreBindPreFlight returns a result that can allow parallel binding.', ...schedulerCode },
   { pullRequests: [136254], summary: 'In a prerelease, PostFilter plugins return the pods that they preempt.', ...schedulerCode },
-  { pullRequests: [143214], patch: 7, ...userNamespaceIds },
+  { pullRequests: [143214], patch: userNamespacePatches[36], ...userNamespaceIds },
 ]
 
 const v37: readonly Note[] = [
@@ -230,6 +231,58 @@ const v37: readonly Note[] = [
     check: neverVisible,
     command: "kubectl describe clusterroles | grep -E '^Name:|nodes/(log|proxy)'",
   },
+  { pullRequests: [143213], patch: userNamespacePatches[37], ...userNamespaceIds },
+]
+
+const v38: readonly Note[] = [
+  {
+    pullRequests: [141789, 141741],
+    summary: 'Remove the gates SeparateTaintEvictionController and PodSchedulingReadiness.',
+    of: 'control plane',
+    check: (upgrade) => {
+      if (hasProviderControlPlane(upgrade)) return notApplicable('The provider runs the control plane.')
+      const isVisible = ['kube-controller-manager', 'kube-scheduler'].every((name) => upgrade.visibleComponents.has(name))
+      return isVisible ? notApplicable('The check of settings reports each removed gate.') : unchecked
+    },
+    command: "pgrep -a 'kube-(control|sched)'",
+    runOn: 'a control plane node',
+  },
+  {
+    pullRequests: [143221],
+    summary: 'A container does not start if its env file has a # right after a closing quote.',
+    of: 'nodes',
+    check: ({ usesEnvFiles }) => (usesEnvFiles ? unchecked : notApplicable('No workload in the source has a fileKeyRef.')),
+    command: 'kubectl get pods -A -o yaml | grep -A 4 fileKeyRef',
+  },
+  { pullRequests: [141345], ...userNamespaceIds },
+  {
+    pullRequests: [144030],
+    summary: 'Windows nodes report committed memory, so alerts and autoscalers can see more.',
+    of: 'nodes',
+    check: ({ nodes }) => (nodes.length === 0 || nodes.some(isWindows) ? unchecked : notApplicable('No selected node runs Windows.')),
+    command: 'kubectl top nodes -l kubernetes.io/os=windows',
+  },
+  {
+    pullRequests: [143180],
+    summary: "Two metrics of the scheduler's queue rename their label type to entity.",
+    of: 'control plane',
+    check: neverVisible,
+    command: "kubectl get prometheusrules -A -o yaml | grep -E 'scheduler_queue.*_entities'",
+  },
+  {
+    pullRequests: [143357],
+    summary: 'Two metrics of admission webhooks get successors whose names end in _total.',
+    of: 'control plane',
+    check: () => notApplicable('v1.38 still serves webhook_rejection_count and webhook_fail_open_count.'),
+  },
+  { pullRequests: [142118], summary: 'NominatedPodsForNode takes a logger.', ...schedulerCode },
+  { pullRequests: [143796], summary: 'PodGroupSchedulingFunc takes a PodGroupCycleState.', ...schedulerCode },
+  {
+    pullRequests: [143439],
+    summary: "Kubernetes' libraries import cel-go from cel.dev.",
+    of: 'control plane',
+    check: () => notApplicable('It concerns only Go code that uses those libraries.'),
+  },
 ]
 
 /** The notes of each minor version. A release without any has an empty list. */
@@ -241,4 +294,5 @@ export const upgradeNotes: ReadonlyMap<number, readonly Note[]> = new Map([
   [35, v35],
   [36, v36],
   [37, v37],
+  [38, v38],
 ])
