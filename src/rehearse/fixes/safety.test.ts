@@ -89,6 +89,7 @@ test.each([
   [statefulSet({ rollingUpdate: { partition: 0, maxUnavailable: '25%' } }), 2],
   [statefulSet({ rollingUpdate: { partition: 1 } }), undefined],
   [statefulSet({ type: 'OnDelete' }), undefined],
+  [statefulSet({ type: 'Recreate' }), 6],
 ])('of six replicas, a rollout of %j stops %s', (fields, expected) => {
   expect(unavailableInRollout(workloadOf(fields), 6)).toBe(expected)
 })

@@ -48,6 +48,7 @@ export function unavailableInRollout({ kind, object }: Workload, replicas: numbe
   if (kind === 'StatefulSet') {
     const { type, rollingUpdate } = (object as StatefulSet).spec?.updateStrategy ?? {}
     if (type === 'OnDelete' || rollingUpdate?.partition) return undefined
+    if (type === 'Recreate') return replicas
     return Math.max(1, scaledValue(rollingUpdate?.maxUnavailable, replicas, 'up'))
   }
   const { paused, strategy } = (object as Deployment).spec ?? {}
