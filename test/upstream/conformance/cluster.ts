@@ -10,7 +10,7 @@ import type { Host } from '../../support/hosts/host.js'
 import { openFabric } from '../../support/hosts/hosts.js'
 import { endGroup } from '../../support/hosts/shell.js'
 import { binaryPath } from '../../support/kubernetes/binaries.js'
-import { pulledImages, type TestImage } from './images.js'
+import { isPulled, type TestImage } from './images.js'
 import { registryOf } from './registry.js'
 
 const registry = '10.89.0.1:5000'
@@ -71,7 +71,7 @@ export async function openCluster(images: readonly TestImage[], signal: AbortSig
       for (const stream of [stdout, stderr]) stream.resume()
     }
     serve(quorate('coredns', '-conf', corefile))
-    const pulled = images.filter(({ names }) => pulledImages.includes(names[0]))
+    const pulled = images.filter(isPulled)
     serve(await registryOf(pulled, join(fabric.dir, 'registry'), registry))
     const [controlPlane, ...workers] = [
       await fabric.addHost('cp-1', { containerdConfig }),

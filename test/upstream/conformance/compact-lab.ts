@@ -7,7 +7,7 @@ import { startEngine, whyNoEngine } from '../../support/engine/engine.js'
 import { packageDir } from '../../support/hosts/control-plane.js'
 import { must } from '../../support/programs.js'
 import type { SuiteCluster } from './cluster.js'
-import { pulledImages, type TestImage } from './images.js'
+import { isPulled, type TestImage } from './images.js'
 import { registryOf } from './registry.js'
 
 const nodes = ['kind-control-plane', 'kind-worker', 'kind-worker2'] as const
@@ -60,7 +60,7 @@ export async function openCompactLab(images: readonly TestImage[], signal: Abort
 
     const nodeImage = (await engine.run(['inspect', '--format={{.Image}}', nodes[0]])).trim()
     const besideNodes = ['--network=kind', `--volume=${packageDir}:${packageDir}`, `--volume=${home}:${home}`, nodeImage]
-    const pulled = images.filter(({ names }) => pulledImages.includes(names[0]))
+    const pulled = images.filter(isPulled)
     const registry = await registryOf(pulled, join(home, 'registry'), '5000')
     await engine.run(['run', '--detach', '--name=registry', ...besideNodes, ...registry])
 

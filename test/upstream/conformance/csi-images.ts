@@ -10,12 +10,12 @@ const repository = 'registry.k8s.io/sig-storage'
 
 /** Each binary has an image of the same name, with the tag that test/e2e/testing-manifests/storage-csi specifies. */
 const tags: readonly (readonly [UpstreamBinary, string])[] = [
-  ['csi-attacher', 'v4.12.0'],
-  ['csi-node-driver-registrar', 'v2.17.0'],
-  ['csi-provisioner', 'v6.3.0'],
-  ['csi-resizer', 'v2.2.0'],
-  ['hostpathplugin', 'v1.17.1'],
-  ['livenessprobe', 'v2.19.0'],
+  ['csi-attacher', 'v4.13.0'],
+  ['csi-node-driver-registrar', 'v2.18.0'],
+  ['csi-provisioner', 'v6.4.0'],
+  ['csi-resizer', 'v2.3.0'],
+  ['hostpathplugin', 'v1.19.0'],
+  ['livenessprobe', 'v2.20.0'],
 ]
 
 export function buildCsiImages(): TestImage[] {
@@ -25,6 +25,6 @@ export function buildCsiImages(): TestImage[] {
       make([`${repository}/${name}:${tag}`], programFiles(binaryPath(name), name), { entrypoint: [`/${name}`] }),
     ),
     // The driver's pod includes the snapshotter, but no selected test takes a snapshot.
-    make([`${repository}/csi-snapshotter:v8.6.0`], [], { entrypoint: ['sh', '-c', 'trap exit TERM; sleep 86400 & wait', 'idle'] }),
+    make([`${repository}/csi-snapshotter:v8.7.0`], [], { entrypoint: ['sh', '-c', 'trap exit TERM; sleep 86400 & wait', 'idle'] }),
   ]
 }

@@ -8,6 +8,7 @@ import type { ImageConfig } from '../../../src/local/linux/container-host/image-
 import type { ImageFile } from '../../../src/local/images/tar.js'
 import { busyboxImage, group, passwd, pauseImage } from '../../support/hosts/images.js'
 import { binaryPath, sourceDirectory } from '../../support/kubernetes/binaries.js'
+import { readImageNames } from './image-names.js'
 import { programFiles } from './program-files.js'
 
 /** Programs of this machine that tests start in containers. */
@@ -18,11 +19,13 @@ export interface TestImage {
   readonly archive: Uint8Array
 }
 
-export const tests = 'registry.k8s.io/e2e-test-images'
-export const busybox = `${tests}/busybox:1.37.0-2`
-/** Images that tests pull although the nodes have them. */
-export const pulledImages = [`${tests}/kitten:1.8`, `${tests}/agnhost:2.66.1`]
+/** Returns whether tests pull an image although the nodes have it. */
+export function isPulled({ names }: TestImage): boolean {
+  return /\/(?:kitten|agnhost):/.test(names[0])
+}
 
+/** The manifests of the storage tests name this image, and so does the doctor. */
+const earlierBusybox = 'registry.k8s.io/e2e-test-images/busybox:1.36.1-1'
 const ofAgnhost = { entrypoint: ['/agnhost'], command: ['pause'] }
 
 /** Returns an image with BusyBox and the given files. */
@@ -35,6 +38,7 @@ export function make(names: TestImage['names'], files: readonly ImageFile[], con
 /** `moreInAgnhost` adds files to the agnhost image. */
 export async function testImages(moreInAgnhost: readonly ImageFile[] = []): Promise<TestImage[]> {
   const sources = join(await sourceDirectory('k8s.io/kubernetes'), 'test/images')
+  const image = await readImageNames()
   const tools = toolFiles()
   const agnhost = [...tools, ...agnhostFiles(sources)]
   // The binary is setuid root, which no_new_privs must neutralize.
@@ -42,22 +46,23 @@ export async function testImages(moreInAgnhost: readonly ImageFile[] = []): Prom
   const page = { path: 'www/index.html', content: '<title>Welcome to nginx!</title>\n' }
   // The image volume test recognizes the image by this file.
   const base = { path: 'etc/os-release', content: 'NAME="Alpine Linux"\n' }
-  const pause = 'registry.k8s.io/pause:3.10.2'
+  const pause = image('Pause')
   return [
-    make([`${tests}/agnhost:2.66.1`, `${tests}/agnhost:2.55`], [...agnhost, ...moreInAgnhost], ofAgnhost),
-    ...['kitten', 'nautilus'].map((name) => {
+    make([image('Agnhost'), image('AgnhostPrev')], [...agnhost, ...moreInAgnhost], ofAgnhost),
+    ...['Kitten', 'Nautilus'].map((id) => {
+      const name = id.toLowerCase()
       const page = ['data.json', `${name}.jpg`].map((file) => sourceFile(sources, `${name}/html`, file))
-      return make([`${tests}/${name}:1.8`], [...agnhost, ...page, base], { ...ofAgnhost, command: ['test-webserver'] })
+      return make([image(id)], [...agnhost, ...page, base], { ...ofAgnhost, command: ['test-webserver'] })
     }),
     // The `sh` on the PATH is bash, because this BusyBox's shell drops environment variables with unusual names.
-    make([busybox, `${tests}/busybox:1.36.1-1`], [...programFiles('bash', 'usr/bin/bash'), { path: 'usr/bin/sh', target: 'bash' }]),
-    make([`${tests}/nonewprivs:1.4`], [nnp], { command: ['nnp'] }),
-    make([`${tests}/glibc-dns-testing:2.1.1`], tools),
-    make([`${tests}/nginx:1.27.0-2`, `${tests}/nginx:1.28.0-2`], [page], { command: ['httpd', '-f', '-p', '80', '-h', '/www'] }),
-    make([`${tests}/sample-apiserver:1.29.2`], programFiles(binaryPath('sample-apiserver'), 'sample-apiserver'), {
+    make([image('BusyBox'), earlierBusybox], [...programFiles('bash', 'usr/bin/bash'), { path: 'usr/bin/sh', target: 'bash' }]),
+    make([image('Nonewprivs')], [nnp], { command: ['nnp'] }),
+    make([image('GlibcDnsTesting')], tools),
+    make([image('Nginx'), image('NginxNew')], [page], { command: ['httpd', '-f', '-p', '80', '-h', '/www'] }),
+    make([image('APIServer')], programFiles(binaryPath('sample-apiserver'), 'sample-apiserver'), {
       entrypoint: ['/sample-apiserver'],
     }),
-    make(['registry.k8s.io/etcd:3.7.0-0'], programFiles(binaryPath('etcd'), 'usr/local/bin/etcd')),
+    make([image('Etcd')], programFiles(binaryPath('etcd'), 'usr/local/bin/etcd')),
     { names: [pause], archive: pauseImage(pause) },
   ]
 }

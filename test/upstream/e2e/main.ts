@@ -7,7 +7,7 @@ import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { openCluster } from '../conformance/cluster.js'
 import { buildAllImages, programsOfExtraImages } from '../conformance/extra-images.js'
-import { busybox } from '../conformance/images.js'
+import { readImageNames } from '../conformance/image-names.js'
 import type { TestResult } from '../conformance/report.js'
 import { buildSuite, listTests, runMain, runSuite } from '../conformance/suite.js'
 import { packageDir, quorate } from '../../support/hosts/control-plane.js'
@@ -31,6 +31,7 @@ async function runTests(names: readonly string[], signal: AbortSignal): Promise<
   const cluster = await openCluster(images, signal)
   try {
     // Like kind, the cluster has a default StorageClass. Without one, some tests skip themselves.
+    const busybox = (await readImageNames())('BusyBox')
     await cluster.apply(await mustRun(quorate('host-path-provisioner', '--print-manifests', `--helper-image=${busybox}`)))
     const procs = Number(process.env['PROCS'] || 8)
     const { logFile } = await runSuite(cluster, { directory, labels, focus: patternsOf(names), procs, signal })
