@@ -262,7 +262,7 @@ const longSuites = [
     minutes: 90,
     programs: ['go', ...labPrograms],
     optionalPrograms: [...labTools, ...criPrograms, 'chromium'],
-    options: { KUBERNETES_DIRS: 'DIRECTORY', KUBERNETES_MINOR: '1.37', KEEP: '1' },
+    options: { KUBERNETES_DIRS: 'DIRECTORY', KUBERNETES_MINOR: '1.34', KEEP: '1' },
     steps: [{ vitest: { include: ['test/upstream/distribution/*.test.ts'] } }],
   },
   {
@@ -275,7 +275,7 @@ const longSuites = [
   },
   {
     name: 'versions',
-    summary: 'kubectl and client-go 1.36 to 1.38, and etcd 3.7',
+    summary: 'kubectl and client-go 1.37 and 1.38, and etcd 3.7',
     minutes: 20,
     programs: ['go'],
     options: { VERSIONS: 'kubectl-1.38' },

@@ -59,6 +59,7 @@ export function kubernetesFile({ kubernetes }: Sources, version: string, archite
 
 /** The etcd that kubeadm installs (its DefaultEtcdVersion), by the first minor version of Kubernetes to get it, newest first. */
 const etcdVersions = [
+  { minor: 38, etcd: 'v3.7.3' },
   { minor: 37, etcd: 'v3.7.0' },
   { minor: 36, etcd: 'v3.6.8' },
   { minor: 35, etcd: 'v3.6.6' },

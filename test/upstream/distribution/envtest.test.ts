@@ -5,14 +5,14 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import { command } from '../../support/cluster.js'
 import { must, run } from '../../support/programs.js'
-import { upstreamEnvironment } from './releases.js'
+import { servedMinor, upstreamEnvironment } from './releases.js'
 
 /** Compiling controller-runtime on a cold cache takes minutes on two cores. */
 const timeout = 15 * 60_000
 const home = mkdtempSync(join(tmpdir(), 'quorate-envtest-'))
 afterAll(() => rmSync(home, { recursive: true, force: true }))
 
-describe.each(['1.34', '1.37'])('envtest with Kubernetes %s', (minor) => {
+describe.each(['1.34', servedMinor])('envtest with Kubernetes %s', (minor) => {
   async function goTest(flags: readonly string[], ...args: string[]): Promise<string> {
     const options = { env: { ...upstreamEnvironment(minor), QUORATE_HOME: home }, timeoutMs: timeout }
     const assets = await must(process.execPath, [command, 'envtest', ...flags], options)

@@ -1,11 +1,11 @@
 /** Creates local clusters of the upstream distribution for tests. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { type TestCluster, type TestUser, upClusterAs } from '../../support/cluster.js'
-import { upstreamEnvironment } from './releases.js'
+import { servedMinor, upstreamEnvironment } from './releases.js'
 
 export const soon = { timeout: 180_000, interval: 1_000 }
 /** The release of the tests that need only one. */
-export const defaultMinor = process.env.KUBERNETES_MINOR ?? '1.37'
+export const defaultMinor = process.env.KUBERNETES_MINOR ?? servedMinor
 
 const currentUser: TestUser = { prefix: [], owner: process.getuid?.() ?? 0 }
 

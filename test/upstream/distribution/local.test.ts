@@ -16,6 +16,7 @@ import { type PlainUser, plainUser } from '../../support/hosts/plain-user.js'
 import { must } from '../../support/programs.js'
 import { toleratesOneNode } from '../../support/tolerance.js'
 import { defaultMinor, processesUnder, soon, upUpstream } from './local-cluster.js'
+import { servedMinor } from './releases.js'
 
 const timeout = 600_000
 let user: PlainUser | undefined
@@ -61,7 +62,7 @@ async function expectRestore(cluster: TestCluster): Promise<void> {
   await deploy(cluster, 'restored')
 }
 
-describe.each(['1.34', '1.37'])('three control planes of v%s', { timeout }, (minor) => {
+describe.each(['1.34', servedMinor])('three control planes of v%s', { timeout }, (minor) => {
   let cluster: TestCluster
   const nodeRoot = (node: string): string => join(cluster.home, 'clusters', cluster.name, 'nodes', node)
   beforeAll(async () => {

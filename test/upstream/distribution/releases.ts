@@ -1,6 +1,10 @@
 /** Chooses where the tests of the upstream distribution get their binaries. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { kubernetesMinor } from '../../../src/api/version.js'
+
+/** The minor version that Quorate serves, such as 1.38. */
+export const servedMinor = `1.${kubernetesMinor}`
 
 /**
  * Returns the environment that selects a minor version, such as 1.34. If $KUBERNETES_DIRS has a directory such as v1.34, its binaries are

@@ -23,9 +23,8 @@ interface Release {
   readonly toolchain?: string
 }
 
-const previous: Release = { minor: 36, patch: 6, controllerRuntime: 'v0.24.1' }
-const current: Release = { minor: 37, patch: 0, controllerRuntime: 'v0.25.3' }
-const next: Release = { minor: 38, patch: 0, controllerRuntime: 'v0.25.3', toolchain: 'go1.27.3' }
+const previous: Release = { minor: 37, patch: 4, controllerRuntime: 'v0.25.3' }
+const current: Release = { minor: 38, patch: 0, controllerRuntime: 'v0.25.3', toolchain: 'go1.27.3' }
 
 const buildLimitMs = 30 * 60_000
 const kubectlTests = ['test/system/interop/kubectl.test.ts']
@@ -106,6 +105,5 @@ export const versionCases: readonly VersionCase[] = [
   ),
   kubectl(previous),
   upstream(`kubectl-1.${current.minor}`, ['kubectl'], kubectlTests),
-  kubectl(next),
-  ...[previous, current, next].map(clientGo),
+  ...[previous, current].map(clientGo),
 ]
