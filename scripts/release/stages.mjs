@@ -28,7 +28,7 @@ export const stages = [
   whole('recovery'),
   part('upgrade', 'lab', 6, { FILES: 'clusters/upgrade' }),
   // The first of these tests upgrades the cluster to this build.
-  part('failures', 'lab', 9, { FILES: 'clusters/five-hosts', TEST: 'from the first release|tolerate the loss|lose power' }),
+  part('failures', 'lab', 9, { FILES: 'clusters/five-hosts', TEST: 'from the previous release|tolerate the loss|lose power' }),
   fromGuard('host-checks', faultSample),
   part('docker-hosts', 'docker', 12, { FILES: 'docker/five-hosts,docker/contract', TEST: '^(?!.*solves the drill)' }),
   part('upstream', 'distribution', 9, {

@@ -15,7 +15,7 @@ export interface ListedRelease {
 }
 
 /** The oldest release whose stored data must open. */
-export const firstRelease = '7360ecb'
+const firstRelease = '7360ecb'
 
 /** All releases, oldest first. */
 export const releaseHistory: readonly ListedRelease[] = [
@@ -37,9 +37,6 @@ export const previousRelease = releases.at(-1) ?? firstRelease
 /** The releases whose labs provision volumes, and those that can create a lab in a container engine. */
 export const labReleases = releases.slice(releases.indexOf('51c7b565'))
 export const engineLabReleases = releases.slice(releases.indexOf('3d5f0e0c'))
-
-/** The version that the API servers and kubelets of the first release report. */
-export const firstGitVersion = 'v1.36.0+quorate.0.1.0'
 
 /** Returns the reason why a release cannot be built, as in a shallow clone, or undefined if it can. */
 export function missingRelease(commit: string): string | undefined {

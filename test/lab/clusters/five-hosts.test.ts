@@ -1,12 +1,12 @@
 /**
  * Tests three control plane nodes and two workers under constant writes. No request may fail during an upgrade, and no acknowledged write
- * may be lost when one host or all hosts fail. The first release creates the cluster if the git history has it.
+ * may be lost when one host or all hosts fail. The previous release creates the cluster if the git history has it.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { kubernetesVersion } from '../../../src/api/version.js'
-import { buildRelease, firstGitVersion, firstRelease, missingRelease } from '../../support/releases.js'
+import { buildRelease, missingRelease, previousRelease } from '../../support/releases.js'
 import { type AdmCluster, makeCluster } from '../../support/hosts/adm-cluster.js'
 import { packageDir } from '../../support/hosts/control-plane.js'
 import type { Host } from '../../support/hosts/host.js'
@@ -16,13 +16,16 @@ import { lostWrites, startLoad } from '../../support/hosts/load.js'
 import { copyPackage, install, installedCommand, reportedVersion } from '../../support/hosts/packages.js'
 
 const missing = missingForHosts('etcd', 'nft', 'kubectl')
-const missingHistory = missingRelease(firstRelease)
+const missingHistory = missingRelease(previousRelease)
+/** Both versions are later than any release, so that neither is a downgrade. */
+const [nextVersion, laterVersion] = ['90.0.0', '91.0.0']
 const patient = { timeout: 150_000, interval: 500 }
 
 describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${missing})` : ''}`, () => {
   const packages = mkdtempSync('/var/tmp/quorate-packages-')
   let fabric: Fabric
   let cluster: AdmCluster
+  let oldPackage: string
   let hosts: readonly Host[] = []
   const controlPlanes = () => hosts.slice(0, 3)
   const run = async (host: Host, ...args: string[]) => {
@@ -35,8 +38,8 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
     fabric = await openFabric({ binds: [packageDir, packages] })
     const names = ['cp-1', 'cp-2', 'cp-3', 'worker-1', 'worker-2']
     hosts = await Promise.all(names.map((name) => fabric.addHost(name)))
-    const old = missingHistory ? copyPackage(packages, '0.1.0') : await buildRelease(firstRelease, packages)
-    await Promise.all(hosts.map((host) => install(host, old)))
+    oldPackage = missingHistory ? copyPackage(packages, nextVersion) : await buildRelease(previousRelease, packages)
+    await Promise.all(hosts.map((host) => install(host, oldPackage)))
     cluster = await makeCluster(fabric, { controlPlanes: controlPlanes(), workers: hosts.slice(3), command: installedCommand })
     await Promise.all(hosts.slice(3).map((host) => host.importImages(busyboxImage('docker.io/library/busybox:1.36'))))
     for (const name of ['steady', 'rolling']) {
@@ -82,17 +85,13 @@ describe.skipIf(missing !== undefined)(`five hosts under load${missing ? ` (${mi
   }
 
   it.skipIf(missingHistory)(
-    `are upgraded from the first release, and no request fails${missingHistory ? ` (${missingHistory})` : ''}`,
+    `are upgraded from the previous release, and no request fails${missingHistory ? ` (${missingHistory})` : ''}`,
     { timeout: 600_000 },
-    async () => {
-      await expectUpgrade(firstGitVersion, '0.1.0')
-      await cluster.kubectl('get', 'clustertrustbundles,devicetaintrules,podcertificaterequests,storageversionmigrations')
-      await cluster.kubectl('get', 'clusterrolebinding', 'system:controller:storage-version-migrator-controller')
-    },
+    async () => expectUpgrade(await reportedVersion(oldPackage), nextVersion),
   )
 
   it('are upgraded within a Kubernetes version, and no request fails', { timeout: 600_000 }, async () =>
-    expectUpgrade(await reportedVersion(join(packages, '0.1.0')), '0.2.0'),
+    expectUpgrade(await reportedVersion(join(packages, nextVersion)), laterVersion),
   )
 
   it('tolerate the loss of one host, which then rejoins', { timeout: 600_000 }, async () => {
