@@ -223,6 +223,7 @@ describe('semantic validation', () => {
     ['controlPlaneEndpoint: "a b"', 'controlPlaneEndpoint'],
     ['controlPlaneEndpoint: "api:70000"', 'the port must be from 1 to 65535'],
     ['encryptionAlgorithm: RSA-512', 'encryptionAlgorithm: Unsupported value: "RSA-512"'],
+    ['encryptionAlgorithm: ML-DSA-65', 'encryptionAlgorithm: Unsupported value: "ML-DSA-65"'],
     ['certificatesDir: pki', 'certificatesDir: Invalid value: "pki": path is not absolute'],
     ['etcd: { external: { endpoints: [] } }', 'etcd.external.endpoints: Required value'],
     ['etcd: { external: { endpoints: ["https://a:2379"], certFile: /c } }', 'etcd.external.keyFile: Required value'],

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { Node } from '../../api/types/core-v1.js'
-import { gitVersion } from '../../api/version.js'
+import { gitVersion, kubernetesMinor } from '../../api/version.js'
 import { controlPlaneLabel } from '../../api/well-known.js'
 import { scratchDirectory } from '../../base/testdata/scratch.js'
 import { resources } from '../../client/resources.js'
@@ -111,6 +111,14 @@ it('rejects another address of the node and a later version, but accepts the fil
     ).rejectedChanges
   expect(await errorsFor('192.0.2.1', 'v1.36.0')).toEqual([])
   expect(await errorsFor('192.0.2.9', 'v1.99.0')).toEqual([expect.stringContaining('v1.99.0'), expect.stringContaining('advertiseAddress')])
+})
+
+it('moves a cluster of the previous minor version to the installed one, also with its file of init', async () => {
+  const earlier = defaultCluster({ kubernetesVersion: `v1.${kubernetesMinor - 1}.0` })
+  await store(earlier)
+  recordConfiguration(files, earlier)
+  for (const request of [{}, file(earlier)])
+    expect(await read(request)).toMatchObject({ cluster: plain, rejectedChanges: [], changedKinds: [] })
 })
 
 it('gives a node without a record the configuration that --config has replaced', async () => {

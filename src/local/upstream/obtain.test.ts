@@ -1,6 +1,8 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import kubeadmPods from '../../adm/testdata/kubeadm/static-pods.json' with { type: 'json' }
+import { kubernetesVersion } from '../../api/version.js'
 import { realClock } from '../../base/real-clock.js'
 import { serveHttp1, serveHttpProxy } from '../../client/https/testdata/front-ends.js'
 import { createCa, createLeaf } from '../../pki/certificates.js'
@@ -53,6 +55,11 @@ it('has the URLs of the official releases', () => {
     url: 'https://github.com/etcd-io/etcd/releases/download/v3.7.0/etcd-v3.7.0-linux-amd64.tar.gz',
     checksumUrl: 'https://github.com/etcd-io/etcd/releases/download/v3.7.0/SHA256SUMS',
   })
+})
+
+it('has the etcd that kubeadm installs with the served version', () => {
+  const [container] = kubeadmPods['/etc/kubernetes/manifests/etcd.yaml'].spec.containers
+  expect(container?.image).toBe(`registry.k8s.io/etcd:${etcdVersionFor(kubernetesVersion).slice(1)}-0`)
 })
 
 it('rejects a mirror with credentials without showing them', () => {

@@ -5,6 +5,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { resources } from '../../../client/resources.js'
 import { testApiServer } from '../../../client/testdata/api-server.js'
 import { componentMain } from '../../../component-base/components/mains.js'
+import { nativeImage } from '../../../manifests/images.js'
 import { nodeFiles } from '../../machine/node-files.js'
 import { flagsText, kubeletFlagsPath } from '../../service/kubelet-service.js'
 import { kubeProxyManifests } from '../../../proxy/manifests.js'
@@ -15,7 +16,7 @@ import { defaultCluster, defaultInit } from '../defaults.js'
 import { reviewUpgrade } from './stored.js'
 
 // Compiling the components must not count as the time of the test.
-for (const name of ['kube-apiserver', 'kubelet']) await componentMain(name)
+for (const name of ['kube-apiserver', 'kube-scheduler', 'kubelet']) await componentMain(name)
 
 it("finds the problems in a cluster's stored settings before an upgrade", async () => {
   const api = await testApiServer()
@@ -65,4 +66,34 @@ it('finds nothing in the settings that init stores by default', async () => {
   })
 
   expect(findings.acceptStored([])).toEqual([])
+})
+
+it.each([
+  ['NodeSwap', true, 5],
+  ['WatchList', false, 5],
+  ['WatchList', true, 0],
+])('finds the stored gate %s=%s in %i places before an upgrade', async (gate, value, count) => {
+  const api = await testApiServer()
+  onTestFinished(() => api.stop())
+  const featureGates = { [gate]: value }
+  await api.client
+    .resource(resources.configMaps)
+    .create({ metadata: { name: 'kube-proxy', namespace: 'kube-system' }, data: { 'config.conf': JSON.stringify({ featureGates }) } })
+  const files = nodeFiles(scratchDirectory())
+  const flag = `--feature-gates=${gate}=${value}`
+  files.write(kubeletFlagsPath, flagsText([flag]))
+  const cluster = defaultCluster({ apiServer: { extraArgs: [{ name: 'feature-gates', value: `${gate}=${value}` }] } })
+  const container = { name: 'kube-scheduler', image: nativeImage('kube-scheduler'), command: ['kube-scheduler', flag] }
+
+  const { errors, unhonored } = await reviewUpgrade({
+    init: defaultInit({}, { hostname: 'cp-1', address: '192.0.2.1' }),
+    cluster,
+    files,
+    editedPods: [{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'kube-scheduler' }, spec: { containers: [container] } }],
+    kubeletFile: kubeletConfiguration(cluster, { featureGates }),
+    isControlPlane: true,
+    client: async () => api.client,
+  })
+
+  expect([...errors, ...unhonored]).toEqual(Array.from({ length: count }, () => expect.stringContaining(gate)))
 })

@@ -15,7 +15,7 @@ const networking = (fields: object) => ({ networking: fields })
 
 /** The last entry is the file without the field, if it is not empty. `name` is missing, because the command reads it. */
 const fields: [field: string, withField: object, without?: object][] = [
-  ['featureGates', { featureGates: { WatchList: false } }],
+  ['featureGates', { featureGates: { APIServerIdentity: false } }],
   ['runtimeConfig', { runtimeConfig: { 'batch/v1': 'false' } }],
   ['kubeadmConfigPatches', mergePatches],
   ['kubeadmConfigPatchesJSON6902', jsonPatches],

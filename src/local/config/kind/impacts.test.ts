@@ -1,5 +1,6 @@
 /** Each setting that a cluster cannot honor either changes a result, which makes it an error, or has a reason to be a warning. */
 import { describe, expect, it } from 'vitest'
+import { kubernetesMinor } from '../../../api/version.js'
 import { changesResult } from '../../../component-base/ignored/ignored-settings.js'
 import type { Runtime } from '../../capabilities.js'
 import type { KindConfig } from './config-file.js'
@@ -143,7 +144,7 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['sim', kubelet({ enableDebuggingHandlers: false, tlsMinVersion: 'VersionTLS13' })],
     ['sim', kubelet({ authentication: { anonymous: { enabled: false } }, address: '0.0.0.0', staticPodPath: '/etc/kubernetes/manifests' })],
     ['sim', init({ skipPhases: ['preflight'] })],
-    ['sim', cluster({ kubernetesVersion: '1.37' })],
+    ['sim', cluster({ kubernetesVersion: `1.${kubernetesMinor}` })],
     ['cri', registry('config_path = "/etc/containerd/certs.d"')],
     ['sim', kubelet({ evictionHard: { 'nodefs.available': '0%' } })],
     ['hosts', { networking: { kubeProxyMode: 'iptables' } }],

@@ -121,7 +121,7 @@ describe('JSON patches', () => {
 })
 
 describe("a patched flag for one of the file's own fields", () => {
-  const own = { featureGates: { WatchList: false }, nodes: [{ labels: { a: '1' } }] }
+  const own = { featureGates: { APIServerIdentity: false }, nodes: [{ labels: { a: '1' } }] }
   const gates = { name: 'feature-gates', value: 'PodLevelResources=true' }
   const labels = { name: 'node-labels', value: 'b=2' }
 
@@ -132,7 +132,7 @@ describe("a patched flag for one of the file's own fields", () => {
     )
     const result = await plan({ ...own, kubeadmConfigPatches })
     expect([flagsIn(result), result.layout.controlPlanes?.[0]?.labels]).toEqual([['feature-gates=PodLevelResources=true'], { b: '2' }])
-    expect(ignoredIn(result)).toEqual(['nodes[0].labels', 'featureGates.WatchList'])
+    expect(ignoredIn(result)).toEqual(['nodes[0].labels', 'featureGates.APIServerIdentity'])
   })
 
   it('adds to the field if a JSON patch repeats the flag', async () => {
@@ -141,7 +141,7 @@ describe("a patched flag for one of the file's own fields", () => {
       json('InitConfiguration', { op: 'add', path: '/nodeRegistration/kubeletExtraArgs/-', value: labels }),
     ]
     const result = await plan({ ...own, kubeadmConfigPatchesJSON6902 })
-    expect(flagsIn(result)).toEqual(['feature-gates=WatchList=false', 'feature-gates=PodLevelResources=true'])
+    expect(flagsIn(result)).toEqual(['feature-gates=APIServerIdentity=false', 'feature-gates=PodLevelResources=true'])
     expect([result.layout.controlPlanes?.[0]?.labels, result.ignored]).toEqual([{ a: '1', b: '2' }, []])
   })
 })

@@ -77,7 +77,7 @@ describe('nodes', () => {
 describe('the control plane', () => {
   it('gets the feature gates, APIs, flags and names that Quorate supports', async () => {
     const extraArgs = { 'oidc-issuer-url': 'https://id.example.com', 'oidc-client-id': 'k8s', 'egress-selector-config-file': '/x' }
-    const text = `featureGates: {WatchList: false, InPlacePodVerticalScaling: false, Typo: true}
+    const text = `featureGates: {APIServerIdentity: false, InPlacePodVerticalScaling: false, Typo: true}
 runtimeConfig: {batch/v1: "false"}
 networking: {apiServerPort: 7443, podSubnet: 10.10.0.0/16, serviceSubnet: 10.11.0.0/24}
 ${patches({ kind: 'ClusterConfiguration', metadata: { name: 'config' }, apiServer: { extraArgs, certSANs: ['api.example.com'] } })}`
@@ -85,7 +85,7 @@ ${patches({ kind: 'ClusterConfiguration', metadata: { name: 'config' }, apiServe
     expect(apiPort).toBe(7443)
     expect(layout.settings).toMatchObject({ podSubnet: '10.10.0.0/16', serviceSubnet: '10.11.0.0/24', certSans: ['api.example.com'] })
     expect(layout.settings?.components?.['kube-apiserver']?.args?.map(({ name, value }) => `${name}=${value}`)).toEqual([
-      'feature-gates=WatchList=false',
+      'feature-gates=APIServerIdentity=false',
       'runtime-config=batch/v1=false',
       'oidc-issuer-url=https://id.example.com',
       'oidc-client-id=k8s',
