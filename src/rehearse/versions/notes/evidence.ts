@@ -60,8 +60,8 @@ export function evidenceOf(survey: Survey): Evidence {
   }
 }
 
-function readsEnvFile({ initContainers = [], containers = [] }: PodSpec): boolean {
-  return [...initContainers, ...containers].some(({ env }) => env?.some(({ valueFrom }) => valueFrom?.fileKeyRef))
+function readsEnvFile({ initContainers, containers }: PodSpec): boolean {
+  return [...(initContainers ?? []), ...(containers ?? [])].some(({ env }) => env?.some(({ valueFrom }) => valueFrom?.fileKeyRef))
 }
 
 function hasFailedResize({ status }: PersistentVolumeClaim): boolean {
