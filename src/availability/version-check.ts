@@ -28,7 +28,7 @@ export interface CheckedNote {
   /** The command that checks the part that the source does not show. It can accompany a finding about another part. */
   readonly command?: string | undefined
   /** Where to run that command. Undefined for a kubectl command. */
-  readonly runOn?: 'each node' | 'an etcd member' | undefined
+  readonly runOn?: 'each node' | 'an etcd member' | 'a control plane node' | undefined
 }
 
 export interface VersionFinding {

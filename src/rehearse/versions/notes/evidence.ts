@@ -1,8 +1,8 @@
 /** The small part of a survey that the upgrade notes need. It outlives the copy, because only the rehearsal selects the nodes. */
 import { groupBy } from '../../../api/lists.js'
 import { keyOf } from '../../../api/object.js'
-import { isMirrorPod, PodSpec } from '../../../api/pods/pod-state.js'
-import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
+import { isMirrorPod } from '../../../api/pods/pod-state.js'
+import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, PodSpec } from '../../../api/types/core-v1.js'
 import { objectsOfKind } from '../../../copy/copy.js'
 import type { ApiUse, ComponentSettings, KubeletConfigFacts } from '../../../copy/version-facts.js'
 import { controlPlaneInstance, type Survey } from '../survey.js'
