@@ -13,9 +13,9 @@ const podIndexLabel = 'apps.kubernetes.io/pod-index'
 export const startOrdinal = (set: StatefulSet): number => set.spec?.ordinals?.start ?? 0
 export const replicasOf = (set: StatefulSet): number => set.spec?.replicas ?? 1
 
-/** Returns the ordinal in the pod's name, or undefined if the name does not match the StatefulSet. */
+/** Returns the ordinal in the pod's name, or undefined if the StatefulSet would not use that name. "web-01" has no ordinal. */
 export function ordinalOf(set: StatefulSet, pod: Pod): number | undefined {
-  const match = /^(.*)-(\d+)$/.exec(pod.metadata.name ?? '')
+  const match = /^(.*)-(0|[1-9]\d*)$/.exec(pod.metadata.name ?? '')
   return match && match[1] === set.metadata.name ? Number(match[2]) : undefined
 }
 

@@ -74,6 +74,9 @@ describe('OrderedReady', () => {
     expect(plan({ replicas: 1 }, [pod(0), pod(1, unready), pod(2, unready)])).toEqual({})
     expect(plan({ replicas: 1 }, [pod(0), pod(1), pod(2, unready)])).toEqual({ scaleDown: [2] })
   })
+  it('ignores a pod whose number has a leading zero', () => {
+    expect(plan({ replicas: 2 }, [pod(0), { ...pod(1), metadata: { name: 's-01' } }])).toEqual({ missing: [1] })
+  })
   it('respects the start ordinal', () => {
     expect(plan({ replicas: 2, ordinals: { start: 5 } }, [])).toEqual({ missing: [5] })
     expect(plan({ replicas: 2, ordinals: { start: 6 } }, [pod(5), pod(6)])).toEqual({ missing: [7] })
@@ -120,6 +123,11 @@ describe('RollingUpdate', () => {
     const pods = [pod(0, { ...old, ...unready }), pod(1, { ...old, ...unready }), pod(2, old), pod(3, old)]
     expect(plan({ replicas: 4, ...parallel, ...rolling({ maxUnavailable: 2 }) }, pods)).toEqual({ outdated: [1, 0] })
   })
+  it('applies maxUnavailable only to the pods from the partition on', () => {
+    const pods = [pod(0, { ...old, ...unready }), ...[1, 2, 3, 4, 5].map((ordinal) => pod(ordinal, old))]
+    expect(plan({ replicas: 6, ...parallel, ...rolling({ partition: 2 }) }, pods)).toEqual({ outdated: [5] })
+    expect(plan({ replicas: 6, ...parallel, ...rolling({ partition: 2, maxUnavailable: '50%' }) }, pods)).toEqual({ outdated: [5, 4] })
+  })
   it('OnDelete updates no pods automatically', () => {
     expect(plan({ replicas: 1, updateStrategy: { type: 'OnDelete' } }, [pod(0, old)])).toEqual({})
   })
@@ -127,6 +135,23 @@ describe('RollingUpdate', () => {
     expect([0, 1, 2].map((ordinal) => usesCurrentRevision(setOf(rolling({ partition: 2 })), ordinal))).toEqual([true, true, false])
     expect(usesCurrentRevision(setOf({ ...rolling({ partition: 2 }), ordinals: { start: 5 } }), 6)).toBe(true)
     expect(usesCurrentRevision(setOf({ updateStrategy: { type: 'OnDelete' } }), 0)).toBe(false)
+  })
+})
+
+describe('Recreate', () => {
+  const old = { rev: 'old' }
+  const recreate = { replicas: 3, updateStrategy: { type: 'Recreate' } } as const
+  it('deletes all old pods concurrently, whatever their health and ordinal', () => {
+    expect(plan(recreate, [pod(0, { ...old, ...unready }), pod(1), pod(2, old), pod(5, old)])).toEqual({ outdated: [0, 2, 5] })
+  })
+  it('creates no pod while an old one terminates', () => {
+    expect(plan(recreate, [pod(2, { ...old, ending: true })])).toEqual({})
+    expect(plan({ ...recreate, ...parallel }, [pod(7, { ...old, ending: true, phase: 'Failed' })])).toEqual({})
+  })
+  it('then follows the pod management policy', () => {
+    expect(plan(recreate, [])).toEqual({ missing: [0] })
+    expect(plan({ ...recreate, ...parallel }, [])).toEqual({ missing: [0, 1, 2] })
+    expect(plan(recreate, [pod(0), pod(1), pod(2), pod(3)])).toEqual({ scaleDown: [3] })
   })
 })
 

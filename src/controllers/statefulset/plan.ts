@@ -1,6 +1,7 @@
 /**
  * Plans a StatefulSet's next steps. OrderedReady creates pods one at a time in ascending order, waits for each to be available, and deletes
- * them in descending order. Parallel handles all pods concurrently. Scaling comes before updating.
+ * them in descending order. Parallel handles all pods concurrently. Scaling comes before a rolling update. The Recreate strategy does
+ * nothing else until every pod of an old revision has been removed.
  */
 import { isReady } from '../../api/conditions.js'
 import type { StatefulSet } from '../../api/types/apps-v1.js'
@@ -36,6 +37,8 @@ interface ReplicaSlot {
 
 export function planOf(set: StatefulSet, pods: readonly Pod[], updateRevision: string, nowMs: number): Plan {
   if (set.metadata.deletionTimestamp) return nothing
+  const old = podsToRecreate(set, pods, updateRevision)
+  if (old.length > 0) return { ...nothing, outdated: old.filter((pod) => !pod.metadata.deletionTimestamp) }
   const { places, condemned } = arrange(set, pods)
   const health = new Health(set.spec?.minReadySeconds ?? 0, nowMs)
   const inRange = set.spec?.podManagementPolicy === 'Parallel' ? parallel(places) : ordered(places, health)
@@ -46,6 +49,12 @@ export function planOf(set: StatefulSet, pods: readonly Pod[], updateRevision: s
     return { ...plan, scaleDown: ending, outdated: toUpdate(set, places, updateRevision, health) }
   if (condemned.length > 0) return { ...plan, scaleDown: nextToDelete(condemned, health) }
   return { ...plan, outdated: toUpdate(set, places, updateRevision, health) }
+}
+
+/** Returns the pods of old revisions, including terminating ones, that the Recreate strategy removes before it creates a pod. */
+export function podsToRecreate(set: StatefulSet, pods: readonly Pod[], updateRevision: string): Pod[] {
+  if (set.spec?.updateStrategy?.type !== 'Recreate') return []
+  return pods.filter((pod) => ordinalOf(set, pod) !== undefined && revisionOfPod(pod) !== updateRevision)
 }
 
 function arrange(set: StatefulSet, pods: readonly Pod[]): { places: ReplicaSlot[]; condemned: Pod[] } {
@@ -106,9 +115,10 @@ function toUpdate(set: StatefulSet, places: readonly ReplicaSlot[], updateRevisi
   const { updateStrategy, podManagementPolicy } = set.spec ?? {}
   if (updateStrategy?.type === 'OnDelete') return []
   const { partition = 0, maxUnavailable = 1 } = updateStrategy?.rollingUpdate ?? {}
+  // Pods below the partition neither enlarge a percentage nor use up the budget.
   const fromTop = places.slice(partition).reverse()
-  const most = Math.max(1, scaledValue(maxUnavailable, replicasOf(set), 'down'))
-  const left = most - places.filter(({ pod }) => !health.isAvailable(pod)).length
+  const most = Math.max(1, scaledValue(maxUnavailable, fromTop.length, 'down'))
+  const left = most - fromTop.filter(({ pod }) => !health.isAvailable(pod)).length
   const old = fromTop.flatMap(({ pod }) => (pod && !pod.metadata.deletionTimestamp && revisionOfPod(pod) !== updateRevision ? [pod] : []))
   if (podManagementPolicy !== 'Parallel') return old.slice(0, Math.max(0, left))
   // Replacing an unavailable pod does not reduce availability, and its old revision may be the cause (KEP-961).

@@ -73,6 +73,38 @@ describe('statefulset-controller', () => {
     expect(await set.names()).toEqual([])
   })
 
+  it('with Recreate, removes all old pods before it creates new ones, and reports each phase', async () => {
+    const set = await start({ replicas: 2, updateStrategy: { type: 'Recreate' } })
+    const progress = async () => (await set.status())?.conditions?.map((each) => `${each.type} ${each.status} ${each.reason}: ${each.message}`)
+    const setFinalizers = async (finalizers: string[]) => {
+      await set.client.resource(resources.pods).patch('default', 's-1', { type: 'merge', body: { metadata: { finalizers } } })
+      await set.settled()
+    }
+    await ready(set)
+    expect(await progress()).toBeUndefined()
+    await setFinalizers(['example.com/hold'])
+    await set.patch({ template: { metadata: { labels: { v: 'b' } } } })
+    expect(await set.names()).toEqual(['s-1'])
+    expect(await progress()).toEqual(['Progressing True RecreateInProgress: Deleting old revision pods'])
+    await setFinalizers([])
+    expect([await set.names(), await set.versions()]).toEqual([['s-0'], 'b'])
+    expect(await progress()).toEqual(['Progressing True RecreateInProgress: Waiting for new-revision pods to be created'])
+    await ready(set)
+    expect(await set.versions()).toBe('bb')
+    expect(await progress()).toEqual(['Progressing False RecreateCompleted: All pods recreated successfully'])
+  })
+
+  it('with Recreate, replaces the pods of a broken revision on a rollback', async () => {
+    const set = await start({ replicas: 2, updateStrategy: { type: 'Recreate' } })
+    await ready(set)
+    await set.patch({ template: { metadata: { labels: { v: 'b' } } } })
+    expect(await set.versions()).toBe('b')
+    await set.patch({ template: { metadata: { labels: { v: 'a' } } } })
+    expect(await set.versions()).toBe('a')
+    await ready(set)
+    expect(await set.status()).toMatchObject({ updatedReplicas: 2, conditions: [{ reason: 'RecreateCompleted' }] })
+  })
+
   it('updates from the top, down to the partition, and keeps the revisions', async () => {
     const set = await start({ replicas: 3, updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: 2 } } })
     await ready(set)

@@ -157,12 +157,13 @@ class StatefulSetSync {
     const origin = (revision: ControllerRevision) => ({ template: templateOf(revision), revision: revision.metadata.name ?? '' })
     const [old, fresh] = [origin(current), origin(update)]
     const plan = planOf(set, pods, fresh.revision, this.#view.clock.now())
+    // Scaling down comes first, because it can free the quota that the missing pods need.
+    await each(plan.condemned, async (pod) => void (await writer.updateClaimOwners(pod)))
+    await each(plan.scaleDown, (pod) => writer.delete(pod))
     await each(plan.ended, (pod) => writer.delete(pod))
     await each(plan.kept, (pod) => writer.updateIdentity(pod))
     await each(plan.waitedFor, (pod) => writer.createMissingClaims(pod))
     await each(plan.missing, (ordinal) => writer.create(ordinal, usesCurrentRevision(set, ordinal) ? old : fresh))
-    await each(plan.condemned, async (pod) => void (await writer.updateClaimOwners(pod)))
-    await each(plan.scaleDown, (pod) => writer.delete(pod))
     await each(plan.outdated, (pod) => writer.delete(pod))
   }
 

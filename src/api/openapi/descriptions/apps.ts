@@ -132,7 +132,7 @@ export const apps = (): Descriptions => ({
   StatefulSetUpdateStrategy: [
     'The update strategy of a StatefulSet.',
     {
-      type: 'How to replace pods. RollingUpdate (default) replaces them from the highest ordinal to the lowest. OnDelete replaces a pod only after you delete it.',
+      type: 'How to replace pods. RollingUpdate (default) replaces them from the highest ordinal to the lowest. Recreate deletes all old pods before it creates new ones. OnDelete replaces a pod only after you delete it.',
       rollingUpdate: 'Settings for a rolling update. Allowed only if type is RollingUpdate.',
     },
   ],

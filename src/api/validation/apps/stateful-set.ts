@@ -45,9 +45,9 @@ function asItsPods(spec: StatefulSetSpec | undefined): Partial<StatefulSetSpec> 
 
 function validateUpdateStrategy(errors: FieldErrors, path: string, { type, rollingUpdate }: StatefulSetUpdateStrategy): void {
   if (!type) errors.required(path)
-  else if (type === 'OnDelete') {
+  else if (type === 'OnDelete' || type === 'Recreate') {
     if (rollingUpdate) errors.invalid(`${path}.rollingUpdate`, rollingUpdate, "only allowed for updateStrategy 'RollingUpdate'")
-  } else if (type !== 'RollingUpdate') errors.invalid(path, type, "must be 'RollingUpdate' or 'OnDelete'")
+  } else if (type !== 'RollingUpdate') errors.invalid(path, type, "must be 'RollingUpdate', 'OnDelete', or 'Recreate'")
   else if (rollingUpdate) {
     const { partition, maxUnavailable } = rollingUpdate
     errors.nonNegative(`${path}.rollingUpdate.partition`, partition)

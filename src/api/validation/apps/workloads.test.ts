@@ -40,6 +40,13 @@ describe('workloads', () => {
     expect(validationErrors('apps/statefulsets', set('other'))).toEqual(['NotFound spec.template.spec.containers[0].volumeMounts[0].name'])
   })
 
+  it('can use the Recreate strategy of a StatefulSet, without the settings of a rolling update', () => {
+    const errorsOf = (updateStrategy: object) => validationErrors('apps/statefulsets', workload({ updateStrategy }))
+    expect(errorsOf({ type: 'Recreate' })).toEqual([])
+    expect(errorsOf({ type: 'Recreate', rollingUpdate: { partition: 1 } })).toEqual(['Invalid spec.updateStrategy.rollingUpdate'])
+    expect(errorsOf({ type: 'Replace' })).toEqual(['Invalid spec.updateStrategy'])
+  })
+
   it('need a valid rollout strategy', () => {
     const rolling = (rollingUpdate: object) => workload({ strategy: { type: 'RollingUpdate', rollingUpdate } })
     expect(validationErrors('apps/deployments', rolling({ maxSurge: 0, maxUnavailable: 0 }))).toEqual([
