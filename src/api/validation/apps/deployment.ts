@@ -13,6 +13,8 @@ import { templateWarnings } from '../core/pod-warnings.js'
 import { sameJson } from '../../same-json.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
+import { delegationAnnotations } from '../../scheduling-annotations.js'
+import { immutableAnnotations, validateDelegation } from '../scheduling/delegation.js'
 import { atMost100Percent, validateIntOrPercent, intOrPercentValue } from '../numbers.js'
 
 function validateDeployment(errors: FieldErrors, { spec }: Deployment, old?: Deployment): void {
@@ -45,12 +47,18 @@ function validateStrategy(errors: FieldErrors, path: string, { type, rollingUpda
 }
 
 export const deploymentRules: KindRules<Deployment> = {
-  create: (errors, deployment) => validateDeployment(errors, deployment),
+  create(errors, deployment) {
+    validateDeployment(errors, deployment)
+    validateDelegation(errors, 'metadata', deployment)
+  },
   update(errors, deployment, old) {
     validateDeployment(errors, deployment, old)
+    immutableAnnotations(errors, delegationAnnotations, deployment, old)
     immutableField(errors, 'spec.selector', deployment.spec?.selector, old.spec?.selector)
   },
-  status(errors, { status = {} }, old) {
+  status(errors, deployment, old) {
+    immutableAnnotations(errors, delegationAnnotations, deployment, old)
+    const { status = {} } = deployment
     statusNumbers(
       errors,
       status,

@@ -4,6 +4,8 @@ import { immutableField, notMoreThan, validateSelectedTemplate, statusNumbers, w
 import { inheritedFrom, ratchetOf } from '../core/pod-template.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
+import { delegationAnnotations } from '../../scheduling-annotations.js'
+import { immutableAnnotations, validateDelegation } from '../scheduling/delegation.js'
 
 function validateReplicaSet(errors: FieldErrors, { metadata, spec }: ReplicaSet, old?: ReplicaSet): void {
   errors.nonNegative('spec.replicas', spec?.replicas)
@@ -13,13 +15,18 @@ function validateReplicaSet(errors: FieldErrors, { metadata, spec }: ReplicaSet,
 }
 
 export const replicaSetRules: KindRules<ReplicaSet> = {
-  create: (errors, set) => validateReplicaSet(errors, set),
+  create(errors, set) {
+    validateReplicaSet(errors, set)
+    validateDelegation(errors, 'metadata', set)
+  },
   update(errors, set, old) {
     validateReplicaSet(errors, set, old)
+    immutableAnnotations(errors, delegationAnnotations, set, old)
     immutableField(errors, 'spec.selector', set.spec?.selector, old.spec?.selector)
   },
-  status(errors, { status }) {
-    const given = status ?? { replicas: 0 }
+  status(errors, set, old) {
+    immutableAnnotations(errors, delegationAnnotations, set, old)
+    const given = set.status ?? { replicas: 0 }
     statusNumbers(
       errors,
       given,

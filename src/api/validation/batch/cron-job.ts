@@ -8,6 +8,7 @@ import { workloadNameWarnings } from '../core/pod-warnings.js'
 import { messageOf } from '../../../base/errors.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
+import { validateDelegation } from '../scheduling/delegation.js'
 import { validateJobSpec, jobWarnings } from './job-spec.js'
 
 const concurrencyPolicies = new Set(['Allow', 'Forbid', 'Replace'])
@@ -22,6 +23,7 @@ function validateCronJob(errors: FieldErrors, { spec }: CronJob, old?: CronJob):
   errors.word('spec.concurrencyPolicy', concurrencyPolicy, concurrencyPolicies)
   const job = jobTemplate?.spec ?? { template: {} }
   validateJobSpec(errors, 'spec.jobTemplate.spec', job, ratchetOf(old?.spec?.jobTemplate?.spec?.template?.spec))
+  validateDelegation(errors, 'spec.jobTemplate.metadata', jobTemplate, old?.spec?.jobTemplate)
   if (job.manualSelector === true) errors.notSupported('spec.jobTemplate.spec.manualSelector', true, ['nil', 'false'])
   if (job.selector) errors.invalid('spec.jobTemplate.spec.selector', job.selector, '`selector` will be auto-generated')
   errors.nonNegative('spec.successfulJobsHistoryLimit', spec?.successfulJobsHistoryLimit)

@@ -8,6 +8,8 @@ import { labelSelectorOf } from '../../selectors/label.js'
 import { sameJson } from '../../same-json.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
+import { schedulingAnnotations } from '../../scheduling-annotations.js'
+import { immutableAnnotations, validateDelegation } from '../scheduling/delegation.js'
 import { isLabel } from '../names.js'
 import { isEmptySelector, validateLabelSelector } from '../selectors.js'
 import { isIndexed, validateJobSpec, jobWarnings } from './job-spec.js'
@@ -19,6 +21,8 @@ function validateJob(errors: FieldErrors, job: Job, old?: Job): void {
   const { spec = empty } = job
   if (!old && spec.manualSelector !== true && spec.selector) validateGeneratedSelector(errors, job)
   validateWholeSpec(errors, job, old)
+  if (old) immutableAnnotations(errors, schedulingAnnotations, job, old)
+  else validateDelegation(errors, 'metadata', job)
   validateHostName(errors, job)
 }
 
@@ -105,7 +109,10 @@ function maskDirectives(now: PodSpec | undefined, before: PodSpec | undefined): 
 export const jobRules: KindRules<Job> = {
   create: (errors, job) => validateJob(errors, job),
   update: validateJobUpdate,
-  status: validateJobStatus,
+  status(errors, job, old) {
+    immutableAnnotations(errors, schedulingAnnotations, job, old)
+    validateJobStatus(errors, job, old)
+  },
   warnings({ metadata, spec }, old) {
     if (old && sameJson(spec, old.spec)) return []
     return [...(old ? [] : workloadNameWarnings(metadata.name)), ...jobWarnings('spec', spec)]

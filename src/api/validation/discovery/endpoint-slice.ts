@@ -23,7 +23,8 @@ function validateSlice(errors: FieldErrors, slice: EndpointSlice, old?: Endpoint
   const { addressType } = slice
   const endpoints = slice.endpoints ?? []
   const ports = slice.ports ?? []
-  errors.word('addressType', addressType, addressTypes)
+  // An update that changes the type is reported only as a change of an immutable field.
+  if (!old || !addressType) errors.word('addressType', addressType, addressTypes)
   if (endpoints.length > endpointsMax) errors.tooMany('endpoints', endpoints.length, endpointsMax)
   // Unchanged endpoints were validated before, possibly by older rules.
   else if (!old || !sameJson(endpoints, old.endpoints ?? []))

@@ -57,6 +57,14 @@ describe('networking.k8s.io', () => {
     ],
     wildcard('Prefix'),
   )
+  testValidation(
+    'discovery.k8s.io/endpointslices',
+    [
+      ['an update can keep the address type', { addressType: 'IPv4' }],
+      ['a change to an unknown address type is one error', { addressType: 'Other' }, 'Invalid addressType'],
+    ],
+    { addressType: 'IPv4' },
+  )
   testValidation('discovery.k8s.io/endpointslices', [
     ['addresses of an unknown type are not validated', { endpoints: [{ addresses: ['x y'] }] }, 'Required addressType'],
     [

@@ -62,8 +62,7 @@ export const csiDriverRules: KindRules<CSIDriver> = {
   update(errors, driver, old) {
     validateDriver(errors, driver)
     const [now, before] = [driver.spec, old.spec]
-    // Upstream misspells the field in this error.
-    if (now?.attachRequired !== before?.attachRequired) errors.invalid('spec.attachedRequired', now?.attachRequired ?? null, immutable)
+    if (now?.attachRequired !== before?.attachRequired) errors.invalid('spec.attachRequired', now?.attachRequired ?? null, immutable)
     if (!sameJson(now?.volumeLifecycleModes, before?.volumeLifecycleModes))
       errors.invalid('spec.volumeLifecycleModes', now?.volumeLifecycleModes ?? null, immutable)
   },
@@ -111,7 +110,8 @@ export const csiNodeRules: KindRules<CSINode> = {
 
 function validateCapacity(errors: FieldErrors, { storageClassName = '', nodeTopology, capacity }: CSIStorageCapacity): void {
   validateLabelSelector(errors, 'nodeTopology', nodeTopology)
-  mustBeSubdomain(errors, 'storageClassName', storageClassName)
+  if (storageClassName === '') errors.required('storageClassName')
+  else mustBeSubdomain(errors, 'storageClassName', storageClassName)
   if (capacity !== undefined) nonNegativeAmount(errors, 'capacity', capacity)
 }
 

@@ -4,6 +4,11 @@ import { testValidation } from '../testdata/table.js'
 const source = (more: object) => ({ spec: { attacher: 'csi.example.com', nodeName: 'n', source: more } })
 
 describe('storage.k8s.io', () => {
+  testValidation('storage.k8s.io/csistoragecapacities', [
+    ['accepts the name of a StorageClass', { storageClassName: 'fast' }],
+    ['needs a storageClassName', {}, 'Required storageClassName'],
+    ['rejects an invalid storageClassName', { storageClassName: 'a b' }, 'Invalid storageClassName'],
+  ])
   testValidation('storage.k8s.io/csidrivers', [
     [
       'serviceAccountTokenInSecrets needs tokenRequests',
@@ -13,7 +18,7 @@ describe('storage.k8s.io', () => {
   ])
   testValidation(
     'storage.k8s.io/csidrivers',
-    [['attachRequired is immutable', { spec: { attachRequired: false } }, 'Invalid spec.attachedRequired']],
+    [['attachRequired is immutable', { spec: { attachRequired: false } }, 'Invalid spec.attachRequired']],
     {
       spec: {},
     },
