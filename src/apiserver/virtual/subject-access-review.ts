@@ -33,7 +33,11 @@ export function accessReviews(authorizer: Authorizer): VirtualResource[] {
     subresource: '',
     create,
   })
-  const specOf = (object: UnknownObject) => (object['spec'] ?? {}) as SubjectAccessReviewSpec
+  const specOf = (object: UnknownObject): SubjectAccessReviewSpec => {
+    // The ConditionalAuthorization gate is off, so every decision is unconditional.
+    const { authorizationOptions: _, ...spec } = (object['spec'] ?? {}) as SubjectAccessReviewSpec
+    return spec
+  }
   return [
     of('subjectaccessreviews', async (object) => {
       const spec = specOf(object)
@@ -42,7 +46,7 @@ export function accessReviews(authorizer: Authorizer): VirtualResource[] {
         validateSubject(errors, spec)
         validateMetadata(errors, object)
       })
-      return { ...object, status: await review(spec, subjectOf(spec)) }
+      return { ...object, spec, status: await review(spec, subjectOf(spec)) }
     }),
     of('selfsubjectaccessreviews', async (object, { user }) => {
       const spec = specOf(object)
@@ -50,7 +54,7 @@ export function accessReviews(authorizer: Authorizer): VirtualResource[] {
         validateAttribute(errors, spec)
         validateMetadata(errors, object)
       })
-      return { ...object, status: await review(spec, user) }
+      return { ...object, spec, status: await review(spec, user) }
     }),
     of('localsubjectaccessreviews', async (object, { namespace }) => {
       const spec = specOf(object)
@@ -60,7 +64,7 @@ export function accessReviews(authorizer: Authorizer): VirtualResource[] {
         validateMetadata(errors, object, true)
         validateLocal(errors, spec, namespace)
       })
-      return { ...object, status: await review(spec, subjectOf(spec)) }
+      return { ...object, spec, status: await review(spec, subjectOf(spec)) }
     }),
     of('selfsubjectrulesreviews', async (object, { user }) => {
       const { namespace } = (object['spec'] ?? {}) as { namespace?: string }
@@ -134,8 +138,10 @@ function validateSubject(errors: FieldErrors, { user, groups }: SubjectAccessRev
 
 function validateAttribute(errors: FieldErrors, { resourceAttributes, nonResourceAttributes }: SubjectAccessReviewSpec): void {
   const path = 'spec.resourceAttributes'
-  if (!resourceAttributes === !nonResourceAttributes)
-    errors.invalid('spec', nonResourceAttributes ?? null, 'exactly one of nonResourceAttributes or resourceAttributes must be specified')
+  const members = '`resourceAttributes`, `nonResourceAttributes`'
+  if (!resourceAttributes && !nonResourceAttributes) errors.invalid('spec', '', `must specify one of: ${members}`)
+  if (resourceAttributes && nonResourceAttributes)
+    errors.invalid('spec', '{resourceAttributes, nonResourceAttributes}', `must specify exactly one of: ${members}`)
   const { fieldSelector, labelSelector } = resourceAttributes ?? {}
   validateSelector(
     errors,

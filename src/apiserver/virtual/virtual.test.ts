@@ -81,6 +81,12 @@ describe('access reviews', () => {
     expect((await create(self, { spec: { nonResourceAttributes: { path: '/x', verb: 'get' } } }))['status']).toEqual({ allowed: true })
   })
 
+  it('drop the options of conditional authorization', async () => {
+    const spec = { user: 'joe', resourceAttributes: { verb: 'list', resource: 'pods' } }
+    const review = await setUp().create(reviews, { spec: { ...spec, authorizationOptions: { handledDecisionTypes: ['Union'] } } })
+    expect([review['spec'], review['status']]).toEqual([spec, { allowed: false }])
+  })
+
   it('are rejected with missing or conflicting attributes, or another namespace', async () => {
     const { create } = setUp()
     const at = async (key: string, spec: object) => (await rejection(create(key, { spec }))).causes
