@@ -130,7 +130,7 @@ class Checker {
   }
 
   #undeclared(expr: Expr, name: string): Type {
-    return this.#fail(expr.at, `undeclared reference to '${name.replace(/^\./, '')}' (in container '')`)
+    return this.#fail(expr.at, `undeclared reference to '${name.replace(/^\./, '')}'`)
   }
 
   /** Resolves a name in the local scopes and then in the environment. */

@@ -268,7 +268,7 @@ function literalSize(expr: Expr): Range | undefined {
   return value instanceof CelDouble || value !== undefined ? exactly(1) : undefined
 }
 
-const scalars = new Set(['bool', 'double', 'duration', 'int', 'timestamp', 'uint'])
+const scalars = new Set(['bool', 'double', 'duration', 'int', 'timestamp', 'type', 'uint'])
 
 function isScalar(type: Type): boolean {
   if (type.kind === 'opaque' && type.name === 'optional_type') return isScalar(type.parameters[0] ?? dynType)

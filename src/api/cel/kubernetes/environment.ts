@@ -18,8 +18,8 @@ import { dynType, isOptional, sameType, type Type, typeText } from '../types.js'
 import { CelError, type CelValue } from '../values.js'
 import { authorizerLibrary } from './authorizer.js'
 import { formatLibrary } from './format.js'
-import { kubernetesLists, listsLibrary, setsLibrary } from './lists.js'
-import { cidrLibrary, ipLibrary } from './network.js'
+import { includesLibrary, kubernetesLists, listsLibrary, setsLibrary } from './lists.js'
+import { cidrLibrary, cidrMaskLibrary, ipLibrary } from './network.js'
 import { quantityLibrary } from './quantity.js'
 import { regexLibrary } from './regex.js'
 import { semverLibrary } from './semver.js'
@@ -49,6 +49,8 @@ const libraries: readonly { readonly since: number; readonly library: Library }[
   { since: 32, library: twoVariableLibrary },
   { since: 33, library: semverLibrary },
   { since: 34, library: listsLibrary },
+  { since: 37, library: includesLibrary },
+  { since: 38, library: cidrMaskLibrary },
 ]
 
 /** The served minor version, and the one that new expressions must be compatible with. */

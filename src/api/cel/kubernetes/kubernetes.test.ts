@@ -23,6 +23,8 @@ const holding: Readonly<Record<string, readonly string[]>> = {
     "[{'n': 2}, {'n': 1}].sortBy(e, e.n) == [{'n': 1}, {'n': 2}] && [1, 1, 2].distinct() == [1, 2]",
     '[1, 2].reverse() == [2, 1] && lists.range(3) == [0, 1, 2]',
   ],
+  includes: ["[1, 2].includes(2) && ![1, 2].includes(3) && 'ab'.includes('ab') && !'ab'.includes('a') && ![1].includes('1')"],
+  masks: ["cidr('10.1.0.0/16').isMask() && !cidr('10.1.2.3/16').isMask() && cidr('::1/128').isMask() && !cidr('::1/0').isMask()"],
   nulls: ["{'a': null}.a == null", 'optional.of(null).value() == null'],
   sets: [
     'sets.contains([1, 2, 3], [2]) && sets.equivalent([1, 2, 2], [2, 1]) && sets.intersects([1], [1, 2]) && !sets.intersects([1], [])',
@@ -159,4 +161,12 @@ describe("Kubernetes' CEL libraries", () => {
     expect(compiled.program.evaluate({ authorizer }, 1_000_000).value).toBe(true)
     expect(asked).toMatchObject([{ verb: 'list', resource: { resource: 'pods', fieldSelector: 'spec.nodeName=n1', labelSelector: 'a=b' } }])
   })
+})
+
+it.each([
+  ['[1].includes(1)', 37],
+  ["cidr('10.0.0.0/8').isMask()", 38],
+])('%s compiles from v1.%i on', (expression, minor) => {
+  expect(kubernetesEnvironment(minor).compile(expression)).toHaveProperty('program')
+  expect(kubernetesEnvironment(minor - 1).compile(expression)).toHaveProperty('issues')
 })

@@ -106,6 +106,21 @@ const extreme = (name: string, isBetter: (order: number) => boolean) => (list: C
   return best
 }
 
+function includes(target: CelValue, value: CelValue): boolean {
+  return target instanceof CelList ? target.values().some((each) => equals(each, value)) : equals(target, value)
+}
+
+/** A receiver of unknown type may be a list, so each of its elements costs one comparison. */
+const includesCost: CallCost = {
+  ...indexCost,
+  estimate: (args) => (args[0]?.element() ? indexCost.estimate(args) : { cost: args[0]?.size ?? unknownSize }),
+}
+
+/** Provides includes(), which searches a list, or compares a single value. */
+export const includesLibrary: Library = {
+  functions: [fn('includes', member('list_includes_dyn_dyn', [dynType, dynType], boolType, includes, includesCost))],
+}
+
 /** Kubernetes' "lists" library. */
 export const kubernetesLists: Library = {
   functions: [

@@ -203,3 +203,13 @@ export const cidrLibrary: Library = {
     ),
   ],
 }
+
+/** Provides cidr.isMask(), which is true if all host bits are zero. */
+export const cidrMaskLibrary: Library = {
+  functions: [
+    fn(
+      'isMask',
+      member('cidr_is_mask', [cidrType], boolType, (net: Network) => net.ip.value % (1n << net.hostBits) === 0n, nominal),
+    ),
+  ],
+}

@@ -1,4 +1,4 @@
-import { fixedCost, traversalCost } from '../cost.js'
+import { type CallCost, exactly, fixedCost, times, traversalCost, unknownSize } from '../cost.js'
 import { fn, global, type Library, member } from '../functions.js'
 import { boolType, listOf, mapOf, opaqueType, stringType } from '../types.js'
 import { ArrayList, CelError, type CelValue, KeyedMap } from '../values.js'
@@ -28,10 +28,16 @@ function queryOf({ parts }: Url): CelValue {
   return query
 }
 
-const part = (name: string, id: string, read: (parts: ParsedUrl) => string) =>
+/** Returns the cost of an accessor whose result is at most `growth` times as large as the URL. */
+const partCost = (growth = 1): CallCost => ({
+  ...fixedCost(1),
+  estimate: ([url]) => ({ cost: exactly(1), size: times(url?.size ?? unknownSize, { min: 1, max: growth }) }),
+})
+
+const part = (name: string, id: string, read: (parts: ParsedUrl) => string, cost = partCost()) =>
   fn(
     name,
-    member(`url_get_${id}`, [urlType], stringType, ({ parts }: Url) => read(parts), fixedCost(1)),
+    member(`url_get_${id}`, [urlType], stringType, ({ parts }: Url) => read(parts), cost),
   )
 
 export const urlLibrary: Library = {
@@ -43,7 +49,8 @@ export const urlLibrary: Library = {
     part('getHost', 'host', ({ host }) => host),
     part('getHostname', 'hostname', ({ host }) => hostNameOf(host)),
     part('getPort', 'port', ({ host }) => portOf(host)),
-    part('getEscapedPath', 'escaped_path', ({ path }) => path),
-    fn('getQuery', member('url_get_query', [urlType], mapOf(stringType, listOf(stringType)), queryOf, fixedCost(1))),
+    // Percent-encoding turns one byte into three.
+    part('getEscapedPath', 'escaped_path', ({ path }) => path, partCost(3)),
+    fn('getQuery', member('url_get_query', [urlType], mapOf(stringType, listOf(stringType)), queryOf, partCost())),
   ],
 }
