@@ -15,7 +15,9 @@ export interface FieldError {
     | 'FieldValueForbidden'
     | 'FieldValueNotFound'
     | 'FieldValueTooLong'
+    | 'FieldValueTooShort'
     | 'FieldValueTooMany'
+    | 'FieldValueTooFew'
     | 'FieldValueTypeInvalid'
     | 'InternalError'
   readonly value?: unknown
@@ -182,13 +184,21 @@ const errorTitles: Record<FieldError['reason'], string> = {
   FieldValueForbidden: 'Forbidden',
   FieldValueNotFound: 'Not found',
   FieldValueTooLong: 'Too long',
+  FieldValueTooShort: 'Too short',
   FieldValueTooMany: 'Too many',
+  FieldValueTooFew: 'Too few',
   FieldValueTypeInvalid: 'Invalid value',
   InternalError: 'Internal error',
 }
 
 /** Reasons whose message does not repeat the value. */
-const valueless = new Set<FieldError['reason']>(['FieldValueRequired', 'FieldValueForbidden', 'FieldValueTooLong', 'InternalError'])
+const valueless = new Set<FieldError['reason']>([
+  'FieldValueRequired',
+  'FieldValueForbidden',
+  'FieldValueTooLong',
+  'FieldValueTooShort',
+  'InternalError',
+])
 
 /** Go prints any number other than an int64 as a float. */
 const valueText = (value: unknown) => (typeof value === 'number' && !Number.isSafeInteger(value) ? doubleText(value) : stringifyJson(value))

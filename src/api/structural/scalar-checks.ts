@@ -32,14 +32,13 @@ export function textCheck({ maxLength, minLength, pattern }: JSONSchemaProps, pa
   if (maxLength === undefined && minLength === undefined && !pattern) return undefined
   let matches: ((text: string) => boolean) | undefined
   return (text, context) => {
-    const at = () => pathText(context.path)
     if (maxLength !== undefined && text.length > maxLength && lengthOf(text) > maxLength)
       addError(context, 'FieldValueTooLong', text, `may not be more than ${maxLength} bytes`)
     else if (minLength !== undefined && lengthOf(text) < minLength)
-      addError(context, 'FieldValueInvalid', text, `${at()} in body should be at least ${minLength} chars long`)
+      addError(context, 'FieldValueTooShort', text, `must be at least ${minLength} ${minLength === 1 ? 'character' : 'characters'}`)
     else if (pattern) {
       matches ??= patterns(pattern)
-      if (!matches(text)) addError(context, 'FieldValueInvalid', text, `${at()} in body should match '${pattern}'`)
+      if (!matches(text)) addError(context, 'FieldValueInvalid', text, `${pathText(context.path)} in body should match '${pattern}'`)
     }
   }
 }

@@ -84,6 +84,7 @@ export function compileValidator(schema: JSONSchemaProps, options: ValidatorOpti
   }
 }
 
+const atLeast = (min: number) => `must have at least ${min} ${min === 1 ? 'item' : 'items'}`
 const atMost = (max: number) => `must have at most ${max} ${max === 1 ? 'item' : 'items'}`
 
 function typeOf(value: unknown): string {
@@ -144,8 +145,7 @@ function itemChecks(schema: JSONSchemaProps, options: ValidatorOptions): Validat
       fitting += ratcheted(item, list[i], before?.item(i), context)
       context.path.pop()
     }
-    if (minItems !== undefined && list.length < minItems)
-      addError(context, 'FieldValueInvalid', list.length, `${pathText(context.path)} in body should have at least ${minItems} items`)
+    if (minItems !== undefined && list.length < minItems) addError(context, 'FieldValueTooFew', list.length, atLeast(minItems))
     if (maxItems !== undefined && list.length > maxItems) addError(context, 'FieldValueTooMany', list.length, atMost(maxItems))
     return fitting
   }
@@ -164,7 +164,7 @@ function memberChecks(schema: JSONSchemaProps, options: ValidatorOptions): Valid
     const { path, errors } = context
     const names = Object.keys(object)
     if (minProperties !== undefined && names.length < minProperties)
-      addError(context, 'FieldValueInvalid', names.length, `${pathText(path)} in body should have at least ${minProperties} properties`)
+      addError(context, 'FieldValueTooFew', names.length, atLeast(minProperties))
     if (maxProperties !== undefined && names.length > maxProperties)
       addError(context, 'FieldValueTooMany', names.length, atMost(maxProperties))
     let fitting = 0
