@@ -20,8 +20,8 @@ export function wantedStatus(definition: CustomResourceDefinition, taken: readon
   const approval = approvalCondition(definition)
   const before = definition.status?.conditions ?? []
   let conditions = approval ? withCondition(before, approval, nowMs) : before
-  // Accepted names are not checked again, regardless of the conditions.
-  if (sameJson(definition.spec.names, definition.status?.acceptedNames))
+  // Removing a conflicting name also makes the two equal, and the condition must then be cleared.
+  if (isTrue(definition, 'NamesAccepted') && sameJson(definition.spec.names, definition.status?.acceptedNames))
     return { ...definition.status, conditions: [...conditions] } as Status
   const { names, conflict } = acceptNames(definition, taken)
   const accepted: Condition = conflict

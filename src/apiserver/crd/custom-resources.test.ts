@@ -338,6 +338,16 @@ describe('custom resources', () => {
     await until('gadgets.example.com', (found) => condition(found, 'Established')?.status === 'True')
   })
 
+  it('are served once a conflicting name is removed from the CRD', async () => {
+    await define(definition([version('v1', {})], { shortNames: ['w'] }))
+    const other = definition([version('v1', {})], { plural: 'gadgets', kind: 'Gadget', shortNames: ['w'] })
+    await crds().create({ ...other, metadata: { name: 'gadgets.example.com' } })
+    await until('gadgets.example.com', (found) => condition(found, 'NamesAccepted')?.status === 'False')
+    await crds().patch('', 'gadgets.example.com', { type: 'merge', body: { spec: { names: { shortNames: null } } } })
+    await until('gadgets.example.com', (found) => condition(found, 'Established')?.status === 'True')
+    expect(condition(await crds().get('', 'gadgets.example.com'), 'NamesAccepted')?.reason).toBe('NoConflicts')
+  })
+
   it('rejects a non-structural schema and reports every error', async () => {
     const bad = definition([
       version('v1', {
