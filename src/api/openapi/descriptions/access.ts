@@ -73,6 +73,7 @@ export const authentication = (): Descriptions => ({
 })
 
 const attributes = {
+  authorizationOptions: 'Kinds of decisions that the client supports. Dropped, because the ConditionalAuthorization feature gate is off.',
   resourceAttributes: 'Resource request to check. Set either this field or nonResourceAttributes.',
   nonResourceAttributes: 'Non-resource request to check, such as a GET of /metrics. Set either this field or resourceAttributes.',
 }
@@ -137,7 +138,48 @@ export const authorization = (): Descriptions => ({
       denied: 'Whether an authorizer explicitly denied the action. If allowed and denied are both false, no authorizer made a decision.',
       reason: 'Human-readable explanation of the decision.',
       evaluationError: 'Error that occurred during the check. The decision can still be valid.',
+      conditionalDecision: 'Decision that depends on conditions. Never set, because the ConditionalAuthorization feature gate is off.',
     },
+  ],
+  AuthorizationOptions: [
+    'The capabilities of the client that requests a review.',
+    { handledDecisionTypes: 'Types of decisions that the client can process.' },
+  ],
+  Condition: [
+    'A condition on which an authorization decision depends.',
+    {
+      id: 'Identifier of the condition, unique for its authorizer.',
+      condition: 'Expression to evaluate.',
+      type: 'Language of the expression.',
+      description: 'Human-readable explanation of the condition.',
+    },
+  ],
+  ConditionsMap: [
+    'The conditions of a decision, grouped by their effect.',
+    {
+      denyConditions: 'Conditions that deny the request if they are true.',
+      noOpinionConditions: 'Conditions that leave the request to the next authorizer if they are true.',
+      allowConditions: 'Conditions that allow the request if they are true.',
+    },
+  ],
+  ConditionsAwareDecision: [
+    'An authorization decision that can depend on conditions.',
+    {
+      type: 'Type of the decision, which determines the field that is set.',
+      allow: 'Details of a decision to allow the request.',
+      deny: 'Details of a decision to deny the request.',
+      noOpinion: 'Details of a decision to leave the request to the next authorizer.',
+      conditionsMap: 'Conditions that determine the decision.',
+      union: 'Decisions of several authorizers, in order.',
+    },
+  ],
+  NamedConditionsAwareDecision: [
+    'The decision of one authorizer.',
+    { authorizerName: 'Name of the authorizer.', decision: 'Decision of the authorizer.' },
+  ],
+  UnconditionalDecision: [
+    'The details of a decision that has no conditions.',
+    { reason: 'Human-readable explanation of the decision.', evaluationError: 'Error that occurred during the check.' },
   ],
   SubjectRulesReviewStatus: [
     'The actions that the caller can perform in a namespace.',

@@ -1,4 +1,5 @@
 import type { Descriptions } from './description.js'
+import { groupScheduling } from './pod-groups.js'
 import { condition } from './shared.js'
 
 const observedGeneration = 'The metadata.generation that this status reflects.'
@@ -17,12 +18,14 @@ export const apps = (): Descriptions => ({
       status: 'Observed replica counts and rollout progress of the Deployment.',
     },
   ],
+  DeploymentSchedulingConfiguration: ['Settings for scheduling the pods of a Deployment as a group.', groupScheduling],
   DeploymentSpec: [
     'The desired state of a Deployment.',
     {
       replicas: 'Desired number of pods. Defaults to 1.',
       selector,
       template,
+      scheduling: 'Schedules the pods as a group. Dropped, because the WorkloadWithDeployment feature gate is off.',
       strategy: 'How the Deployment replaces old pods when the pod template changes.',
       minReadySeconds,
       revisionHistoryLimit,
@@ -141,7 +144,7 @@ export const apps = (): Descriptions => ({
     {
       partition: 'Lowest ordinal to update. Pods with a lower ordinal keep the previous pod template. Defaults to 0.',
       maxUnavailable:
-        'Maximum number of unavailable pods during a rolling update, as a count or as a percentage of replicas. Defaults to 1.',
+        'Maximum number of unavailable pods during a rolling update, as a count or a percentage. Pods below the partition do not count. Defaults to 1.',
     },
   ],
   StatefulSetStatus: [
@@ -155,7 +158,7 @@ export const apps = (): Descriptions => ({
       currentRevision: 'Revision that the pods used before the rollout began. Equals updateRevision after the rollout completes.',
       updateRevision: 'Revision that corresponds to the current pod template.',
       collisionCount,
-      conditions: 'Conditions that controllers report for the StatefulSet.',
+      conditions: 'Conditions of the StatefulSet. With the Recreate strategy, Progressing is True during an update and False after it.',
       availableReplicas: 'Number of pods that have been ready for at least minReadySeconds.',
     },
   ],

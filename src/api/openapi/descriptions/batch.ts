@@ -1,4 +1,5 @@
 import type { Descriptions } from './description.js'
+import { groupScheduling } from './pod-groups.js'
 import { condition } from './shared.js'
 
 export const batch = (): Descriptions => ({
@@ -46,6 +47,7 @@ export const batch = (): Descriptions => ({
     {
       action:
         'Action to take when the rule matches. FailJob fails the Job, and FailIndex fails the index without retries. Count counts the failure toward backoffLimit, and Ignore does not.',
+      name: 'Name of the rule. Dropped, because the PodFailurePolicyName feature gate is off.',
       onExitCodes: 'Container exit codes that trigger the action.',
       onPodConditions: 'Pod conditions that trigger the action. The rule matches if the pod has any of them.',
     },
@@ -134,13 +136,5 @@ export const batch = (): Descriptions => ({
       lastSuccessfulTime: 'Time when a Job last completed successfully.',
     },
   ],
-  JobSchedulingConfiguration: [
-    'Settings for scheduling the pods of a Job as a group.',
-    {
-      schedulingPolicy: 'Whether the pods are scheduled one by one or together.',
-      schedulingConstraints: 'Constraints on where the group can run.',
-      disruptionMode: 'Whether the pods are preempted one by one or together.',
-      resourceClaims: 'ResourceClaims that the pods of the group share.',
-    },
-  ],
+  JobSchedulingConfiguration: ['Settings for scheduling the pods of a Job as a group.', groupScheduling],
 })

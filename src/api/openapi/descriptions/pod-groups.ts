@@ -1,8 +1,16 @@
-/** Describes the alpha types of the scheduling group that a Job refers to. */
+/** Describes the settings with which a Job or Deployment schedules its pods as a group. */
 import type { Descriptions } from './description.js'
 
+/** The fields that the scheduling configurations of Jobs and Deployments share. */
+export const groupScheduling = {
+  schedulingPolicy: 'Whether the pods are scheduled one by one or together.',
+  schedulingConstraints: 'Constraints on where the group can run.',
+  disruptionMode: 'Whether the pods are preempted one by one or together.',
+  resourceClaims: 'ResourceClaims that the pods of the group share.',
+}
+
 export const podGroups = (): Descriptions => ({
-  TopologyConstraint: ['Keeps a group of pods in one topology domain.', { key: 'Node label whose values are the domains.' }],
+  WorkloadTopologyConstraint: ['Keeps a group of pods in one topology domain.', { key: 'Node label whose values are the domains.' }],
   WorkloadPodGroupAllDisruptionMode: ['Preempts all pods of a group together.'],
   WorkloadPodGroupSingleDisruptionMode: ['Preempts the pods of a group one by one.'],
   WorkloadPodGroupBasicSchedulingPolicy: ['Schedules the pods of a group one by one.'],

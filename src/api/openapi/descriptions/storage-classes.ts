@@ -64,7 +64,18 @@ export const storageClasses = (): Descriptions => ({
       spec: 'CSI drivers that are installed on the node.',
     },
   ],
-  CSINodeSpec: ['The CSI drivers on a node.', { drivers: "CSI drivers that have registered with the node's kubelet." }],
+  CSINodeSpec: [
+    'The CSI drivers on a node.',
+    {
+      drivers: "CSI drivers that have registered with the node's kubelet.",
+      driverRegistrations:
+        'CSI drivers whose controller supplies their node information. Dropped, because the CSIControllerGetNodeInfo feature gate is off.',
+    },
+  ],
+  CSINodeDriverRegistration: [
+    'The registration of a CSI driver with a kubelet.',
+    { name: 'Name of the CSI driver.', nodeID: 'ID by which the CSI driver identifies the node.' },
+  ],
   CSINodeDriver: [
     'A CSI driver that is installed on a node.',
     {
@@ -135,7 +146,7 @@ export const storageClasses = (): Descriptions => ({
   StorageHealthCondition: [
     "A problem of a CSI driver's storage.",
     {
-      status: 'Kind of problem.',
+      status: 'Health of the storage.',
       reason: 'Machine-readable cause of the problem.',
       message: 'Human-readable description of the problem.',
       accessMode: 'Access mode that the problem affects.',
