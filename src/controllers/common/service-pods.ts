@@ -50,16 +50,13 @@ export function indexServices(view: View): void {
   view.informer<Service>(resources.services).addIndex(selectorIndex, selectorPair)
 }
 
-/**
- * Returns whether a pod update affects endpoints. Like upstream, it ignores a phase change alone. A pod that finishes without having been
- * ready stays listed as not ready until the next change.
- */
+/** Returns whether a pod update affects endpoints. */
 export function changesEndpoints(object: KubeObject, previous: KubeObject): boolean {
   const [pod, old] = [object as Pod, previous as Pod]
   return (
     isReady(pod) !== isReady(old) ||
     Boolean(pod.metadata.deletionTimestamp) !== Boolean(old.metadata.deletionTimestamp) ||
-    (Boolean(pod.metadata.deletionTimestamp) && isPodFinished(pod) !== isPodFinished(old)) ||
+    isPodFinished(pod) !== isPodFinished(old) ||
     pod.spec?.nodeName !== old.spec?.nodeName ||
     pod.status?.podIP !== old.status?.podIP ||
     !sameJson(pod.status?.podIPs, old.status?.podIPs) ||

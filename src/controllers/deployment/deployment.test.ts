@@ -65,6 +65,26 @@ describe('deployment-controller with replicaset-controller', () => {
   }
   const condition = async (type: string) => (await get()).status?.conditions?.find((each) => each.type === type)
 
+  it('exceeds the progress deadline if every attempt to scale is rejected', async () => {
+    await create({ progressDeadlineSeconds: 10 })
+    await untilStill()
+    network.intercept = ({ method, path }) =>
+      method === 'PUT' && /\/replicasets\/[^/]+$/.test(path) ? { status: 403, headers: {}, body: Buffer.from('denied') } : undefined
+    await change({ template: withImage('two') })
+    await untilStill()
+    await clock.advance(60_000)
+    await running.settled()
+    expect(await condition('Progressing')).toMatchObject({ status: 'False', reason: 'ProgressDeadlineExceeded' })
+  })
+
+  it('does not copy the scheduling annotations to its ReplicaSets', async () => {
+    const annotations = { 'scheduling.k8s.io/workload-name': 'w', 'scheduling.k8s.io/group-template-name': 't', team: 'a' }
+    await deployments().create({ ...deployment(), metadata: { ...deployment().metadata, annotations } })
+    await running.settled()
+    const keys = Object.keys((await sets())[0]?.metadata.annotations ?? {})
+    expect(keys.filter((key) => key in annotations)).toEqual(['team'])
+  })
+
   it('creates a ReplicaSet for its template and reports status', async () => {
     await create()
     expect(await sizes()).toEqual([3])

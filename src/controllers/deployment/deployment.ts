@@ -138,7 +138,7 @@ class Rollout {
     const replicas = newSetReplicas(this.#deployment, newSet, all)
     const grow = replicas === replicasOf(newSet) ? [] : [{ set: newSet, replicas }]
     const steps = grow.length > 0 ? grow : shrinkOldSets(this.#deployment, old, newSet)
-    const sized = await this.#scaleReplicaSets(steps, all)
+    const sized = await this.#scaleForRollout(steps, all, newSet)
     return this.#finish(sized, newSet)
   }
 
@@ -148,15 +148,27 @@ class Rollout {
     const old = sets.filter((set) => set.metadata.uid !== present?.metadata.uid)
     const down = old.filter((set) => replicasOf(set) > 0).map((set) => ({ set, replicas: 0 }))
     if (down.length > 0) {
-      const sized = await this.#scaleReplicaSets(down, sets)
+      const sized = await this.#scaleForRollout(down, sets, present)
       return this.#syncStatus(present, sized)
     }
     if (this.#oldPodsRunning(old)) return this.#syncStatus(present, sets)
     const newSet = present ?? (await this.#getNewReplicaSet(sets, true))
     if (!newSet) return
     const wanted = this.#deployment.spec?.replicas ?? 1
-    const sized = await this.#scaleReplicaSets(replicasOf(newSet) === wanted ? [] : [{ set: newSet, replicas: wanted }], [...old, newSet])
+    const steps = replicasOf(newSet) === wanted ? [] : [{ set: newSet, replicas: wanted }]
+    const sized = await this.#scaleForRollout(steps, [...old, newSet], newSet)
     return this.#finish(sized, newSet)
+  }
+
+  /** Writes the status even if scaling fails, so that a rollout that is always rejected still exceeds its progress deadline. */
+  async #scaleForRollout(steps: readonly Scale[], all: readonly ReplicaSet[], newSet: ReplicaSet | undefined): Promise<ReplicaSet[]> {
+    try {
+      return await this.#scaleReplicaSets(steps, all)
+    } catch (error) {
+      // A conflict means that `all` is outdated, and the retry will see newer ReplicaSets.
+      if (!hasReason(error, 'Conflict')) await this.#syncStatus(newSet, all)
+      throw error
+    }
   }
 
   #oldPodsRunning(old: readonly ReplicaSet[]): boolean {

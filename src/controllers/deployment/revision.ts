@@ -2,12 +2,13 @@
 import { cloneJson } from '../../api/clone-json.js'
 import type { Deployment, ReplicaSet } from '../../api/types/apps-v1.js'
 import { controllerReference } from '../../api/owner.js'
+import { schedulingAnnotations } from '../../api/scheduling-annotations.js'
 import { hashOf } from '../common/pod-template.js'
 import { boundsOf } from './bounds.js'
 import { annotations, podTemplateHashLabel, revisionOf } from './replica-sets.js'
 
 /** Annotations of the Deployment that its ReplicaSets do not inherit. */
-const notInherited = new Set<string>(Object.values(annotations))
+const notInherited = new Set<string>([...Object.values(annotations), ...schedulingAnnotations])
 export const deploymentKind = { group: 'apps', version: 'v1', kind: 'Deployment' } as const
 
 /** Returns the annotations that are copied between a Deployment and its ReplicaSets. */

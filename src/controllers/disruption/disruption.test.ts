@@ -157,6 +157,7 @@ describe('disruption-controller', () => {
     await settled()
     const said = (await list<Event>(resources.events, 'default')).filter(({ reason }) => reason === 'MultiplePodDisruptionBudgets')
     expect(said.map(({ involvedObject, count }) => [involvedObject.name, count])).toEqual([[pod?.metadata.name, 1]])
+    expect(said[0]?.message).toContain('matches multiple PodDisruptionBudgets ["b" "c"]. Overlapping')
   })
 
   it('resets a stale DisruptionTarget condition after two minutes', async () => {

@@ -3,7 +3,7 @@
  * condition of pods that were never deleted.
  */
 import { findCondition, isConditionTrue } from '../../api/conditions.js'
-import { type GroupVersionResource, keyOf } from '../../api/object.js'
+import { type GroupVersionResource, keyOf, splitKey } from '../../api/object.js'
 import { labelSelectorOf, type Selector } from '../../api/selectors/label.js'
 import { ignoreNotFound } from '../../api/status.js'
 import type { Pod } from '../../api/types/core-v1.js'
@@ -84,7 +84,9 @@ export function disruptionController(): Controller {
 
 /** Records a warning, because the Eviction API rejects a pod that has several PDBs. */
 function warnMultipleBudgets(pod: Pod, budgets: readonly string[], view: View): void {
-  const message = `The pod matches more than one PodDisruptionBudget: ${budgets.join(', ')}`
+  const names = budgets.map((key) => splitKey(key).name).sort()
+  const list = names.map((name) => `"${name}"`).join(' ')
+  const message = `Pod "${pod.metadata.namespace}"/"${pod.metadata.name}" matches multiple PodDisruptionBudgets [${list}]. Overlapping PDBs are unsupported for eviction.`
   view.events.event({ ...pod, apiVersion: 'v1', kind: 'Pod' }, 'Warning', 'MultiplePodDisruptionBudgets', message)
 }
 

@@ -181,6 +181,14 @@ describe('replicas by metric', () => {
     const unready = { ...input, current: 3, pods: [...input.pods, pod('p2', { phase: 'Pending' })] }
     expect(replicasByUtilization(unready, requests, 50).replicas).toBe(4)
   })
+  it('ignores pods that have succeeded', () => {
+    const input = asked([100, 100])
+    const withFinished = { ...input, pods: [...input.pods, pod('p2', { phase: 'Succeeded' })] }
+    expect(replicasByUtilization(withFinished, requests, 50).replicas).toBe(1)
+  })
+  it('limits the utilization to the range of the status field', () => {
+    expect(replicasByUtilization(asked([1e15]), requests, 50).utilization).toBe(2 ** 31 - 1)
+  })
   it('throws if no pod has usable metrics', () => {
     expect(() => replicasByUtilization(asked([undefined]), requests, 50)).toThrow('did not receive metrics for targeted pods')
     expect(() => replicasByUtilization(asked([]), requests, 50)).toThrow('no pods returned by selector')

@@ -1,9 +1,8 @@
 /** Computes the proposed replica count and the status for each metric of an HPA. */
 import type { HorizontalPodAutoscaler, MetricSpec, MetricStatus, MetricTarget } from '../../api/types/autoscaling-v2.js'
-import type { Container, Pod } from '../../api/types/core-v1.js'
+import type { Pod } from '../../api/types/core-v1.js'
 import { quantityMilliValue } from '../../api/quantity.js'
 import { formatAmount } from '../../api/resource-usage/amount.js'
-import { podUsage } from '../../api/resource-usage/pod.js'
 import { messageOf } from '../../base/errors.js'
 import type { Client } from '../../client/client.js'
 import { selectorText } from '../common/selector-text.js'
@@ -17,6 +16,7 @@ import {
   type Readiness,
   type Tolerance,
 } from './replicas.js'
+import { requestOf } from './requests.js'
 
 export interface MetricsInput {
   readonly client: Client
@@ -113,7 +113,7 @@ async function ofResource(
     const { replicas, average } = replicasByAverage(replicaInput, quantityMilliValue(target.averageValue))
     return { replicas, name: `${name} resource`, status: status({ averageValue: milliText(average, name) }) }
   }
-  const requests = requestsOf(pods, name, container)
+  const requests = new Map(pods.map((pod) => [pod.metadata.name ?? '', requestOf(pod, name, container)]))
   const { replicas, average, utilization } = replicasByUtilization(replicaInput, requests, target.averageUtilization)
   const current = { averageValue: milliText(average, name), averageUtilization: utilization }
   const kind = type === 'Resource' ? 'resource' : 'container resource'
@@ -195,34 +195,6 @@ function replicaInputOf(
   isCpu: boolean,
 ): ReplicaInput {
   return { current, pods, metrics, isCpu, readiness, tolerance, nowMs }
-}
-
-/** Returns each pod's request in milli-units. Throws if a container has no request, because utilization is then undefined. */
-function requestsOf(pods: readonly Pod[], resource: string, only?: string): Map<string, number> {
-  const requests = new Map<string, number>()
-  for (const pod of pods) {
-    const name = pod.metadata.name ?? ''
-    // Pod-level requests (KEP-2837) take precedence, unless the metric is for one container.
-    if (only === undefined && pod.spec?.resources?.requests) {
-      const whole = podUsage(pod, 'requests').get(resource)
-      if (!whole) throw new Error(`missing pod-level request for ${resource} in Pod ${name}`)
-      requests.set(name, Number(whole.nanos / 1_000_000n))
-      continue
-    }
-    const sidecars = (pod.spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always')
-    const containers: Container[] = [...(pod.spec?.containers ?? []), ...sidecars].filter(
-      (each) => only === undefined || each.name === only,
-    )
-    if (containers.length === 0) throw new Error(`container ${only} not found in Pod ${name}`)
-    let sum = 0
-    for (const container of containers) {
-      const request = container.resources?.requests?.[resource]
-      if (request === undefined) throw new Error(`missing request for ${resource} in container ${container.name} of Pod ${name}`)
-      sum += quantityMilliValue(request)
-    }
-    requests.set(name, sum)
-  }
-  return requests
 }
 
 /** Memory is shown in Mi, as metrics-server does. */

@@ -3,6 +3,7 @@
  * metrics are counted conservatively, so that they never enlarge the change.
  */
 import { findCondition, isReady } from '../../api/conditions.js'
+import { isPodFinished } from '../../api/pods/pod-state.js'
 import type { Pod } from '../../api/types/core-v1.js'
 
 /** One pod's metric sample. The value is in milli-units. */
@@ -44,6 +45,9 @@ export interface ReplicaResult {
   readonly average: number
 }
 
+/** The status reports the utilization as an int32. */
+const utilizationMax = 2 ** 31 - 1
+
 interface Groups {
   readonly ready: Map<string, number>
   readonly unready: readonly string[]
@@ -56,7 +60,7 @@ function groupPods({ pods, metrics, isCpu, readiness, nowMs }: ReplicaInput): Gr
   const missing: string[] = []
   for (const pod of pods) {
     const name = pod.metadata.name ?? ''
-    if (pod.metadata.deletionTimestamp || pod.status?.phase === 'Failed') continue
+    if (pod.metadata.deletionTimestamp || isPodFinished(pod)) continue
     const metric = metrics.get(name)
     if (pod.status?.phase === 'Pending') unready.push(name)
     else if (!metric) missing.push(name)
@@ -92,7 +96,7 @@ export function replicasByUtilization(input: ReplicaInput, requests: ReadonlyMap
       requested += request
     }
     if (requested === 0) throw new Error('no metrics returned matched known pods')
-    const utilization = Math.trunc((used * 100) / requested)
+    const utilization = Math.min(Math.trunc((used * 100) / requested), utilizationMax)
     return { ratio: utilization / targetPercent, utilization, average: Math.trunc(used / values.size) }
   }
   // For a scale-down, assume that a pod without metrics uses at least its full request.

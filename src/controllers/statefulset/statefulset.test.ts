@@ -75,7 +75,8 @@ describe('statefulset-controller', () => {
 
   it('with Recreate, removes all old pods before it creates new ones, and reports each phase', async () => {
     const set = await start({ replicas: 2, updateStrategy: { type: 'Recreate' } })
-    const progress = async () => (await set.status())?.conditions?.map((each) => `${each.type} ${each.status} ${each.reason}: ${each.message}`)
+    const progress = async () =>
+      (await set.status())?.conditions?.map((each) => `${each.type} ${each.status} ${each.reason}: ${each.message}`)
     const setFinalizers = async (finalizers: string[]) => {
       await set.client.resource(resources.pods).patch('default', 's-1', { type: 'merge', body: { metadata: { finalizers } } })
       await set.settled()

@@ -51,7 +51,12 @@ export function statefulSetStatus(set: StatefulSet, pods: readonly Pod[], revisi
 }
 
 /** Returns the Progressing condition of the Recreate strategy, or undefined to keep the conditions. Only an update adds the condition. */
-function recreateCondition(set: StatefulSet, pods: readonly Pod[], revisions: Revisions, complete: boolean): StatefulSetCondition | undefined {
+function recreateCondition(
+  set: StatefulSet,
+  pods: readonly Pod[],
+  revisions: Revisions,
+  complete: boolean,
+): StatefulSetCondition | undefined {
   if (set.spec?.updateStrategy?.type !== 'Recreate') return undefined
   const isUpdating = revisions.current !== revisions.update
   if (complete) return isUpdating || findCondition(set, 'Progressing') ? recreated : undefined
