@@ -93,6 +93,16 @@ scenario(
   () => patch(resources.statefulSets, { template: { metadata: { annotations: null } } }),
 )
 
+scenario(
+  'recreated',
+  undefined,
+  () =>
+    add(resources.statefulSets, 'app', {
+      spec: { ...specOf(2, sim({ 'image-pull-error': 'not found' })), updateStrategy: { type: 'Recreate' } },
+    }),
+  () => patch(resources.statefulSets, { template: { metadata: { annotations: null } } }),
+)
+
 const jobSpec = (parts: Parts) => ({ template: specOf(1, { ...parts, spec: { restartPolicy: 'Never', ...parts.spec } })?.template })
 function jobWith(name: string): Promise<unknown> {
   const containers = ['main', name].map((each) => ({ name: each, image: 'app:1' }))

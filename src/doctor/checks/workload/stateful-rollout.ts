@@ -43,6 +43,8 @@ export const statefulRollout: Check = {
 const revisionOf = ({ metadata }: Pod): string | undefined => metadata.labels?.['controller-revision-hash']
 
 function blockingPod({ spec, status }: StatefulSet, pods: readonly Pod[], nowMs: number): Pod | undefined {
+  // The Recreate strategy deletes old pods whether or not they are ready.
+  if (spec?.updateStrategy?.type === 'Recreate') return undefined
   if (!status?.updateRevision || pods.some(({ metadata }) => metadata.deletionTimestamp)) return undefined
   const unready = pods.filter((pod) => !isReady(pod))
   // If an updated pod is not ready either, the current template is no cure.
