@@ -40,6 +40,14 @@ export function deleteOptions(dice: Dice): JsonObject {
   ])
 }
 
+/** The two servers assign different UIDs, so only a range of all UIDs selects the same objects in both. */
+const shardSelectors = [
+  "shardRange(object.metadata.uid, '0x0000000000000000', '0x10000000000000000')",
+  "shardRange(object.metadata.namespace, '0x0000000000000000', '0x8000000000000000')",
+  "shardRange(object.metadata.namespace, '0x8000000000000000', '0x10000000000000000')",
+  "shardRange(object.metadata.name, '0x0000000000000000', '0x8000000000000000')",
+]
+
 export function selectorQuery(dice: Dice, { schema }: Endpoint, object: JsonObject): Query {
   const fields = [...placesOf(schema, object)]
     .filter(({ field, path }) => field.schema.kind === 'scalar' && path.split('.').length <= 3 && !/^\.metadata\.(?!name)/.test(path))
@@ -50,6 +58,7 @@ export function selectorQuery(dice: Dice, { schema }: Endpoint, object: JsonObje
   return choose(dice, [
     ['labelSelector', 0.3, ['a', '!a', 'a=a', 'a!=b', 'a in (a,b)', 'b notin (a)', 'a>1', 'a in']],
     ['fieldSelector', 0.3, [`metadata.name=sample-${runMark}`, 'metadata.namespace!=a', ...fields]],
+    ['shardSelector', 0.1, shardSelectors],
   ])
 }
 

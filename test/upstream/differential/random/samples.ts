@@ -26,6 +26,27 @@ const claimStatus = {
 }
 const slice = { driver, nodeName: 'a', pool: { name: 'a', generation: 1, resourceSliceCount: 1 } }
 const device = { name: 'a', attributes: { model: { string: 'a' } }, capacity: { memory: { value: '1Gi' } } }
+const cpuDevice = {
+  name: 'b',
+  attributes: { cores: { ints: [1, 2] }, modes: { strings: ['a'] } },
+  nodeAllocatableResources: { cpu: { mapping: { deviceMultiplier: '2' } }, memory: { overhead: { perPod: '64Mi' } } },
+}
+const podSpec = {
+  os: { name: 'linux' },
+  containers: [
+    {
+      name: 'a',
+      image: 'a',
+      lifecycle: { stopSignal: 'SIGUSR1' },
+      livenessProbe: { httpGet: { port: 80, protocol: 'HTTP2' } },
+      readinessProbe: { grpc: { port: 80, mode: 'TLS' } },
+    },
+  ],
+  volumes: [
+    { name: 'a', emptyDir: { mode: 0o750 } },
+    { name: 'b', secret: { secretName: 'a', defaultUser: 1000, items: [{ key: 'a', path: 'a', user: 1001 }] } },
+  ],
+}
 const access = { resourceAttributes: { verb: 'get', resource: 'pods', namespace: 'random-localsubjectaccessreviews' } }
 const flowRule = {
   subjects: [{ kind: 'User', user: { name: 'a' } }],
@@ -40,6 +61,8 @@ export async function extraSamples(): Promise<JsonObject[]> {
   const { request } = await createStubRequest('ED25519')
   const rows: [apiVersion: string, kind: string, content: object][] = [
     ['v1', 'Binding', { target: { kind: 'Node', name: 'a' } }],
+    ['v1', 'Node', { spec: { podPreemptionPolicy: { disableResizePreemption: ['example.com/a'] } } }],
+    ['v1', 'Pod', { spec: podSpec }],
     ['policy/v1', 'Eviction', {}],
     ['autoscaling/v1', 'Scale', { spec: { replicas: 2 } }],
     ['authentication.k8s.io/v1', 'TokenRequest', { spec: { audiences: ['a'], expirationSeconds: 3600 } }],
@@ -61,6 +84,7 @@ export async function extraSamples(): Promise<JsonObject[]> {
     ['resource.k8s.io/v1', 'ResourceClaim', { spec: claim, status: claimStatus }],
     ['resource.k8s.io/v1', 'ResourceClaimTemplate', { spec: { spec: claim } }],
     ['resource.k8s.io/v1', 'ResourceSlice', { spec: { ...slice, devices: [device] } }],
+    ['resource.k8s.io/v1', 'ResourceSlice', { spec: { ...slice, devices: [cpuDevice], skipNodeOperations: ['*'] } }],
     ['resource.k8s.io/v1', 'ResourceSlice', { spec: { ...slice, sharedCounters: [{ name: 'a', counters: { a: { value: '1' } } }] } }],
     [
       'storage.k8s.io/v1',

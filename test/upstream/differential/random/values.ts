@@ -1,6 +1,7 @@
 /** Generates a value for a schema. Most values are plausible for their field, and the rest are at or beyond a common limit. */
 import { cloneJson } from '../../../../src/api/clone-json.js'
 import type { JsonObject, JsonValue } from '../../../../src/api/object.js'
+import { schedulingAnnotations } from '../../../../src/api/scheduling-annotations.js'
 import type { Field, Scalar, Schema, StructSchema } from '../../../../src/api/schema/schema.js'
 import type { Corpus } from './corpus.js'
 import type { Dice } from './dice.js'
@@ -22,7 +23,8 @@ const stringsByName: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^url$/, ['https://webhook.invalid/a']],
   [/expression$|^rule$/i, ['true', "'a'", '1 +']],
   [/^status$/, ['True', 'False', 'Unknown']],
-  [/^(finalizers|signerName|controller|controllerName|managedBy)$/, ['example.com/a', 'example.com/b']],
+  [/^(finalizers|signerName|controller|controllerName|managedBy|disableResizePreemption)$/, ['example.com/a', 'example.com/b']],
+  [/^versions?$/, [...names, '1.2.3']],
   [/^apiVersion$/, ['v1', 'apps/v1']],
 ]
 const keysByName: readonly (readonly [RegExp, readonly string[]])[] = [
@@ -30,6 +32,8 @@ const keysByName: readonly (readonly [RegExp, readonly string[]])[] = [
     /^(limits|requests|hard|used|capacity|allocatable|overhead|podFixed|max|min|default|defaultRequest|allocatedResources)$/,
     ['cpu', 'memory', 'storage', 'ephemeral-storage', 'hugepages-2Mi', 'example.com/a', 'pods'],
   ],
+  [/^nodeAllocatableResources$/, ['cpu', 'memory', 'hugepages-2Mi']],
+  [/^annotations$/, [...names, ...schedulingAnnotations]],
 ]
 
 type Choices = readonly [plausible: readonly JsonValue[], odd: readonly JsonValue[]]
