@@ -23,7 +23,7 @@ export function requestOf(pod: Pod, resource: string, only?: string): number {
 
 /** Returns the node resources that DRA has allocated to a container. The empty name stands for the whole pod. */
 const allocationOf = (pod: Pod, container: string) =>
-  pod.status?.extraNodeAllocatableResources?.find(({ containerName = '' }) => containerName === container)
+  pod.status?.extraNodeAllocatableResources?.find(({ containerName }) => (containerName ?? '') === container)
 
 /** A container's requests are its own part of an allocation. Its limits also include the shared part that it can access. */
 const allocated = (pod: Pod, container: string, side: 'requests' | 'limits', resource: string): number =>
