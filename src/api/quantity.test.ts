@@ -38,6 +38,9 @@ describe('canonicalQuantity', () => {
     // No decimal suffix is larger than E.
     ['1000E', '1e21'],
     ['1e22', '10e21'],
+    // Only 29 significant digits are kept.
+    ['12345678901234567890123456789', '12345678901234567890123456789'],
+    ['123456789012345678901234567890123', '123456789012345678901234567900k'],
   ])('%s → %s', (text, canonical) => expect(canonicalQuantity(text)).toBe(canonical))
 
   it.each(['', 'abc', '1 Gi', '1GiB', '--1', '1.2.3'])('rejects %j', (text) => {
@@ -58,4 +61,6 @@ it('rejects thousands of digits, and reads back the canonical form of the larges
   expect(isQuantity('7'.repeat(2001))).toBe(false)
   expect(isQuantity(`0.${'7'.repeat(5000)}`)).toBe(false)
   expect(isQuantity(canonicalQuantity(`${'7'.repeat(1001)}e999`))).toBe(true)
+  expect(isQuantity(canonicalQuantity('1000e999'))).toBe(true)
+  expect(isQuantity('1e9999')).toBe(false)
 })

@@ -6,7 +6,7 @@ export interface Amount {
 
 export const zero: Amount = { nanos: 0n, format: 'decimal' }
 
-const pattern = /^([+-]?)(\d*)(?:\.(\d*))?([numkMGTPE]|[KMGTPE]i|[eE][+-]?\d{1,3})?$/
+const pattern = /^([+-]?)(\d*)(?:\.(\d*))?([numkMGTPE]|[KMGTPE]i|[eE][+-]?\d{1,4})?$/
 const binary = ['Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'] as const
 const decimal: Readonly<Record<string, number>> = { n: -9, u: -6, m: -3, '': 0, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 }
 
@@ -20,6 +20,8 @@ const textLengthMax = 4096
 const nanosLimit = 10n ** 2009n
 /** Kubernetes caps a quantity with a binary suffix at the largest 64-bit integer. */
 const binaryNanosMax = (2n ** 63n - 1n) * 10n ** 9n
+/** Kubernetes rounds up any significant digits beyond these. */
+const digitsMax = { decimal: 29, binary: 70 }
 
 /** Returns undefined for an invalid quantity. Rounds up to billionths, as upstream does. */
 export function parseAmount(text = ''): Amount | undefined {
@@ -37,8 +39,8 @@ function readAmount(text: string): Amount | undefined {
   if (!match) return undefined
   const [, sign, whole = '', fraction = '', suffix = ''] = match
   if (whole === '' && fraction === '') return undefined
-  const digits = BigInt(`${whole}${fraction}`)
   const power = binary.indexOf(suffix as (typeof binary)[number])
+  const digits = roundToDigits(BigInt(`${whole}${fraction}`), power >= 0 ? digitsMax.binary : digitsMax.decimal)
   const isExponent = /^[eE][+-]?\d/.test(suffix)
   const scale = 9 - fraction.length + (power >= 0 ? 0 : powerOfTen(suffix))
   const unit = power >= 0 ? 1n << BigInt(10 * (power + 1)) : 1n
@@ -115,6 +117,13 @@ function formatBinary(value: bigint): string {
 
 function suffixOf(exponent: number): string {
   return Object.keys(decimal).find((suffix) => decimal[suffix] === exponent) ?? ''
+}
+
+function roundToDigits(value: bigint, count: number): bigint {
+  const excess = String(value).length - count
+  if (excess <= 0) return value
+  const unit = 10n ** BigInt(excess)
+  return divideUp(value, unit) * unit
 }
 
 function divideUp(value: bigint, by: bigint): bigint {
