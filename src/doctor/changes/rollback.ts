@@ -1,6 +1,7 @@
 import { isReady } from '../../api/conditions.js'
 import { isPodActive } from '../../api/pods/pod-state.js'
 import type { Pod } from '../../api/types/core-v1.js'
+import { named } from '../checks/lookups.js'
 import { kubectlOn } from '../kubectl.js'
 import type { Snapshot } from '../snapshot.js'
 import { subjectOf, subjectText } from '../subject.js'
@@ -22,9 +23,11 @@ function isNamedIn(evidence: string, { subject, verb, differences, isOwn }: Susp
 export function rollbackOf(cluster: Snapshot, suspect: Suspect, evidence: string): readonly string[] {
   const { subject, atMs = 0, rollback } = suspect
   if (rollback.length === 0 || !isNamedIn(evidence, suspect)) return []
+  const set = named(cluster.known.statefulSets, subject.name, subject.namespace)
+  const keepsUnreadyPods = subject.kind === 'StatefulSet' && set?.spec?.updateStrategy?.type !== 'Recreate'
   const keepsChange = (pod: Pod): boolean => {
     if (isReadAtStart(subject)) return uses(pod, subject) && (!isReady(pod) || startedMs(pod) >= atMs)
-    return subject.kind === 'StatefulSet' && !isReady(pod) && cluster.ownerText(pod) === subjectText(subject)
+    return keepsUnreadyPods && !isReady(pod) && cluster.ownerText(pod) === subjectText(subject)
   }
   const affected = cluster.pods.filter(isPodActive).filter(keepsChange)
   const restarts = affected.flatMap((pod) => {

@@ -74,6 +74,14 @@ test('a StatefulSet is rolled back together with its stuck pod', async () => {
   ])
 })
 
+test('a StatefulSet with the Recreate strategy needs only the rollback', async () => {
+  await create(resources.statefulSets, { ...web(), kind: 'StatefulSet', spec: { ...web().spec, updateStrategy: { type: 'Recreate' } } })
+  await wait(1)
+  await patch(resources.statefulSets, 'web', newImage('web:1+2'))
+  await wait(2)
+  expect((await firstCause()).rollback).toEqual(['kubectl rollout undo statefulset.apps web -n default --to-revision=1'])
+})
+
 test('an edited ConfigMap is the suspect when a restart reveals it hours later', async () => {
   await create(resources.configMaps, applied(settings))
   await wait(1)
