@@ -45,6 +45,14 @@ describe('ResourceQuota', () => {
     expect(usedOf(access)).toEqual({ [name]: '1' })
   })
 
+  it('requires of the containers each resource that the pod itself does not specify', async () => {
+    const { admit, access } = setUp()
+    access.add(resources.resourceQuotas, quota({ cpu: '3', 'limits.memory': '1Gi' }))
+    const requests = { cpu: '1' }
+    expect(await rejection(admit({ object: pod({ resources: { requests } }) }))).toMatch(/must specify limits.memory for: c$/)
+    await admit({ object: pod({ resources: { requests, limits: { memory: '1Gi' } } }) })
+  })
+
   it('charges nothing on dry run', async () => {
     const { admit, access } = setUp()
     access.add(resources.resourceQuotas, quota({ pods: '1' }))
@@ -60,7 +68,7 @@ describe('ResourceQuota', () => {
     expect(await rejection(admit({ object: pod() }))).toMatch(/status unknown for quota: q, resources: pods$/)
     access.add(resources.resourceQuotas, quota({ 'limits.cpu': '1' }))
     expect(await rejection(admit({ object: pod() }))).toMatch(/failed quota: q: must specify limits.cpu for: c$/)
-    await admit({ object: pod({ resources: { requests: { memory: '1Mi' } } }) })
+    await admit({ object: pod({ resources: { limits: { cpu: '1' } } }) })
     // This also applies to a Service that uses no node ports.
     access.add(resources.resourceQuotas, { ...quota({}), status: { hard: { 'services.nodeports': '1' } } } as KubeObject)
     expect(await rejection(admit({ resource: resources.services, object: { metadata: { name: 's' }, spec: {} } }))).toMatch(
