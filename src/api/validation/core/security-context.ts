@@ -135,7 +135,13 @@ function validateOciProfile(errors: FieldErrors, path: string, type: string, oci
       oci.ref,
       'must be a digest-pinned reference in canonical form (<registry>/<repository>@<algorithm>:<digest>)',
     )
-  if (oci.baseProfile) errors.word(`${path}.baseProfile.type`, oci.baseProfile.type, baseProfileTypes)
+  if (!oci.baseProfile) return
+  errors.word(`${path}.baseProfile.type`, oci.baseProfile.type, baseProfileTypes)
+  const isLocalhost = oci.baseProfile.type === 'Localhost'
+  if (isLocalhost !== (oci.baseProfile.localhostProfile !== undefined)) {
+    const rule = isLocalhost ? 'must be' : 'may only be'
+    errors.invalid(`${path}.baseProfile.localhostProfile`, '', `${rule} specified when \`type\` is "Localhost"`)
+  }
 }
 
 const profileLengthMax = 4095
