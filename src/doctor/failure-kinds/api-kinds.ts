@@ -49,11 +49,14 @@ export const apiKindRules: readonly Rule[] = [
       /doesn't have a resource type "(?<kind>[\w.-]{1,200})"/,
       /customresourcedefinitions?\S* "(?<kind>[\w.-]{1,200})" not found/i,
       /could not find the requested resource \(\w+ (?<kind>[a-z\d]{1,100}\.[\w.-]{1,200})/,
-      /(?:list|watch) \*?(?<kind>v\d\w*\.(?!PartialObjectMetadata)\w{1,100}): the server could not find/,
+      /(?:list|watch) \*?(?<kind>v\d\w*\.(?!PartialObjectMetadata)\w{1,100}): (?:the server could not find|404 page not found)/,
       /ensure CRDs are installed/,
     ],
     // A watch also fails like this while a CRD is being installed or removed.
-    explain: ({ line }, values) => ({ ...unknownApi(values), canPass: line.includes('could not find the requested resource') }),
+    explain: ({ line }, values) => ({
+      ...unknownApi(values),
+      canPass: /could not find the requested resource|404 page not found/.test(line),
+    }),
   },
 ]
 

@@ -158,3 +158,12 @@ test('after the redaction of a bundle, an explanation is the same up to its firs
 
   expect(changed).toEqual([])
 })
+
+test.each([
+  ['failed to list *v1alpha1.Widget: 404 page not found', 'unknown-api'],
+  ['Error from server (NotFound): Unable to list "example.com/v1, Resource=widgets": 404 page not found', 'resource-not-served'],
+  ['failed to list *v1.PartialObjectMetadata: 404 page not found', undefined],
+  ['GET /favicon.ico: 404 page not found', undefined],
+])('with the message of Kubernetes v1.38 for an unknown path, "%s" is %s', (text, id) => {
+  expect(failureKindOf(text, application)?.id).toBe(id)
+})

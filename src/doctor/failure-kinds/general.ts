@@ -38,7 +38,10 @@ const rules: readonly Rule[] = [
   },
   {
     id: 'resource-not-served',
-    patterns: [/(?<!PartialObjectMetadata: )the server could not find the requested resource/],
+    patterns: [
+      /(?<!PartialObjectMetadata: )the server could not find the requested resource/,
+      /from server \(NotFound\).{0,200}: 404 page not found/,
+    ],
     explain: () => ({
       cause: 'requests an API version or a resource that this API server does not serve',
       remedy:

@@ -170,6 +170,6 @@ function logReply({ logs, logUse, nowMs }: Export, pod: Pod | undefined, query: 
 const clientErrors: readonly (readonly [code: number, reason: string, message: RegExp])[] = [
   [400, 'BadRequest', /rejected our request|is waiting to start|is terminated|previous terminated container/],
   [403, 'Forbidden', /is forbidden: User|does not allow access/],
-  [404, 'NotFound', /could not find the requested resource|^pods "[^"]*" not found/],
+  [404, 'NotFound', /could not find the requested resource|^404 page not found|^pods "[^"]*" not found/],
   [405, 'MethodNotAllowed', /does not allow this method/],
 ]

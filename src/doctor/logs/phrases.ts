@@ -67,6 +67,8 @@ export const phrases = {
   /** The API server does not serve a kind. */
   'unknown-api': anyOf(
     /no matches for (?:kind|\S+, Resource=)|server could not find the requested resource|doesn't have a resource type/,
+    // Since v1.38, Go clients print the API server's own message, which any other Go server also sends.
+    /(?:(?:list|watch) \*?v\d\w*\.\w+|from server \(NotFound\)[^\n]{0,200}): 404 page not found/,
     /ensure CRDs are installed|customresourcedefinitions?\S* \S+ not found/,
   ),
   /** The kernel demands root or a capability. */

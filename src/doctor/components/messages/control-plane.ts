@@ -65,7 +65,9 @@ export const controlPlaneMessages = {
   unservedApi: {
     is: 'effect',
     from: ['kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy', 'coredns', 'network'],
-    patterns: [/[Ff]ailed to list \*?(?<kind>v\w+\.(?!PartialObjectMetadata)\w+): the server could not find the requested resource/],
+    patterns: [
+      /[Ff]ailed to list \*?(?<kind>v\w+\.(?!PartialObjectMetadata)\w+): (?:the server could not find the requested resource|404 page not found)/,
+    ],
     cause: '{who} needs the API {kind}, which the API server does not serve',
     remedy: "Use a version of it that supports the cluster's version of Kubernetes.",
     confirm: 'kubectl version',
