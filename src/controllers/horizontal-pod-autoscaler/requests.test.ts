@@ -1,18 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import type { ExtraNodeAllocatableResource, Pod, PodSpec } from '../../api/types/core-v1.js'
+import type { Pod, PodSpec } from '../../api/types/core-v1.js'
 import { requestOf } from './requests.js'
 
 const container = (name: string, cpu?: string) => ({ name, ...(cpu ? { resources: { requests: { cpu } } } : {}) })
-const podOf = (spec: PodSpec, extraNodeAllocatableResources: ExtraNodeAllocatableResource[] = []): Pod => ({
-  metadata: { name: 'p' },
-  spec,
-  status: { extraNodeAllocatableResources },
-})
-const allocation = (containerName: string, request: string, limit: string) => ({
-  containerName,
-  requests: { cpu: request },
-  limits: { cpu: limit },
-})
+const podOf = (spec: PodSpec): Pod => ({ metadata: { name: 'p' }, spec })
 
 describe('requestOf', () => {
   it('sums the containers and sidecars', () => {
@@ -26,20 +17,5 @@ describe('requestOf', () => {
     expect(requestOf(podOf({ ...spec, resources: { requests: { cpu: '3' } } }), 'cpu')).toBe(3000)
     expect(requestOf(podOf({ ...spec, resources: { requests: { cpu: '3' } } }), 'cpu', 'a')).toBe(1000)
     expect(requestOf(podOf({ ...spec, resources: { requests: { memory: '1Gi' } } }), 'cpu')).toBe(1000)
-  })
-
-  it('adds DRA allocations, and counts a shared one once', () => {
-    const containers = [container('a', '1'), container('b')]
-    const pod = podOf({ containers }, [
-      allocation('', '4200m', '4200m'),
-      allocation('a', '100m', '4100m'),
-      allocation('b', '100m', '4100m'),
-    ])
-    expect(requestOf(pod, 'cpu')).toBe(5200)
-    expect(requestOf(pod, 'cpu', 'b')).toBe(4100)
-  })
-
-  it('ignores a shared allocation that no running container can access', () => {
-    expect(requestOf(podOf({ containers: [container('a', '1')] }, [allocation('', '4', '4')]), 'cpu')).toBe(1000)
   })
 })

@@ -8,7 +8,6 @@ import { sameJson } from '../../api/same-json.js'
 export function podChanged(now: KubeObject, old: KubeObject): boolean {
   const [after, before] = [now as Pod, old as Pod]
   if (isPodFinished(after) !== isPodFinished(before)) return true
-  if (!sameJson(after.status?.extraNodeAllocatableResources, before.status?.extraNodeAllocatableResources)) return true
   // Comparing the resource requirements is much cheaper than parsing their quantities.
   const asked = ({ spec }: Pod) => [spec?.resources, ...(spec?.containers ?? []).map((container) => container.resources)]
   return !sameJson(asked(after), asked(before))

@@ -26,11 +26,7 @@ const claimStatus = {
 }
 const slice = { driver, nodeName: 'a', pool: { name: 'a', generation: 1, resourceSliceCount: 1 } }
 const device = { name: 'a', attributes: { model: { string: 'a' } }, capacity: { memory: { value: '1Gi' } } }
-const cpuDevice = {
-  name: 'b',
-  attributes: { cores: { ints: [1, 2] }, modes: { strings: ['a'] } },
-  nodeAllocatableResources: { cpu: { mapping: { deviceMultiplier: '2' } }, memory: { overhead: { perPod: '64Mi' } } },
-}
+const listDevice = { name: 'b', attributes: { cores: { ints: [1, 2] }, modes: { strings: ['a'] } } }
 const podSpec = {
   os: { name: 'linux' },
   containers: [
@@ -84,7 +80,7 @@ export async function extraSamples(): Promise<JsonObject[]> {
     ['resource.k8s.io/v1', 'ResourceClaim', { spec: claim, status: claimStatus }],
     ['resource.k8s.io/v1', 'ResourceClaimTemplate', { spec: { spec: claim } }],
     ['resource.k8s.io/v1', 'ResourceSlice', { spec: { ...slice, devices: [device] } }],
-    ['resource.k8s.io/v1', 'ResourceSlice', { spec: { ...slice, devices: [cpuDevice], skipNodeOperations: ['*'] } }],
+    ['resource.k8s.io/v1', 'ResourceSlice', { spec: { ...slice, devices: [listDevice], skipNodeOperations: ['*'] } }],
     ['resource.k8s.io/v1', 'ResourceSlice', { spec: { ...slice, sharedCounters: [{ name: 'a', counters: { a: { value: '1' } } }] } }],
     [
       'storage.k8s.io/v1',

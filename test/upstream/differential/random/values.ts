@@ -32,7 +32,6 @@ const keysByName: readonly (readonly [RegExp, readonly string[]])[] = [
     /^(limits|requests|hard|used|capacity|allocatable|overhead|podFixed|max|min|default|defaultRequest|allocatedResources)$/,
     ['cpu', 'memory', 'storage', 'ephemeral-storage', 'hugepages-2Mi', 'example.com/a', 'pods'],
   ],
-  [/^nodeAllocatableResources$/, ['cpu', 'memory', 'hugepages-2Mi']],
   [/^annotations$/, [...names, ...schedulingAnnotations]],
 ]
 

@@ -27,7 +27,7 @@ export const inOtherKinds: readonly KnownDifference[] = [
   {
     resource: /\/(endpointslices|resourceslices)$/,
     summary: /^(body differs \.metadata\.generation|new version of new content is same version of same content)$/,
-    request: /deprecatedTopology|partitionTypeAttribute|compatibilityGroups|consumptionPolicy|valueFrom/,
+    request: /deprecatedTopology|partitionTypeAttribute|compatibilityGroups|nodeAllocatableResources|consumptionPolicy|valueFrom/,
     reason: 'Kubernetes increases the generation for a field that it then drops, because the field is read-only or its feature is off.',
   },
   {
