@@ -102,3 +102,16 @@ describe('a request for a certificate', () => {
     },
   )
 })
+
+it.each([
+  ['ECDSA-P256', '03020284', '03020780'],
+  ['RSA-2048', '030202a4', '030205a0'],
+])('allows key encipherment only with RSA: %s', async (keys, caUsage, leafUsage) => {
+  const nowMs = Date.now()
+  const ca = await createCa('kubernetes', { nowMs, keys })
+  const leaf = await createLeaf(ca, { commonName: 'a', usages: ['client'], nowMs, keys })
+  // The extension starts with its OID, the critical flag and the header of an octet string.
+  const usageOf = ({ cert }) => /551d0f0101ff0404(.{8})/.exec(new X509Certificate(cert).raw.toString('hex'))[1]
+
+  expect([usageOf(ca), usageOf(leaf)]).toEqual([caUsage, leafUsage])
+})

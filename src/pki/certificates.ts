@@ -55,9 +55,17 @@ export const oids = {
   extensionRequest: '1.2.840.113549.1.9.14',
 }
 
-/** The KeyUsage bits are digitalSignature and keyEncipherment, plus keyCertSign for CAs. */
-const leafUsage = bits(Uint8Array.of(0b1010_0000), 5)
-const caUsage = bits(Uint8Array.of(0b1010_0100), 2)
+const digitalSignature = 0b1000_0000
+const keyEncipherment = 0b0010_0000
+const keyCertSign = 0b0000_0100
+
+/** As in kubeadm, only an RSA key may encrypt. The second argument of `bits` counts the trailing bits that DER omits. */
+function keyUsage({ asymmetricKeyType }: KeyObject, role: 'ca' | 'leaf'): Der {
+  const isRsa = asymmetricKeyType === 'rsa'
+  const flags = digitalSignature | (isRsa ? keyEncipherment : 0)
+  const value = role === 'ca' ? bits(Uint8Array.of(flags | keyCertSign), 2) : bits(Uint8Array.of(flags), isRsa ? 5 : 7)
+  return extension(oids.keyUsage, value, { critical: true })
+}
 
 export async function createCa(commonName: string, options: { nowMs: number; days?: number; keys?: KeySource }): Promise<KeyPair> {
   const keys = await newKeys(options.keys)
@@ -70,7 +78,7 @@ export async function createCa(commonName: string, options: { nowMs: number; day
     publicKey: keys.publicKey,
     signingKey: keys.privateKey,
     extensions: [
-      extension(oids.keyUsage, caUsage, { critical: true }),
+      keyUsage(keys.publicKey, 'ca'),
       extension(oids.basicConstraints, sequence(boolean(true)), { critical: true }),
       extension(oids.subjectKeyIdentifier, octets(keyIdentifier(keys.publicKey))),
       extension(oids.subjectAltName, sequence(dnsName(commonName))),
@@ -137,7 +145,7 @@ function signFor(ca: KeyPair, publicKey: KeyObject, options: LeafOptions & { now
     notAfterMs: options.nowMs + (options.days ?? leafDays) * dayMs,
     publicKey,
     extensions: [
-      extension(oids.keyUsage, leafUsage, { critical: true }),
+      keyUsage(publicKey, 'leaf'),
       extension(oids.extendedKeyUsage, sequence(...options.usages.map((usage) => oid(oids[usage])))),
       extension(oids.basicConstraints, sequence(), { critical: true }),
       ...(names.length > 0 ? [extension(oids.subjectAltName, sequence(...names))] : []),
