@@ -1,13 +1,15 @@
 /** A machine without etcd, and a mirror on loopback with the layout of etcd's releases. Its binaries are scripts that print a version. */
 import { createHash } from 'node:crypto'
 import { gzipSync } from 'node:zlib'
+import { kubernetesVersion } from '../../../api/version.js'
 import { realClock } from '../../../base/real-clock.js'
 import { tarOf, zipOf } from '../../../copy/read/testdata/archives.js'
 import type { LocalContext } from '../../context.js'
 import { thisPlatform } from '../../home/platform.js'
+import { etcdVersionFor } from '../sources.js'
 import { architecture, serveRelease, temporaryDirectory } from './release-server.js'
 
-export const release = 'v3.7.0'
+export const release = etcdVersionFor(kubernetesVersion)
 export const fakeEtcd = (version: string): string => `#!/bin/sh\necho "etcd Version: ${version}"\n`
 
 const layouts = {
@@ -16,7 +18,7 @@ const layouts = {
   win32: { folder: `etcd-${release}-windows-amd64`, format: 'zip', suffix: '.exe' },
 }
 
-export async function etcdMirror(os: keyof typeof layouts = 'linux', contentOf: (binary: string) => string = () => fakeEtcd('3.7.0')) {
+export async function etcdMirror(os: keyof typeof layouts = 'linux', contentOf: (binary: string) => string = () => fakeEtcd(release.slice(1))) {
   const server = await serveRelease()
   const { folder, format, suffix } = layouts[os]
   const path = `/${release}/${folder}.${format}`
