@@ -419,14 +419,14 @@ describe('other kinds', () => {
     expect(same['status']).toEqual({ ...old.status, message: 'm' })
   })
 
-  it('ReplicationController updates warn about the old template', () => {
+  it('ReplicationController updates warn about the new template', () => {
     const of = (image: string) => {
       const nodeSelector = image === 'old' ? { 'beta.kubernetes.io/os': 'linux' } : {}
       return object({ metadata: { name: 'a' }, spec: { template: { spec: { nodeSelector, containers: [{ name: 'c', image }] } } } })
     }
     const { warnings } = strategyOf('/replicationcontrollers')
-    expect(warnings?.(of('new'), of('old'))).toHaveLength(1)
-    expect(warnings?.(of('old'), of('new'))).toEqual([])
+    expect(warnings?.(of('new'), of('old'))).toEqual([])
+    expect(warnings?.(of('old'), of('new'))).toHaveLength(1)
     expect(warnings?.(of('old'), undefined)).toHaveLength(1)
   })
 })

@@ -3,7 +3,7 @@ import type { ReplicationController } from '../../types/core-v1.js'
 import type { FieldErrors } from '../field-errors.js'
 import type { KindRules } from '../kind-rules.js'
 import { ratchetOf } from './pod-template.js'
-import { validateLongRunningTemplate, notMoreThan, statusNumbers, templateChangeWarnings, workloadWarnings } from './workload-template.js'
+import { validateLongRunningTemplate, notMoreThan, statusNumbers, workloadWarnings } from './workload-template.js'
 
 function validateController(errors: FieldErrors, { spec = {} }: ReplicationController, old?: ReplicationController): void {
   errors.nonNegative('spec.minReadySeconds', spec.minReadySeconds)
@@ -29,6 +29,5 @@ export const replicationControllerRules: KindRules<ReplicationController> = {
     notMoreThan(errors, given, 'replicas', 'fullyLabeledReplicas', 'readyReplicas', 'availableReplicas')
     notMoreThan(errors, given, 'readyReplicas', 'availableReplicas')
   },
-  // On update, upstream warns about the old template rather than the new one.
-  warnings: (controller, old) => (old ? templateChangeWarnings(old, controller) : workloadWarnings(controller, old)),
+  warnings: workloadWarnings,
 }

@@ -178,7 +178,8 @@ function scalarCountOf({ bool, int, string, version }: DeviceAttribute): number 
 }
 
 function valueCountOf(attribute: DeviceAttribute): number {
-  return listMembers.reduce((sum, member) => sum + (attribute[member]?.length ?? 0), scalarCountOf(attribute))
+  const items = listMembers.reduce((sum, member) => sum + (attribute[member]?.length ?? 0), 0)
+  return Math.max(items, 1)
 }
 
 function validateAttribute(errors: FieldErrors, path: string, attribute: DeviceAttribute): void {

@@ -142,6 +142,7 @@ describe('ResourceSlices', () => {
     ['attributes can have 48 values', attribute({ ints: numbers(46) }, { b: { strings: ['x'] }, c: { versions: ['1.2.3'] } })],
     ['attributes cannot have more values', attribute({ ints: numbers(48) }, { b: { bool: true } }), `Invalid ${at}`],
     ['an attribute is a value or a list', attribute({ int: 1, ints: [1] }), `Invalid ${at}.attributes[a]`],
+    ['a value beside a full list is one error', attribute({ int: 1, ints: numbers(48) }), `Invalid ${at}.attributes[a]`],
     ['the strings of a list are short', attribute({ strings: ['x', 'y'.repeat(65)] }), `TooLong ${at}.attributes[a].strings[1]`],
     [
       'a version number has up to 18 digits',

@@ -6,6 +6,13 @@ const namelessSecret = /"secrets":\[(\{[^{}]*\},)*\{(?![^{}]*"name":"[^"])[^{}]*
 
 export const inOtherKinds: readonly KnownDifference[] = [
   {
+    resource: /^v1\/services$/,
+    summary: /^code 200 is 422: FieldValueInvalid spec\.ports\[\]\.nodePort$/,
+    history: /"ExternalName".*"nodePort"|"nodePort".*"ExternalName"/,
+    reason:
+      'If an ExternalName Service with a nodePort changes its type, Kubernetes neither checks nor allocates the port. Quorate does both.',
+  },
+  {
     resource: /^v1\/(configmaps|secrets)$/,
     summary: /^(cause missing|code 422 is 200:) FieldValueForbidden (binaryData|data)$/,
     request: /"(binaryData|data)":\{[^}]*:null/,

@@ -14,6 +14,17 @@ const repeatedItems = [
 
 export const inWorkloads: readonly KnownDifference[] = [
   {
+    resource: withPodSpec,
+    summary: /^cause (missing|extra) \w+ \S+\.seccompProfile\.oci\.(ref|baseProfile\.localhostProfile)$/,
+    reason: 'Both servers reject an OCI seccomp profile, whose gate is off. Kubernetes also reports more errors inside it.',
+  },
+  {
+    resource: /^batch\/v1\/jobs$/,
+    summary: /^warning missing child pods are preserved/,
+    request: /^DELETE .*shardSelector=shardRange\(object\.metadata\.name,/,
+    reason: 'Kubernetes warns about orphaned pods before it rejects an invalid shard selector.',
+  },
+  {
     resource: /\/(horizontalpodautoscalers|events)\b/,
     summary: /^(body \w+ \.metadata\.managedFields|code 500 is \d+: .*duplicate entries for key)/,
     history: new RegExp(repeatedItems.map(({ source }) => source).join('|')),
