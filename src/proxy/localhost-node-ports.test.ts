@@ -8,10 +8,12 @@ import { Metrics } from '../base/metrics.js'
 import { seededRandom } from '../base/random.js'
 import { VirtualClock } from '../base/virtual-clock.js'
 import { configOf } from './config.js'
-import { LocalhostNodePorts } from './localhost-node-ports.js'
+import { LocalhostNodePorts, localhostRoutes } from './localhost-node-ports.js'
 import { proxiedService } from './model/frontend.js'
 import { listensOnLocalhost } from './node-view.js'
 import { proxyMetrics } from './proxy-metrics.js'
+import recorded from './testdata/localhost-listeners.json' with { type: 'json' }
+import { localhostServices, localNode } from './testdata/localhost-services.js'
 import { service, slice } from './testdata/objects.js'
 
 const portOf = (server: Server): number => (server.address() as AddressInfo).port
@@ -65,13 +67,20 @@ it('retries a port that is in use, and releases it with its Service', async () =
   await expect(call()).rejects.toThrow('ECONNREFUSED')
 })
 
-it.each([
-  ['nftables', ['primary', 'localhost'], [true, true]],
-  ['nftables', ['all', '127.0.0.1/32'], [true, false]],
-  ['nftables', ['all'], [false, false]],
-  ['nftables', [], [false, false]],
-  ['iptables', ['localhost'], [false, false]],
-])('in %s mode with the addresses %j, listens for IPv4 and IPv6: %j', (mode, nodePortAddresses, expected) => {
+function listenersWith(mode, nodePortAddresses) {
   const { rules } = configOf({ mode, nodePortAddresses }, '')
-  expect([listensOnLocalhost('IPv4', rules), listensOnLocalhost('IPv6', rules)]).toEqual(expected)
+  const families = Object.entries({ IPv4: '127.0.0.1', IPv6: '[::1]' }).filter(([family]) => listensOnLocalhost(family, rules))
+  return families.flatMap(([family, host]) =>
+    localhostServices
+      .flatMap((each) => localhostRoutes(proxiedService(each.service, each.slices, family, { name: localNode, zone: '' }).frontends))
+      .map(({ nodePort }) => `${host}:${nodePort}`),
+  )
+}
+
+it.each(recorded.cases)("listens where upstream's kube-proxy does with $nodePortAddresses", ({ nodePortAddresses, listeners }) => {
+  expect(listenersWith('nftables', nodePortAddresses)).toEqual(listeners)
+})
+
+it('has no listeners in iptables mode, where the kernel routes the ports', () => {
+  expect(listenersWith('iptables', ['localhost'])).toEqual([])
 })

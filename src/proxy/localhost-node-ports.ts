@@ -29,6 +29,18 @@ interface Route {
 
 const connectTimeoutMs = 5_000
 
+/** Returns the NodePorts that get a listener. A port without endpoints gets none, so its connections are refused. */
+export function localhostRoutes(frontends: readonly Frontend[]): Route[] {
+  return frontends
+    .filter(({ kind, port }) => kind === 'nodeport' && port.protocol === 'tcp')
+    .map(({ port, endpoints, outside }) => ({
+      nodePort: port.nodePort,
+      affinitySeconds: port.affinitySeconds,
+      endpoints: outside ?? endpoints,
+    }))
+    .filter(({ endpoints }) => endpoints.length > 0)
+}
+
 export class LocalhostNodePorts {
   readonly #family: IpFamily
   readonly #deps: LocalhostDeps
@@ -40,16 +52,9 @@ export class LocalhostNodePorts {
     this.#deps = deps
   }
 
-  /** Records the frontends of a Service for the next `sync`. A port without endpoints gets no listener, so connections are refused. */
+  /** Records the frontends of a Service for the next `sync`. */
   put(key: string, frontends: readonly Frontend[]): void {
-    const routes = frontends
-      .filter(({ kind, port }) => kind === 'nodeport' && port.protocol === 'tcp')
-      .map(({ port, endpoints, outside }) => ({
-        nodePort: port.nodePort,
-        affinitySeconds: port.affinitySeconds,
-        endpoints: outside ?? endpoints,
-      }))
-      .filter(({ endpoints }) => endpoints.length > 0)
+    const routes = localhostRoutes(frontends)
     if (routes.length > 0) this.#routesByService.set(key, routes)
     else this.#routesByService.delete(key)
   }

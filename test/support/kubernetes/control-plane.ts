@@ -81,7 +81,7 @@ export class ControlPlane {
   }
 
   /** Starts `count` etcd members and API servers. Resolves when the first API server is ready. */
-  async startApi(count: number): Promise<void> {
+  async startApi(count: number, serviceRanges = '10.96.0.0/12'): Promise<void> {
     const clients = await loopbackUrls('http', count)
     const peers = await loopbackUrls('http', count)
     const members = peers.map((peer, index) => `member-${index}=${peer}`).join(',')
@@ -106,7 +106,7 @@ export class ControlPlane {
         `--cert-dir=certs-${index}`,
         '--token-auth-file=tokens.csv',
         '--authorization-mode=Node,RBAC',
-        '--service-cluster-ip-range=10.96.0.0/12',
+        `--service-cluster-ip-range=${serviceRanges}`,
         '--service-account-issuer=https://kubernetes.default.svc',
         '--service-account-key-file=sa.pub',
         '--service-account-signing-key-file=sa.key',
