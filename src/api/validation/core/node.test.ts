@@ -9,6 +9,8 @@ testValidation(
     ['feature names must be valid', declared('lowerCase'), 'Invalid status.declaredFeatures[0]'],
     ['features must be sorted', declared('B', 'A'), 'Invalid status.declaredFeatures[1]'],
     ['features must be unique', declared('A', 'A'), 'Duplicate status.declaredFeatures[1]'],
+    ['amounts cannot be negative', { status: { allocatable: { cpu: '-1' } } }, 'Invalid status.allocatable.cpu'],
+    ['an empty resource name is a subscript', { status: { allocatable: { '': '-1' } } }, 'Invalid status.allocatable[]'],
   ],
   {},
   'status',

@@ -12,7 +12,8 @@ import { validateAvoidPodsAnnotation, validateTaintsAnnotation } from './schedul
 
 function validateAmounts(errors: FieldErrors, { status = {} }: Node): void {
   for (const kind of ['capacity', 'allocatable'] as const)
-    for (const name in status[kind]) validateAmount(errors, `status.${kind}.${name}`, name, status[kind]?.[name] ?? '')
+    for (const [name, value] of Object.entries(status[kind] ?? {}))
+      validateAmount(errors, name === '' ? `status.${kind}[]` : `status.${kind}.${name}`, name, value)
 }
 
 const declaredFeature = /^[A-Z][A-Za-z0-9]*(?:\/[A-Za-z][A-Za-z0-9]*)*$/
