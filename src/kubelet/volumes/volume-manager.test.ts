@@ -70,7 +70,7 @@ describe('the volumes of a node', () => {
     [undefined, 0o777],
     [0o750, 0o750],
     [0o1777, 0o1777],
-  ])('give an emptyDir the mode %s', async (mode, expected) => {
+  ])('set the mode of an emptyDir to %s', async (mode, expected) => {
     expect((await stat(await placed(podWith({ emptyDir: { mode } })))).mode & 0o7777).toBe(expected)
   })
 

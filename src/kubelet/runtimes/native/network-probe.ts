@@ -155,7 +155,7 @@ function requestError(place: HttpTarget, error: Error, signal: AbortSignal): Err
   return new Error(`Get "${urlOf(place)}": ${signal.aborted ? timeoutMessage : dialText(error, place)}`)
 }
 
-/** HTTP/2 forbids these headers. `host` becomes the authority. */
+/** HTTP/2 forbids these headers. `host` becomes `:authority`. */
 const http1Headers = /^(host|connection|keep-alive|proxy-connection|transfer-encoding|upgrade)$/i
 
 /** Sends a request over HTTP/2 without TLS and without an upgrade, on a connection of its own. */

@@ -2,6 +2,7 @@
 import type { StopSignal } from '../../../runtime.js'
 
 const standard =
+  // words-ok: These are the names of signals.
   'ABRT ALRM BUS CHLD CLD CONT FPE HUP ILL INT IO IOT KILL PIPE POLL PROF PWR QUIT SEGV STKFLT STOP SYS TERM TRAP TSTP TTIN TTOU URG USR1 USR2 VTALRM WINCH XCPU XFSZ'
 
 /** The names in the order of the enum, from 1. */
