@@ -60,7 +60,7 @@ describe.skipIf(!isOnPath('kubectl'))('the component settings of a kind file (sk
 
   it('are listed as applied or ignored, and a later `up` without the file warns again', async () => {
     expect(report.ignored).toEqual([
-      { field: 'runtimeConfig.api/all', reason: expect.stringContaining('resource.k8s.io/v1beta1') },
+      { field: 'runtimeConfig.api/all', reason: expect.stringContaining('resource.k8s.io/v1beta2') },
       { field: 'kubeadmConfigPatches[0].logging (on the workers)', reason: expect.any(String) },
     ])
     expect(report.applied).toContain('kubeadmConfigPatches[0].enableDebuggingHandlers')
