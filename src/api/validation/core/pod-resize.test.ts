@@ -20,3 +20,9 @@ describe('a resize of volumes', () => {
     'resize',
   )
 })
+
+describe('a resize with an invalid pod-level resource', () => {
+  const spec = { containers: [{ name: 'c', image: 'i' }] }
+  const resized = { spec: { ...spec, resources: { limits: { 'ephemeral-storage': '1Gi' } } } }
+  testValidation('/pods', [['has only that error', resized, 'NotSupported spec.resources.limits[ephemeral-storage]']], { spec }, 'resize')
+})

@@ -4,6 +4,7 @@ import { qosClassOf } from '../../pods/qos.js'
 import { amountOf, sameQuantity } from '../../resource-usage/amount.js'
 import { sameJson } from '../../same-json.js'
 import type { FieldErrors } from '../field-errors.js'
+import { isHugePages } from '../resources.js'
 
 type Amounts = Readonly<Record<string, string>>
 const resizable = ['cpu', 'memory'] as const
@@ -90,7 +91,11 @@ function validatePodLevel(errors: FieldErrors, now: ResourceRequirements | undef
   if (!sameJson(others(now), others(before))) errors.forbidden('spec', 'only cpu and memory resources are mutable at pod-level')
 }
 
-const hasAmounts = ({ requests, limits }: ResourceRequirements = {}) => Object.keys({ ...requests, ...limits }).length > 0
+/** Ignores the names that are invalid at the pod level, because they have their own errors. */
+function hasAmounts({ requests, limits }: ResourceRequirements = {}): boolean {
+  const isPodLevel = (name: string): boolean => name === 'cpu' || name === 'memory' || isHugePages(name)
+  return Object.keys({ ...requests, ...limits }).some(isPodLevel) || limits?.['swap'] !== undefined
+}
 
 const withoutResizable = (amounts: Amounts | undefined) =>
   Object.fromEntries(Object.entries(amounts ?? {}).filter(([name]) => !resizable.includes(name as 'cpu')))

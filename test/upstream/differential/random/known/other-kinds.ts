@@ -6,6 +6,12 @@ const namelessSecret = /"secrets":\[(\{[^{}]*\},)*\{(?![^{}]*"name":"[^"])[^{}]*
 
 export const inOtherKinds: readonly KnownDifference[] = [
   {
+    resource: /^v1\/persistentvolumes$/,
+    summary: /^cause extra FieldValueInvalid nodeAffinity$/,
+    detail: /"key":""/,
+    reason: "Both servers reject an empty key in a volume's node affinity. Kubernetes does not also count it as a change.",
+  },
+  {
     resource: /^v1\/services$/,
     summary: /^code 200 is 422: FieldValueInvalid spec\.ports\[\]\.nodePort$/,
     history: /"ExternalName".*"nodePort"|"nodePort".*"ExternalName"/,

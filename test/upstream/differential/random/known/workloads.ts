@@ -1,5 +1,8 @@
 /** The known differences in pods and in the kinds that create, scale or configure them. */
+import type { LabelSelector } from '../../../../../src/api/types/meta-v1.js'
+import { isValidSelector } from '../../../../../src/api/validation/core/workload-template.js'
 import type { KnownDifference } from '../ledger.js'
+import type { Step } from '../step.js'
 
 export const withPodSpec = /\/(pods|podtemplates|replicationcontrollers|daemonsets|deployments|replicasets|statefulsets|jobs|cronjobs)\b/
 
@@ -12,7 +15,19 @@ const repeatedItems = [
   /"path":"\/(?:metadata\/(?:finalizers|ownerReferences)|status\/conditions)\/[-\d]/,
 ]
 
+function hasInvalidSelector({ body }: Step): boolean {
+  const selector = (body as { spec?: { selector?: LabelSelector } } | undefined)?.spec?.selector
+  return selector !== undefined && !isValidSelector(selector)
+}
+
 export const inWorkloads: readonly KnownDifference[] = [
+  {
+    resource: /^apps\/v1\/(daemonsets|deployments|replicasets|statefulsets)$/,
+    summary: /^cause missing \w+ spec\.template\.spec\.(tolerations\[\]\.key|podNetwork|\S*seccompProfile\.(type|oci\S*))$/,
+    when: hasInvalidSelector,
+    reason:
+      'Both servers skip the pod template after an invalid selector, but the generated rules of Kubernetes still report a few fields.',
+  },
   {
     resource: withPodSpec,
     summary: /^cause (missing|extra) \w+ \S+\.seccompProfile\.oci\.(ref|baseProfile\.localhostProfile)$/,
@@ -33,8 +48,8 @@ export const inWorkloads: readonly KnownDifference[] = [
   {
     resource: /^v1\/(bindings|pods\/binding)$/,
     summary: /^code 500 is (400|404|422): /,
-    detail: /^Kubernetes: "\[?target\.(kind|name): /,
-    reason: 'Kubernetes returns 500 for a Binding with an invalid target. Quorate returns 422.',
+    detail: /^Kubernetes: "\[?(target\.(kind|name)|metadata\.(labels|annotations)): /,
+    reason: 'Kubernetes returns 500 for a Binding with an invalid target, label or annotation. Quorate returns 422.',
   },
   {
     resource: /\/statefulsets$/,
@@ -47,12 +62,6 @@ export const inWorkloads: readonly KnownDifference[] = [
     summary: /^code 500 is 4\d\d: (invalid resource name|resource name may not be empty)/,
     request: /"runtimeClassName":"(\.{0,2}|[^"]*[/%][^"]*)"/,
     reason: 'Kubernetes returns 500 for a runtimeClassName that cannot be part of a URL. Quorate rejects it as a client error.',
-  },
-  {
-    resource: /^v1\/(bindings|pods\/binding)$/,
-    summary: /^code 201 is 422: FieldValue(Invalid|TooLong) metadata\.(labels|annotations)$/,
-    reason:
-      "Kubernetes copies a Binding's invalid labels and annotations to the pod. Quorate deliberately refuses to store an invalid pod.",
   },
   {
     resource: /^v1\/pods\/eviction$/,
