@@ -29,7 +29,7 @@ export function allocationInSpec(pod: Pod): Map<string, ResourceRequirements> {
   const given = new Map(resizableContainers(pod).map(({ name, resources }) => [name, resources ?? nothing]))
   for (const volume of pod.spec?.volumes ?? []) {
     const { medium, sizeLimit } = volume.emptyDir ?? {}
-    if (medium === 'Memory' && sizeLimit !== undefined) given.set(volumeKey(volume), { limits: { memory: sizeLimit } })
+    if (medium === 'Memory') given.set(volumeKey(volume), sizeLimit === undefined ? nothing : { limits: { memory: sizeLimit } })
   }
   return given.set(wholePod, pod.spec?.resources ?? nothing)
 }
@@ -84,8 +84,8 @@ export function withAllocation(pod: Pod, given: Allocation, restarting: Readonly
   const inits = spec.initContainers ? { initContainers: of(spec.initContainers) } : {}
   const whole = spec.resources ? { resources: given.get(wholePod) ?? spec.resources } : {}
   const volumes = spec.volumes?.map((volume) => {
-    const sizeLimit = given.get(volumeKey(volume))?.limits?.memory
-    return sizeLimit === undefined ? volume : { ...volume, emptyDir: { ...volume.emptyDir, sizeLimit } }
+    const resources = given.get(volumeKey(volume))
+    return resources ? { ...volume, emptyDir: { ...volume.emptyDir, sizeLimit: resources.limits?.memory } } : volume
   })
   return { ...pod, spec: { ...spec, ...inits, ...whole, ...(volumes ? { volumes } : {}), containers: of(spec.containers) } }
 }

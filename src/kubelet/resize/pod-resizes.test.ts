@@ -114,12 +114,17 @@ test('pod-level resources can be resized (KEP-5419)', async () => {
   expect(await reasons('web')).toEqual(['ResizeStarted', 'ResizeCompleted'])
 })
 
-test('a new sizeLimit of a memory-backed volume is a resize', async () => {
-  const volumes = (sizeLimit: string) => [{ name: 'cache', emptyDir: { medium: 'Memory', sizeLimit } }]
-  await run('web', '500m', {}, { volumes: volumes('8Mi') })
-  await node.pods.patch('default', 'web', { type: 'merge', body: { spec: { volumes: volumes('16Mi') } } }, { subresource: 'resize' })
+test.each([
+  ['8Mi', '16Mi'],
+  [undefined, '16Mi'],
+  ['8Mi', undefined],
+])('changing the sizeLimit of a memory-backed volume from %s to %s is a resize', async (before, after) => {
+  const volumes = (sizeLimit) => [{ name: 'cache', emptyDir: { medium: 'Memory', sizeLimit } }]
+  await run('web', '500m', {}, { volumes: volumes(before) })
+  await node.pods.patch('default', 'web', { type: 'merge', body: { spec: { volumes: volumes(after) } } }, { subresource: 'resize' })
   await node.turns()
-  expect((await node.eventsOf('web')).find(({ reason }) => reason === 'ResizeCompleted')?.message).toContain('"sizeLimit":"16Mi"')
+  const completed = (await node.eventsOf('web')).find(({ reason }) => reason === 'ResizeCompleted')
+  expect(/"sizeLimit":"(\w+)"/.exec(completed.message)?.[1]).toBe(after)
   expect(node.runtime.given).toHaveLength(1)
   expect(await reasons('web')).toEqual(['ResizeStarted', 'ResizeCompleted'])
 })
