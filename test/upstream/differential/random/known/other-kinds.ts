@@ -6,6 +6,12 @@ const namelessSecret = /"secrets":\[(\{[^{}]*\},)*\{(?![^{}]*"name":"[^"])[^{}]*
 
 export const inOtherKinds: readonly KnownDifference[] = [
   {
+    resource: /\/podcertificaterequests\/status$/,
+    summary: /^cause missing \w+ status\.conditions\[\]/,
+    request: /"deletion(GracePeriodSeconds|Timestamp)":/,
+    reason: 'Both servers stop at an error in the metadata, but the generated rules of Kubernetes still report invalid conditions.',
+  },
+  {
     resource: /^v1\/persistentvolumes$/,
     summary: /^cause extra FieldValueInvalid nodeAffinity$/,
     detail: /"key":""/,
