@@ -1,5 +1,6 @@
 import { sameJson } from '../../../api/same-json.js'
-import type { Container, Pod, ResourceRequirements } from '../../../api/types/core-v1.js'
+import type { Pod, ResourceRequirements } from '../../../api/types/core-v1.js'
+import { podMemoryLimit } from '../../cgroups/limits.js'
 import { resizableContainers, withAllocation } from '../../resize/allocation.js'
 import { RuntimeError } from '../../runtime.js'
 import type { CriClient } from './api/client.js'
@@ -31,14 +32,30 @@ export async function resizeContainers(pod: Pod, had: ReadonlyMap<string, Resour
     const id = sameJson(linux, before.get(container.name)) ? undefined : running(container.name)
     return id === undefined ? [] : [{ id, container, linux }]
   })
-  for (const { id, container, linux } of changed) checkMemoryLimit(container, linux.memoryLimitInBytes, memoryOf(id))
+  const errors = [
+    ...podMemoryErrors(pod, podBefore, options),
+    ...changed.flatMap(({ id, container, linux }) => memoryErrors(`container "${container.name}"`, linux.memoryLimitInBytes, memoryOf(id))),
+  ]
+  if (errors.length > 0) {
+    const text = errors.length === 1 ? errors.join('') : `[${errors.join(', ')}]`
+    throw new RuntimeError('ResizeError', `cannot decrease memory limits: ${text}`)
+  }
   await widen?.(podBefore, pod)
   for (const { id, linux } of changed) await client.updateContainerResources(id, linux)
   await settle?.(pod)
 }
 
+/** Containers that each fit their own limit can together exceed a lower limit of the pod. */
+function podMemoryErrors(pod: Pod, before: Pod, { running, memoryOf }: ResizeOptions): string[] {
+  const limit = podMemoryLimit(pod)
+  if (limit === undefined || limit >= (podMemoryLimit(before) ?? Number.POSITIVE_INFINITY)) return []
+  const ids = resizableContainers(pod).flatMap(({ name }) => running(name) ?? [])
+  const used = ids.reduce((sum, id) => sum + (memoryOf(id) ?? 0), 0)
+  return memoryErrors('pod', limit, used)
+}
+
 /** A limit below the usage would cause an OOM kill or a partly applied resize. */
-function checkMemoryLimit({ name }: Container, limit: number | undefined, used: number | undefined): void {
-  if (limit !== undefined && used !== undefined && used >= limit)
-    throw new RuntimeError('ResizeError', `attempting to set container "${name}" memory limit (${limit}) below current usage (${used})`)
+function memoryErrors(owner: string, limit: number | undefined, used: number | undefined): string[] {
+  if (limit === undefined || used === undefined || used < limit) return []
+  return [`attempting to set ${owner} memory limit (${limit}) below current usage (${used})`]
 }
