@@ -6,7 +6,7 @@
 export interface Ledger {
   /** The messages with which tests skip themselves on kind too. */
   readonly skippedOnKind: readonly RegExp[]
-  /** Tests that need an image or a kernel feature that the hosts lack, or that examine upstream's Go internals. They are not run. */
+  /** Tests that need something that the hosts lack, or a volume type that Quorate lacks. They are not run. */
   readonly cannotRun: readonly { readonly tests: RegExp; readonly reason: string }[]
 }
 
@@ -30,5 +30,7 @@ export const ledger: Ledger = {
   cannotRun: [
     { tests: /\[Driver: nfs3?\]|PersistentVolumes NFS/, reason: 'The kernel has no NFS client.' },
     { tests: /PrivilegedPod should enable privileged commands/, reason: 'The kernel has no dummy network device.' },
+    { tests: /Security Context SupplementalGroupsPolicy/, reason: 'containerd 1.6 has no supplementalGroupsPolicy.' },
+    { tests: /Flexvolumes should be mountable/, reason: 'Quorate has no FlexVolume, which Kubernetes has deprecated.' },
   ],
 }

@@ -47,6 +47,12 @@ it('reads the name, outcome and reason of each finished test', () => {
   ])
 })
 
+it('reads the name of a test with a version constraint', () => {
+  const name = '[sig-network] Services should work [FutureConformance]'
+  const [result] = resultsInLog(`• [30.931 seconds]\n${name} [sig-network, FutureConformance] [Conformance: [>=1.41]]\n`)
+  expect(result.name).toBe(name)
+})
+
 const serialLog = `[SynchronizedBeforeSuite] PASSED [0.192 seconds]
 ------------------------------
 SSS

@@ -7,7 +7,8 @@ import type { TestResult } from '../conformance/report.js'
 const separator = /^-{30}$/m
 /** The outcome and duration, and the title if the next line has one. */
 const heading = /^[•S] (?:\[([A-Z]+)\] )?\[[\d.]+ seconds\]$(?:\n(.+))?/m
-/** A title is the name followed by any labels. */
+/** A title is the name, followed by any labels and then by any version constraint. */
+const versionConstraint = / \[\w+: \[[^[]+\]\]$/
 const labels = / \[[^[]+\]$/
 /** Ginkgo inserts the step that failed into the name. */
 const step = /\[(?:It|(?:Just)?(?:Before|After)(?:Each|All)|DeferCleanup(?: \(\w+\))?)\] ?/
@@ -19,7 +20,7 @@ export function resultsInLog(log: string): TestResult[] {
     // A serial run prints the title when a test starts, and repeats it after the outcome only if the test did not pass.
     const [, state, title = /.+/.exec(block.slice(0, match.index))?.[0]] = match
     if (title === undefined || state === 'INTERRUPTED') return []
-    const name = title.replace(labels, '').replace(step, '').trimEnd()
+    const name = title.replace(versionConstraint, '').replace(labels, '').replace(step, '').trimEnd()
     if (state === undefined) return [{ name, outcome: 'passed', message: '' }]
     // The timeline has similar lines, which name only a location.
     const message = new RegExp(`^  \\[${state}\\] (?!in \\[)(.*)`, 'm').exec(block)?.[1] ?? ''
