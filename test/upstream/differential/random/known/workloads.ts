@@ -22,6 +22,12 @@ function hasInvalidSelector({ body }: Step): boolean {
 
 export const inWorkloads: readonly KnownDifference[] = [
   {
+    resource: /\/poddisruptionbudgets$/,
+    summary: /^cause missing FieldValueRequired metadata\.ownerReferences\[\]\.\w+$/,
+    when: ({ verb }) => verb === 'create',
+    reason: 'Both servers skip the metadata of an invalid new budget, but the generated rules of Kubernetes still report its owners.',
+  },
+  {
     resource: /^apps\/v1\/(daemonsets|deployments|replicasets|statefulsets)$/,
     summary: /^cause missing \w+ spec\.template\.spec\.(tolerations\[\]\.key|podNetwork|\S*seccompProfile\.(type|oci\S*))$/,
     when: hasInvalidSelector,
