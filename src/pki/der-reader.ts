@@ -139,7 +139,12 @@ function decodeString(tag: number, bytes: Buffer): string | undefined {
   }
 }
 
+/** Reading one certificate compares dozens of identifiers, which all are constants of the source. */
+const encodedOids = new Map<string, Der>()
+
 /** Reports whether the element is the object identifier `id`, such as "2.5.4.3". */
 export function hasOid(element: Element | undefined, id: string): boolean {
-  return element !== undefined && Buffer.compare(element.whole, oid(id)) === 0
+  let encoded = encodedOids.get(id)
+  if (!encoded) encodedOids.set(id, (encoded = oid(id)))
+  return element !== undefined && Buffer.compare(element.whole, encoded) === 0
 }
