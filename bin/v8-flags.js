@@ -5,6 +5,7 @@ const { defaults, isTuningOff, profiles, toFlags } = require('./v8-profiles.js')
 const largeHeapBytes = 64 * 2 ** 20
 const heapCheckMs = 5_000
 const startingMs = 10_000
+const firstSecondsMs = 2_000
 
 /**
  * Returns a function that runs its argument under V8's defaults, and then sets this process's flags. Code must load that way, because V8
@@ -23,15 +24,17 @@ function tuneV8([command = '', ...flags], execArgv, engine = v8) {
   const own = Object.assign(givenSettings(execArgv), ...active.map(({ running }) => running))
   for (const { largeHeap } of active) if (largeHeap) whenHeapIsLarge(engine, () => set(Object.assign(own, largeHeap)))
   let isStarting = ['init', 'join'].includes(command) || flags.includes('--compact-node')
+  let early = Object.assign({}, ...active.map(({ firstSeconds }) => firstSeconds))
   const withDefaults = (act) => {
     set(defaults)
     try {
       return act()
     } finally {
-      set({ ...own, ...(isStarting ? profiles.starting.running : {}) })
+      set({ ...own, ...early, ...(isStarting ? profiles.starting.running : {}) })
     }
   }
   if (isStarting) setTimeout(() => withDefaults(() => (isStarting = false)), startingMs).unref()
+  if (Object.keys(early).length > 0) setTimeout(() => withDefaults(() => (early = {})), firstSecondsMs).unref()
   return withDefaults
 }
 
@@ -54,7 +57,7 @@ function whenHeapIsLarge(engine, act) {
  * @param {string} command
  * @param {readonly string[]} flags
  * @param {readonly string[]} execArgv
- * @returns {{ running?: object, largeHeap?: object }[]}
+ * @returns {{ running?: object, firstSeconds?: object, largeHeap?: object }[]}
  */
 function activeProfiles(command, flags, execArgv) {
   const started = Object.values(profiles).filter(({ start }) => start && toFlags(start).every((flag) => execArgv.includes(flag)))

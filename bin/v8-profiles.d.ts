@@ -13,7 +13,7 @@ export type ProfileName =
   | 'streaming'
 
 export const tuningVariable: string
-export const profiles: Readonly<Record<ProfileName, Partial<Record<'start' | 'running' | 'largeHeap', Settings>>>>
+export const profiles: Readonly<Record<ProfileName, Partial<Record<'start' | 'running' | 'firstSeconds' | 'largeHeap', Settings>>>>
 export const defaults: Settings
 export function isTuningOff(): boolean
 export function toFlags(settings?: Settings): string[]

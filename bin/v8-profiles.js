@@ -4,9 +4,12 @@
 /** If this variable is "off", Quorate leaves V8's settings alone. */
 const tuningVariable = 'QUORATE_V8_TUNING'
 
+/** Later versions have a cheaper compiler for warm code, and no `interrupt-budget`. */
+const isNode20 = process.version.startsWith('v20.')
+
 /**
- * `start` has the flags for Node's command line, because V8 reads heap sizes only once. The launcher sets the flags in `running`, and
- * adds those in `largeHeap` when the heap has grown.
+ * `start` has the flags for Node's command line, because V8 reads heap sizes only once. The launcher sets the flags in `running`. It
+ * adds those in `firstSeconds` until the process has started, and those in `largeHeap` when the heap has grown.
  */
 const profiles = {
   // Every process. With few CPUs, the compiler takes time from requests. A fifth of its budget made sequential writes 5 to 30% faster.
@@ -24,6 +27,8 @@ const profiles = {
   elastic: {
     start: { 'min-semi-space-size': 4, 'max-semi-space-size': 32, 'initial-old-space-size': 48, 'heap-growing-percent': 30 },
     running: { 'semi-space-growth-factor': 1 },
+    // Little of the code that is hot during the start runs again, so optimizing it would cost more than it saves.
+    firstSeconds: isNode20 ? { 'interrupt-budget': 1_000_000 } : {},
     largeHeap: {
       // Frequent collections keep a small cluster small, but take almost a third of the time of a large one. V8 may therefore enlarge
       // the young generation, and waits longer between full collections.
@@ -61,6 +66,7 @@ const defaults = {
   'heap-growing-percent': 0,
   'initial-old-space-size': 0,
   'max-inlined-bytecode-size-cumulative': 920,
+  ...(isNode20 ? { 'interrupt-budget': 67_584 } : {}),
 }
 
 /** @returns {boolean} */

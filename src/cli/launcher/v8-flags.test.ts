@@ -42,6 +42,14 @@ it('collects less often once an elastic heap is large, also after more code is l
   expect(vi.getTimerCount()).toBe(0)
 })
 
+it.runIf(process.version.startsWith('v20.'))('delays the optimizing compiler only while a control plane node starts', () => {
+  const { flags } = start('machine', elastic)
+  expect(flags['interrupt-budget']).toBe('1000000')
+  expect(start('status').flags['interrupt-budget']).toBe('67584')
+  vi.advanceTimersByTime(2_000)
+  expect(flags['interrupt-budget']).toBe('67584')
+})
+
 it("lets a compact node's heap grow only while it starts", () => {
   const { flags } = start('kubelet --compact-node')
   expect(flags).toMatchObject({ 'heap-growing-percent': '300' })
