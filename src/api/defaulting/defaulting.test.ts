@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { PodSpec } from '../types/core-v1.js'
+import { holdsEmptied } from '../codec/emptied.js'
 import { complete } from '../validation/testdata/validate.js'
 import { defaultPodResources } from './pod-resources.js'
 
@@ -103,4 +104,13 @@ describe('defaults', () => {
     const annotations = { 'autoscaling.alpha.kubernetes.io/metrics': '[]' }
     expect(complete('autoscaling/horizontalpodautoscalers', { metadata: { name: 'a', annotations } }).metadata).toEqual({ name: 'a' })
   })
+})
+
+it.each([
+  ['a later version', [{}, { additionalPrinterColumns: [] }], false],
+  ['the first version', [{ additionalPrinterColumns: [] }, {}], true],
+  ['a version that differs from another', [{ additionalPrinterColumns: [{ name: 'a' }] }, { additionalPrinterColumns: [] }], true],
+])('whether empty columns of a CRD count as a change in %s', (_, versions, counts) => {
+  const definition = complete('apiextensions.k8s.io/customresourcedefinitions', { metadata: { name: 'a' }, spec: { versions } })
+  expect(holdsEmptied(definition.spec)).toBe(counts)
 })

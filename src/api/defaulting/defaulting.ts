@@ -309,6 +309,11 @@ function defaultCsiDriver({ spec }: CSIDriver): void {
 function shareEqualParts(versions: CustomResourceDefinition['spec']['versions']): void {
   const shared = sharedParts(versions)
   for (const version of versions) Object.assign(version, shared)
+  const [first = {}, ...others] = versions
+  const lists = (['additionalPrinterColumns', 'selectableFields'] as const).filter(
+    (name) => !wasEmptied(first, name) && versions.every((version) => !version[name]),
+  )
+  for (const version of others) forgetEmptied(version, lists)
 }
 
 function defaultCustomResourceDefinition({ spec, status }: CustomResourceDefinition): void {
