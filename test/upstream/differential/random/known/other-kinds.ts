@@ -126,6 +126,13 @@ export const inOtherKinds: readonly KnownDifference[] = [
     reason: "Both servers default a Node's empty allocatable to its capacity. Only in Quorate does the writer own that default.",
   },
   {
+    resource: /\/certificatesigningrequests\/status$/,
+    summary: /^cause extra \w+ status\.conditions\[\]/,
+    request: /^(?!.*"certificate":).*apply-patch.*"conditions":/,
+    history: /apply-patch.*"status":\{"certificate":/,
+    reason: 'Both servers reject an apply that omits the certificate of an earlier one. Only Quorate also reports its invalid conditions.',
+  },
+  {
     resource: /\/certificatesigningrequests\/(status|approval)$/,
     summary: /^body extra \.status\.(conditions|certificate)$|^(cause extra|code 200 is 422:) \w+ status\.(conditions|certificate)/,
     request: /apply-patch.*"(conditions|certificate)":/,
