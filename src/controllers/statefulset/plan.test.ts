@@ -144,6 +144,12 @@ describe('Recreate', () => {
   it('deletes all old pods concurrently, whatever their health and ordinal', () => {
     expect(plan(recreate, [pod(0, { ...old, ...unready }), pod(1), pod(2, old), pod(5, old)])).toEqual({ outdated: [0, 2, 5] })
   })
+  it('deletes no pod with a foreign name, and none of a deleted StatefulSet', () => {
+    const foreign = { ...pod(0, old), metadata: { ...pod(0, old).metadata, name: 'other-0' } }
+    expect(plan(recreate, [foreign])).toEqual({ missing: [0] })
+    const deleted = { ...setOf(recreate), metadata: { name: 's', deletionTimestamp: timestamp(nowMs) } }
+    expect(planOf(deleted, [pod(0, old)], 'new', nowMs).outdated).toEqual([])
+  })
   it('creates no pod while an old one terminates', () => {
     expect(plan(recreate, [pod(2, { ...old, ending: true })])).toEqual({})
     expect(plan({ ...recreate, ...parallel }, [pod(7, { ...old, ending: true, phase: 'Failed' })])).toEqual({})

@@ -76,6 +76,11 @@ describe('a deferred resize', () => {
     expect(evaluate(resized, others, spec)).toEqual({ message: expect.stringContaining(reason), victims: [] })
   })
 
+  it('does not wait for a preempted pod of the same priority', () => {
+    const equal = { ...leaving, spec: { ...leaving.spec, priority: 10 } }
+    expect(evaluate(growing('p', '3'), [low, equal])?.victims).toEqual(['low'])
+  })
+
   it('awaits an evaluation until one is reported for its generation', () => {
     const evaluatedAt = (observedGeneration: number) => ({
       ...growing('p', '2'),
