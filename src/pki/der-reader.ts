@@ -3,6 +3,7 @@
  * allows, so this reader rejects them with a TypeError.
  */
 import { isUtf8 } from 'node:buffer'
+import { memoized } from '../base/memoized.js'
 import { type Der, oid } from './der.js'
 
 export interface Element {
@@ -140,11 +141,9 @@ function decodeString(tag: number, bytes: Buffer): string | undefined {
 }
 
 /** Reading one certificate compares dozens of identifiers, which all are constants of the source. */
-const encodedOids = new Map<string, Der>()
+const encodedOid = memoized(oid)
 
 /** Reports whether the element is the object identifier `id`, such as "2.5.4.3". */
 export function hasOid(element: Element | undefined, id: string): boolean {
-  let encoded = encodedOids.get(id)
-  if (!encoded) encodedOids.set(id, (encoded = oid(id)))
-  return element !== undefined && Buffer.compare(element.whole, encoded) === 0
+  return element !== undefined && Buffer.compare(element.whole, encodedOid(id)) === 0
 }

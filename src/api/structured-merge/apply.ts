@@ -4,6 +4,7 @@
  *
  * The functions are pure and never modify their inputs. The result can share nested values with the inputs.
  */
+import { memoized } from '../../base/memoized.js'
 import { step, type Steps } from '../../base/steps.js'
 import { groupBy } from '../lists.js'
 import { sameJson } from '../same-json.js'
@@ -120,14 +121,6 @@ function comparisonsOf(
     const { changed, removed } = compareObjects(type, liveIn(apiVersion), after, unowned)
     return { changed: owned(changed), removed: owned(removed) }
   })
-}
-
-export function memoized<T>(make: (key: string) => T): (key: string) => T {
-  const known = new Map<string, T>()
-  return (key) => {
-    if (!known.has(key)) known.set(key, make(key))
-    return known.get(key) as T
-  }
 }
 
 /** The message of a failed conversion starts with `context`, which repeats the message of Kubernetes for that step. */

@@ -1,7 +1,8 @@
 /** Updates metadata.managedFields from the object that the client sent, before admission. */
+import { memoized } from '../../base/memoized.js'
 import { cloneJson } from '../../api/clone-json.js'
 import { apiVersionOf, type GroupVersionKind, type UnknownObject } from '../../api/object.js'
-import { ConversionError, memoized } from '../../api/structured-merge/apply.js'
+import { ConversionError } from '../../api/structured-merge/apply.js'
 import { sameJson } from '../../api/same-json.js'
 import { compareObjects, NamelessItemError } from '../../api/structured-merge/compare.js'
 import { inOrder } from '../../api/structured-merge/field-order.js'

@@ -1,5 +1,5 @@
 /** ResourceQuotas (core/v1): scopes and the resources that they can count. */
-import { memoized } from '../../structured-merge/apply.js'
+import { memoized } from '../../../base/memoized.js'
 import type { ResourceQuota, ResourceQuotaSpec } from '../../types/core-v1.js'
 import { amountOf, compareAmounts, sameQuantity } from '../../resource-usage/amount.js'
 import { type FieldErrors, immutable } from '../field-errors.js'
