@@ -9,7 +9,7 @@ const isNode20 = process.version.startsWith('v20.')
 
 /**
  * `start` has the flags for Node's command line, because V8 reads heap sizes only once. The launcher sets the flags in `running`. It
- * adds those in `firstSeconds` until the process has started, and those in `largeHeap` when the heap has grown.
+ * adds those in `firstSeconds` for two seconds, and those in `largeHeap` when the heap has grown.
  */
 const profiles = {
   // Every process. With few CPUs, the compiler takes time from requests. A fifth of its budget made sequential writes 5 to 30% faster.
