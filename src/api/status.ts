@@ -1,3 +1,4 @@
+import { aggregateText } from '../base/errors.js'
 import { doubleText } from './cel/numbers.js'
 import { stringifyJson } from './codec/exact-json.js'
 import { abbreviate, lengthMax, limitedCauses } from './error-limits.js'
@@ -128,8 +129,8 @@ export const invalid = (kind: { group: string; kind: string }, name: string, err
     field: abbreviate(fieldError.path, lengthMax.name),
   }))
   // The message lists duplicate errors only once.
-  const list = [...new Set(causes.map(({ field, message }) => (field ? `${field}: ${message}` : message)))]
-  const message = `${kind.kind}${kind.group ? `.${kind.group}` : ''} "${abbreviate(name, lengthMax.name)}" is invalid: ${list.length === 1 ? list[0] : `[${list.join(', ')}]`}`
+  const list = [...new Set(causes.map(({ field, message = '' }) => (field ? `${field}: ${message}` : message)))]
+  const message = `${kind.kind}${kind.group ? `.${kind.group}` : ''} "${abbreviate(name, lengthMax.name)}" is invalid: ${aggregateText(list)}`
   return failure(422, 'Invalid', message, { name: name || undefined, group: kind.group || undefined, kind: kind.kind || undefined, causes })
 }
 export const badRequest = (message: string) => failure(400, 'BadRequest', message)

@@ -21,3 +21,8 @@ export function assert(condition: unknown, message: string): asserts condition {
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error)
 }
+
+/** Joins messages as Kubernetes does: one stands alone, and several form a list in brackets. */
+export function aggregateText(messages: readonly string[]): string {
+  return messages.length === 1 ? (messages[0] as string) : `[${messages.join(', ')}]`
+}

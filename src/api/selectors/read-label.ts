@@ -1,4 +1,5 @@
 /** Parses label selector strings with the grammar and error messages of apimachinery's labels package. */
+import { aggregateText } from '../../base/errors.js'
 import { limitedCauses } from '../error-limits.js'
 import { badRequest } from '../status.js'
 import { labelValueErrors, qualifiedErrors } from '../validation/name-errors.js'
@@ -125,6 +126,6 @@ function assertValues(key: string, operator: Requirement['operator'], values: re
       errors.push(() => invalid(`values[${index}]`, value, "for 'Gt', 'Lt' operators, the value must be an integer"))
     if (!isLabelValue(value)) errors.push(() => invalid(`values[${index}][${key}]`, value, labelValueErrors(value).join('; ')))
   }
-  const found = limitedCauses(errors, (describe) => ({ message: describe() })).map(({ message }) => message)
-  if (found.length > 0) throw parseError(found.length === 1 ? (found[0] as string) : `[${found.join(', ')}]`)
+  const found = limitedCauses(errors, (describe) => ({ message: describe() })).map(({ message = '' }) => message)
+  if (found.length > 0) throw parseError(aggregateText(found))
 }

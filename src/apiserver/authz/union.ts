@@ -1,3 +1,4 @@
+import { aggregateText } from '../../base/errors.js'
 import type { Attributes, Authorizer, Decision } from './authorizer.js'
 
 const noOpinion: Decision = { outcome: 'no opinion', reason: '' }
@@ -27,7 +28,7 @@ export function unionAuthorizers(authorizers: readonly Authorizer[]): Authorizer
         resourceRules: sets.flatMap((set) => set.resourceRules),
         nonResourceRules: sets.flatMap((set) => set.nonResourceRules),
         incomplete: sets.some((set) => set.incomplete),
-        ...(errors.length > 0 ? { evaluationError: errors.length === 1 ? (errors[0] as string) : `[${errors.join(', ')}]` } : {}),
+        ...(errors.length > 0 ? { evaluationError: aggregateText(errors) } : {}),
       }
     },
   }

@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseYamlFile } from '../../api/codec/yaml/yaml-file.js'
 import { parseDurationMs } from '../../base/duration.js'
-import { messageOf, QuorateError } from '../../base/errors.js'
+import { aggregateText, messageOf, QuorateError } from '../../base/errors.js'
 import type { Taint } from '../../api/types/core-v1.js'
 import { isRecord } from '../../base/record.js'
 import { FlagError, type FlagDefinition, type Flags } from '../../component-base/flags/flags.js'
@@ -48,7 +48,8 @@ export function readKubeletConfiguration({ flags, definitions, resolvePath }: Re
     document = merged(document, readDocument('config-dir', dropIn))
   const given = file === '' ? {} : document
   const { configuration, errors, violations, ...read } = readWithFlags(document, flags, definitions)
-  if (errors.length > 0) throw new QuorateError('BadConfiguration', `failed to validate kubelet configuration, error: ${list(errors)}`)
+  if (errors.length > 0)
+    throw new QuorateError('BadConfiguration', `failed to validate kubelet configuration, error: ${aggregateText(errors)}`)
   return { configuration, document: { apiVersion, kind, ...read.document }, given, violations }
 }
 
@@ -185,8 +186,4 @@ export function taintOf(text: string): Taint {
   const effect = text.slice(colon + 1)
   if (colon <= 0 || key === '' || !effects.has(effect)) throw new FlagError(`invalid taint spec: ${text}`)
   return { key, ...(value ? { value } : {}), effect: effect as Taint['effect'] }
-}
-
-function list(errors: readonly string[]): string {
-  return errors.length === 1 ? (errors[0] as string) : `[${errors.join(', ')}]`
 }

@@ -4,7 +4,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { messageOf, QuorateError } from '../../base/errors.js'
+import { aggregateText, messageOf, QuorateError } from '../../base/errors.js'
 import { quantityValue } from '../../api/quantity.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import type { RuntimeClass } from '../../api/types/node-v1.js'
@@ -265,7 +265,7 @@ async function connected(cri: CriClient, endpoint: string, { clock, logger }: Ho
 function readiness({ runtime, network }: RuntimeHealth): NodeState | undefined {
   const errors = [...runtime, ...(network === undefined ? [] : [network])]
   if (errors.length === 0) return undefined
-  const message = errors.length === 1 ? (errors[0] as string) : `[${errors.join(', ')}]`
+  const message = aggregateText(errors)
   return { type: 'Ready', status: 'False', reason: 'KubeletNotReady', message }
 }
 

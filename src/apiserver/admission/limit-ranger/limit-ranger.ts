@@ -1,3 +1,4 @@
+import { aggregateText } from '../../../base/errors.js'
 import { initAndRegularContainers } from '../../../api/pods/containers.js'
 import { amountsOf } from '../../../api/resource-usage/pod.js'
 import type { Container, LimitRange, LimitRangeItem, PersistentVolumeClaim, Pod } from '../../../api/types/core-v1.js'
@@ -34,8 +35,7 @@ export function limitRanger({ access }: AdmissionDeps): AdmissionPlugin {
               request.oldObject as PersistentVolumeClaim | undefined,
               limits,
             )
-      if (violations.length > 0)
-        throw admissionForbidden(request, violations.length === 1 ? (violations[0] ?? '') : `[${violations.join(', ')}]`)
+      if (violations.length > 0) throw admissionForbidden(request, aggregateText(violations))
     },
   }
 }

@@ -1,4 +1,5 @@
 /** Evaluates matchConditions (KEP-3716). All must be true, and a false condition takes precedence over an error. */
+import { aggregateText } from '../../../base/errors.js'
 import type { Program } from '../../../api/cel/environment.js'
 import { compileExpression } from '../../../api/cel/kubernetes/admission.js'
 import type { Environment } from '../../../api/cel/environment.js'
@@ -37,5 +38,5 @@ export function evaluateConditions(
       errors.push(`expression '${expression}' resulted in error: ${value instanceof CelError ? value.message : 'the result is not a bool'}`)
   }
   if (errors.length === 0) return { matches: true }
-  return { error: errors.length === 1 ? (errors[0] as string) : `[${errors.join(', ')}]` }
+  return { error: aggregateText(errors) }
 }

@@ -1,3 +1,4 @@
+import { aggregateText } from '../../../base/errors.js'
 import { sameJson } from '../../../api/same-json.js'
 import type { Pod, ResourceRequirements } from '../../../api/types/core-v1.js'
 import { podMemoryLimit } from '../../cgroups/limits.js'
@@ -36,10 +37,7 @@ export async function resizeContainers(pod: Pod, had: ReadonlyMap<string, Resour
     ...podMemoryErrors(pod, podBefore, options),
     ...changed.flatMap(({ id, container, linux }) => memoryErrors(`container "${container.name}"`, linux.memoryLimitInBytes, memoryOf(id))),
   ]
-  if (errors.length > 0) {
-    const text = errors.length === 1 ? errors.join('') : `[${errors.join(', ')}]`
-    throw new RuntimeError('ResizeError', `cannot decrease memory limits: ${text}`)
-  }
+  if (errors.length > 0) throw new RuntimeError('ResizeError', `cannot decrease memory limits: ${aggregateText(errors)}`)
   await widen?.(podBefore, pod)
   for (const { id, linux } of changed) await client.updateContainerResources(id, linux)
   await settle?.(pod)

@@ -1,3 +1,4 @@
+import { aggregateText } from '../../../base/errors.js'
 import { allContainers } from '../../../api/pods/containers.js'
 import { Buffer } from 'node:buffer'
 import type { Pod, ServiceAccountTokenProjection, VolumeProjection } from '../../../api/types/core-v1.js'
@@ -42,7 +43,7 @@ export function projectedVolume(host: FileVolumeHost, sources: ProjectedSources)
       }
       // Match the format of upstream's aggregate errors.
       const distinct = [...new Set(errors)]
-      if (distinct.length > 0) throw new Error(distinct.length === 1 ? distinct[0] : `[${distinct.join(', ')}]`)
+      if (distinct.length > 0) throw new Error(aggregateText(distinct))
       return files
     },
   })
