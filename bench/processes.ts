@@ -1,6 +1,6 @@
 /** Helpers that measure the memory and CPU time of processes and print the results. */
 import { type ChildProcess, execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { readProcess } from '../scripts/processes.mjs'
 import { realClock } from '../src/base/real-clock.js'
 
@@ -48,6 +48,12 @@ export function cpuSeconds(pid: number): number {
   const found = readProcess(pid)
   if (!found) throw new Error(`cannot read the CPU time of process ${pid} from /proc`)
   return found.ownCpu
+}
+
+/** Returns the CPU microseconds of a process's current threads (Linux). `cpuSeconds` counts in steps of 10 ms, but includes ended threads. */
+export function cpuMicroseconds(pid: number): number {
+  const threads = readdirSync(`/proc/${pid}/task`)
+  return total(threads, (thread) => Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8'), 10)) / 1000
 }
 
 /** Polls until `done` returns true, and returns the elapsed time. Throws after `withinMs`. */

@@ -3,7 +3,7 @@ import { type Change, changeOf } from './change.js'
 import { figureLine, median, rounded } from './processes.js'
 
 /** For a rate, more is better. For the other units, less is better. */
-type Unit = '/s' | 's' | 'MiB' | '% of a core'
+type Unit = '/s' | 's' | 'µs' | 'MiB' | '% of a core'
 
 export type Rows<Key extends string> = Readonly<Record<Key, readonly [name: string, unit: Unit]>>
 export type Figures<Key extends string> = Readonly<Record<Key, number>>
@@ -37,7 +37,7 @@ export function formatChange({ median: middle, low, high }: Change): string {
 }
 
 /** Returns whether the rounds are worse beyond their spread. Without a margin, three rounds of equal builds would lose one row in 20. */
-function isLoss(rounds: readonly number[], release: readonly number[], unit: Unit): boolean {
+export function isLoss(rounds: readonly number[], release: readonly number[], unit: Unit): boolean {
   if (release.length < 2) return false
   const change = changeSince(release, rounds, unit)
   if (change) return change.low > 1 && change.median > 1 + medianLossMax

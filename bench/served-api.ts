@@ -1,10 +1,8 @@
 /** One API server for a benchmark, with its store in another process and a namespace for pods. */
 import { adminToken, type CommandOf, ControlPlane } from '../test/support/kubernetes/control-plane.js'
-import { quorateCommands, upstreamApi } from './commands.js'
-import { compareBuilds } from './comparison.js'
+import { quorateCommands } from './commands.js'
 import { Caller } from './http2-caller.js'
 import { clock, command, secondsSince } from './processes.js'
-import type { Figures, Rows } from './report.js'
 
 export const namespace = '/api/v1/namespaces/bench'
 
@@ -48,13 +46,4 @@ export async function withServedApi<T>(work: (api: ServedApi) => Promise<T>, com
     caller?.close()
     await plane.close()
   }
-}
-
-/** Each round passes `work` a new API server. */
-export async function compareApiServers<Key extends string>(
-  rows: Rows<Key>,
-  work: (api: ServedApi) => Promise<Figures<Key>>,
-): Promise<void> {
-  const upstream = upstreamApi()
-  await compareBuilds(rows, (entry) => withServedApi(work, quorateCommands(entry)), upstream && (() => withServedApi(work, upstream)))
 }

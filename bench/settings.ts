@@ -10,7 +10,7 @@ export function setting(variable: 'ROUNDS' | 'NODES' | 'PODS' | 'IDLE_SECONDS' |
 }
 
 /** Returns the choices that the words in an environment variable name, or all of them if the variable is not set. */
-export function selection<T>(variable: 'SIDE' | 'SCENARIO', choices: Readonly<Record<string, T>>): T[] {
+export function selection<T>(variable: 'SIDE' | 'SCENARIO' | 'KINDS', choices: Readonly<Record<string, T>>): T[] {
   const names = Object.keys(choices)
   const words: readonly string[] = process.env[variable]?.match(/\S+/g) ?? names
   const unknown = words.find((word) => !names.includes(word))

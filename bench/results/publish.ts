@@ -23,6 +23,7 @@ const overrides = [
   'FAULT_SECONDS',
   'SIDE',
   'SCENARIO',
+  'KINDS',
   'UPSTREAM',
   'BENCH_NODE_FLAGS',
   'KUBEBUILDER_ASSETS',
