@@ -14,7 +14,10 @@ export function withQuantityFormsOf<T>(schema: Schema, value: T, model: unknown)
   if (schema.kind === 'scalar') return isSameAmount(value, model) ? (model as T) : value
   if (!isContainer(value) || !isContainer(model)) return value
   let copy: Record<string, unknown> | undefined
-  for (const [key, member] of Object.entries(value)) {
+  for (const key of Object.keys(value)) {
+    const member = value[key]
+    // Most members are equal strings, which need no schema.
+    if (member === model[key]) continue
     const memberSchema = schema.kind === 'struct' ? schema.byName.get(key)?.schema : schema.element
     const changed = memberSchema ? withQuantityFormsOf(memberSchema, member, model[key]) : member
     if (changed === member) continue
@@ -44,11 +47,12 @@ const knownStructs = new Map<Schema, boolean>()
 function hasQuantities(schema: Schema): boolean {
   if (schema.kind === 'scalar') return schema.scalar === 'quantity'
   if (schema.kind !== 'struct') return hasQuantities(schema.element)
-  if (!knownStructs.has(schema)) {
+  let isFound = knownStructs.get(schema)
+  if (isFound === undefined) {
     // A CRD's schema refers to itself.
     knownStructs.set(schema, false)
-    const isFound = schema.fields.some((field) => hasQuantities(field.schema))
+    isFound = schema.fields.some((field) => hasQuantities(field.schema))
     knownStructs.set(schema, isFound)
   }
-  return knownStructs.get(schema) === true
+  return isFound
 }

@@ -17,3 +17,8 @@ describe('duplicate fields', () => {
     expect(found).toEqual(['?u', 's.a', '?s.u', '?l[0].u', 's'])
   })
 })
+
+it('finds a duplicate next to a key that ends in a backslash', () => {
+  const text = String.raw`{"a":1,"a":2,"b\\":3,"k:{\"c\":1}":4}`
+  expect(duplicateKeys(text, JSON.parse(text))).toEqual(['a'])
+})

@@ -11,8 +11,11 @@ const openBracket = 0x5b
 const closeBracket = 0x5d
 const colon = 0x3a
 
-/** Matches the end of every key and rarely anything else, so it gives a fast upper bound on the key count. */
-const endOfName = /"\s*:/g
+/**
+ * Matches the end of every key and rarely anything else, so it gives a fast upper bound on the key count. It skips a quote after a single
+ * backslash, because managedFields and annotations have JSON inside strings.
+ */
+const endOfName = /"(?<![^\\]\\")\s*:/g
 
 /** The maximum number of fields to report, as upstream. */
 const violationsMax = 100
