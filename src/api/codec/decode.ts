@@ -4,6 +4,7 @@
  */
 import type { JsonValue } from '../object.js'
 import { canonicalQuantity } from '../quantity.js'
+import { isCanonicalBase64 } from './base64.js'
 import { noteEmptied } from './emptied.js'
 import { invalidBase64Offset, conversionErrorMessage, type GoForm, goPlace, goType, timeError } from './go-errors.js'
 import { jsonTypeOf } from './json-syntax-error.js'
@@ -262,7 +263,6 @@ function setMember(object: Record<string, unknown>, key: string, value: unknown)
 
 const canonicalTime = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ$/
 const rfc3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/
-const base64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/
 
 const isInt32 = (value: unknown) => Number.isInteger(value) && (value as number) >= -(2 ** 31) && (value as number) < 2 ** 31
 /** Large int64 values arrive as bigints (exact-json.ts), so an unsafe number does not fit in 64 bits. */
@@ -276,7 +276,7 @@ const scalarDecoders: Readonly<Record<Scalar, Decode>> = {
   float64: (value, context) => (typeof value === 'number' || typeof value === 'bigint' ? Number(value) : fail(context, value, 'float64')),
   bytes: (value, context) => {
     if (typeof value !== 'string') throw wrongType(context, value, '[]uint8', 'slice')
-    if (base64.test(value)) return value
+    if (isCanonicalBase64(value)) return value
     const invalidAt = invalidBase64Offset(value)
     if (invalidAt !== undefined) throw new DecodeError(pathOf(context), `illegal base64 data at input byte ${invalidAt}`)
     return value

@@ -2,7 +2,7 @@
 const space = 0x20
 export const quote = 0x22
 export const comma = 0x2c
-export const backslash = 0x5c
+const backslash = 0x5c
 export const [openList, closeList] = [0x5b, 0x5d]
 export const [openObject, closeObject] = [0x7b, 0x7d]
 
@@ -26,6 +26,19 @@ export function endOfText(bytes: Uint8Array, from: number): number {
     if (byte === backslash) at++
   }
   throw cut()
+}
+
+/** A native search is faster than a loop only after this many bytes. */
+const loopBytesMax = 256
+
+/** Returns the index of the first quote or backslash at or after `from`, or -1 if the string does not end. */
+export function nextQuoteOrEscape(bytes: Uint8Array, from: number): number {
+  const loopEnd = Math.min(bytes.length, from + loopBytesMax)
+  for (let at = from; at < loopEnd; at++) if (bytes[at] === quote || bytes[at] === backslash) return at
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  const quoteAt = buffer.indexOf(quote, loopEnd)
+  const escapeAt = buffer.subarray(0, quoteAt).indexOf(backslash, loopEnd)
+  return escapeAt < 0 ? quoteAt : escapeAt
 }
 
 /** The index after the number, `true`, `false` or `null` that begins at `from`. */

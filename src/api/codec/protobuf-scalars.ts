@@ -1,8 +1,9 @@
 /** How each scalar of the schema is read off the wire. */
-import { messageOf } from '../../base/errors.js'
-import { parseJsonBody } from './exact-json.js'
 import { assertWireType, ProtoError, type ProtoReader, wire } from '../../base/protowire.js'
 import { typeSchema, type Scalar } from '../schema/schema.js'
+import { toBase64 } from './base64.js'
+import { parseEmbedded, parseFieldSet } from './embedded-json.js'
+import { utcText } from './utc-text.js'
 
 export interface MessageCodec {
   /** Reads the fields into `into`. */
@@ -18,6 +19,9 @@ export interface ScalarCodec {
 
 const decoder = new TextDecoder()
 const nanosPerMs = 1_000_000
+const oneBytes = [wire.bytes]
+const twoVarints = [wire.varint, wire.varint]
+const twoVarintsAndBytes = [wire.varint, wire.varint, wire.bytes]
 const secondsMin = Date.parse('0000-01-01T00:00:00Z') / 1000
 const secondsMax = Date.parse('9999-12-31T23:59:59Z') / 1000
 
@@ -47,28 +51,23 @@ const double: ScalarCodec = {
 }
 
 /** JSON text in a message of one bytes field (RawExtension, JSON, FieldsV1). */
-const embedded: ScalarCodec = {
+const embedded = (parse: (bytes: Uint8Array) => unknown): ScalarCodec => ({
   wireType: wire.bytes,
-  read: (reader) => {
-    const [raw] = fieldsOf(reader, wire.bytes)
-    if (raw === undefined) return null
-    try {
-      return parseJsonBody(decoder.decode(raw as Uint8Array))
-    } catch (error) {
-      throw new ProtoError(`the embedded value is not valid JSON: ${messageOf(error)}`)
-    }
+  read(reader) {
+    const raw = fieldsOf(reader, oneBytes)[0] as Uint8Array | undefined
+    return raw === undefined ? null : parse(raw)
   },
-}
+})
 
 /** Seconds and nanoseconds since 1970; the zero time is an empty message. */
 const time = (precise: boolean): ScalarCodec => ({
   wireType: wire.bytes,
   read(reader) {
-    const [seconds, nanos = 0] = fieldsOf(reader, wire.varint, wire.varint) as (number | undefined)[]
+    const [seconds, nanos = 0] = fieldsOf(reader, twoVarints) as (number | undefined)[]
     if (seconds === undefined) return null
     if (seconds < secondsMin || seconds > secondsMax || nanos < 0 || nanos >= 1e9)
       throw new ProtoError(`invalid timestamp (${seconds} s, ${nanos} ns): it must be a time in the years 0 to 9999`)
-    const text = new Date(seconds * 1000).toISOString().slice(0, 19)
+    const text = utcText(seconds)
     return precise ? `${text}.${String(Math.floor(nanos / (nanosPerMs / 1000))).padStart(6, '0')}Z` : `${text}Z`
   },
 })
@@ -76,18 +75,14 @@ const time = (precise: boolean): ScalarCodec => ({
 const intOrString: ScalarCodec = {
   wireType: wire.bytes,
   read(reader) {
-    const [type = 0, number = 0, text = new Uint8Array(0)] = fieldsOf(reader, wire.varint, wire.varint, wire.bytes) as [
-      number?,
-      number?,
-      Uint8Array?,
-    ]
+    const [type = 0, number = 0, text] = fieldsOf(reader, twoVarintsAndBytes) as [number?, number?, Uint8Array?]
     return type === 1 ? decoder.decode(text) : number
   },
 }
 
 const quantity: ScalarCodec = {
   wireType: wire.bytes,
-  read: (reader) => decoder.decode((fieldsOf(reader, wire.bytes)[0] as Uint8Array | undefined) ?? new Uint8Array(0)) || '0',
+  read: (reader) => decoder.decode(fieldsOf(reader, oneBytes)[0] as Uint8Array | undefined) || '0',
 }
 
 const items: ScalarCodec = {
@@ -106,7 +101,7 @@ const items: ScalarCodec = {
 
 const bytes: ScalarCodec = {
   wireType: wire.bytes,
-  read: (reader) => btoa(Array.from(reader.bytes(), (byte) => String.fromCharCode(byte)).join('')),
+  read: (reader) => toBase64(reader.bytes()),
 }
 
 /** A union of a schema, in `schemaField`, and another type, in `otherField`. */
@@ -138,6 +133,7 @@ function schemaOr(
 
 export function scalarCodecs(codec: (schema: ReturnType<typeof typeSchema>) => MessageCodec): Readonly<Record<Scalar, ScalarCodec>> {
   const byId = (id: string) => codec(typeSchema(id))
+  const json = embedded(parseEmbedded)
   return {
     string,
     int32: integer,
@@ -150,10 +146,10 @@ export function scalarCodecs(codec: (schema: ReturnType<typeof typeSchema>) => M
     items,
     time: time(false),
     microTime: time(true),
-    raw: embedded,
-    json: embedded,
-    fields: embedded,
-    any: embedded,
+    raw: json,
+    json,
+    fields: embedded(parseFieldSet),
+    any: json,
     schemaOrArray: schemaOr(byId, 1, 2, 'schemas'),
     schemaOrBool: schemaOr(byId, 2, 1, 'bool'),
     schemaOrStrings: schemaOr(byId, 1, 2, 'strings'),
@@ -161,7 +157,7 @@ export function scalarCodecs(codec: (schema: ReturnType<typeof typeSchema>) => M
 }
 
 /** Reads fields 1, 2, 3 and so on of a small message. `types` lists their wire types, which are varint or bytes. */
-function fieldsOf(reader: ProtoReader, ...types: readonly number[]): unknown[] {
+function fieldsOf(reader: ProtoReader, types: readonly number[]): unknown[] {
   const values: unknown[] = []
   const inner = reader.nested()
   while (!inner.done) {

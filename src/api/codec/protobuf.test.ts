@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { ProtoError } from '../../base/protowire.js'
-import { parseApiVersion } from '../object.js'
+import { type JsonObject, parseApiVersion } from '../object.js'
 import { kindCodec } from '../scheme.js'
 import { decodeProtobuf, encodeProtobuf } from './protobuf.js'
 import { currentObjects } from '../testdata/encodings.js'
@@ -40,6 +40,16 @@ describe('protobuf', () => {
 
   it('reads a map entry without a value as the zero value', () => {
     expect(decodeProtobuf(envelope('v1', 'ConfigMap', field(2, field(1, 'empty'))))).toMatchObject({ data: { empty: '' } })
+  })
+
+  it('lets the last occurrence of a field win, even if it is empty', () => {
+    const { metadata } = decodeProtobuf(envelope('v1', 'ConfigMap', field(1, field(1, 'a'), field(1, ''), field(3, '')))) as JsonObject
+    expect(metadata).toEqual({ name: '' })
+  })
+
+  it('keeps a pointer to a zero value', () => {
+    const spec = { terminationGracePeriodSeconds: 0, enableServiceLinks: false, runtimeClassName: '' }
+    expect(decodeProtobuf(encodeProtobuf(pod.schema, { kind: 'Pod', apiVersion: 'v1', spec }))).toMatchObject({ spec })
   })
 
   it('merges the occurrences of a message field', () => {

@@ -3,10 +3,11 @@
  * The encoder works directly on an object's JSON.
  */
 import { assertWireType, ProtoError, ProtoReader, ProtoWriter, wire } from '../../base/protowire.js'
-import { apiVersionOf, type JsonValue, parseApiVersion, type UnknownObject } from '../object.js'
-import { type Field, kindSchema, type Schema, type StructSchema } from '../schema/schema.js'
+import { apiVersionOf, type JsonObject, type JsonValue, parseApiVersion, type UnknownObject } from '../object.js'
+import { setMember } from '../patch/json.js'
+import { type Field, kindSchema, type Scalar, type Schema, type StructSchema } from '../schema/schema.js'
 import { stringifyJson } from './exact-json.js'
-import { writeMessage } from './json-to-protobuf/messages.js'
+import { keptBytesMax, writeMessage } from './json-to-protobuf/messages.js'
 import { depthMax, isTooDeep } from './nesting.js'
 import { fieldsByTag } from './protobuf-fields.js'
 import { type MessageCodec, type ScalarCodec, scalarCodecs } from './protobuf-scalars.js'
@@ -25,7 +26,7 @@ export function decodeProtobuf(bytes: Uint8Array): JsonValue {
   for (let i = 0; i < magic.length; i++)
     if (bytes[i] !== magic[i]) throw new ProtoError('provided data does not appear to be a protobuf message, expected prefix "k8s\\0"')
   const reader = new ProtoReader(bytes.subarray(magic.length))
-  let raw = new ProtoReader(new Uint8Array(0))
+  let raw: ProtoReader | undefined
   const type = { apiVersion: '', kind: '' }
   while (!reader.done) {
     const { field, type: wireType } = reader.tag()
@@ -37,7 +38,7 @@ export function decodeProtobuf(bytes: Uint8Array): JsonValue {
   const schema = kindSchema({ ...parseApiVersion(type.apiVersion), kind: type.kind })
   if (!schema) throw new ProtoError(`no kind ${JSON.stringify(type.kind)} is registered for version ${JSON.stringify(type.apiVersion)}`)
   const value: Record<string, unknown> = { kind: type.kind, apiVersion: type.apiVersion }
-  messageCodec(schema).read(raw, value)
+  if (raw) messageCodec(schema).read(raw, value)
   if (isTooDeep(value)) throw new ProtoError(`proto: exceeded max depth of ${depthMax}`)
   return value as JsonValue
 }
@@ -62,17 +63,19 @@ export function encodeProtobuf(schema: StructSchema, object: Typed): Uint8Array 
 
 /** Like `encodeProtobuf`, for an object that is already serialized as JSON. */
 export function jsonToProtobuf(schema: StructSchema, type: TypeMeta, json: Uint8Array): Uint8Array {
-  const writer = beginEnvelope(type)
+  const writer = writerFor(json)
+  beginEnvelope(writer, type)
   writeMessage(writer, schema, json)
   endEnvelope(writer)
-  return writer.finish()
+  return writer.take()
 }
 
 /** Encodes an object without an envelope, as the Marshal method of its Go type does. */
 export function encodeBareProtobuf(schema: StructSchema, object: object): Uint8Array {
-  const writer = new ProtoWriter()
-  writeMessage(writer, schema, encoder.encode(stringifyJson(object)))
-  return new ProtoReader(writer.finish()).bytes()
+  const json = encoder.encode(stringifyJson(object))
+  const writer = writerFor(json)
+  writeMessage(writer, schema, json)
+  return new ProtoReader(writer.take()).bytes()
 }
 
 /** Returns a function that encodes one item's JSON for use with `listFrame`. `schema` is the schema of the list. */
@@ -81,8 +84,8 @@ export function listItemEncoder(schema: StructSchema): (json: Uint8Array) => Uin
   if (items?.schema.kind !== 'list' || items.schema.element.kind !== 'struct')
     throw new Error(`assertion failed: ${schema.id} has no items`)
   const { element } = items.schema
-  const writer = new ProtoWriter()
   return (json) => {
+    const writer = writerFor(json)
     writer.tag(items.tag[0] as number, wire.bytes)
     writeMessage(writer, element, json)
     return writer.take()
@@ -92,7 +95,8 @@ export function listItemEncoder(schema: StructSchema): (json: Uint8Array) => Uin
 /** Returns the bytes before and after a list's items, which are its last field. `itemBytes` is their total length. */
 export function listFrame(schema: StructSchema, list: Typed, itemBytes: number): { head: Uint8Array; tail: Uint8Array } {
   const metadata = encodeBareProtobuf(schema, list)
-  const head = beginEnvelope(list)
+  const head = new ProtoWriter()
+  beginEnvelope(head, list)
   head.varint(metadata.length + itemBytes)
   head.raw(metadata)
   const tail = new ProtoWriter()
@@ -100,9 +104,18 @@ export function listFrame(schema: StructSchema, list: Typed, itemBytes: number):
   return { head: head.finish(), tail: tail.finish() }
 }
 
+const sharedWriter = new ProtoWriter()
+
+/** Returns an empty writer. Allocating and growing a buffer costs as much as transcoding a small object, so such objects share one. */
+function writerFor(json: Uint8Array): ProtoWriter {
+  if (json.length > keptBytesMax) return new ProtoWriter()
+  // A call that threw has left its bytes.
+  if (sharedWriter.length > 0) sharedWriter.take()
+  return sharedWriter
+}
+
 /** Writes the envelope up to the object's length prefix. */
-function beginEnvelope({ kind, apiVersion }: TypeMeta): ProtoWriter {
-  const writer = new ProtoWriter()
+function beginEnvelope(writer: ProtoWriter, { kind, apiVersion }: TypeMeta): void {
   writer.raw(magic)
   writer.tag(1, wire.bytes)
   writer.message(() => {
@@ -112,7 +125,6 @@ function beginEnvelope({ kind, apiVersion }: TypeMeta): ProtoWriter {
     writer.string(kind ?? '')
   })
   writer.tag(2, wire.bytes)
-  return writer
 }
 
 /** Writes an empty content encoding and content type, which select the defaults. */
@@ -146,14 +158,14 @@ interface Part {
 
 /** `depth` is the number of tag path elements already consumed. */
 function compile(fields: readonly Field[], depth: number): MessageCodec {
-  const parts = new Map(
-    fieldsByTag(fields, depth).map(({ tag, field, inlined }) => [tag, field ? partOf(field) : inlinedPart(compile(inlined, depth + 1))]),
-  )
+  const parts: (Part | undefined)[] = []
+  for (const { tag, field, inlined } of fieldsByTag(fields, depth))
+    parts[tag] = field ? partOf(field) : inlinedPart(compile(inlined, depth + 1))
   const codec: MessageCodec = {
     read(reader, into) {
       while (!reader.done) {
         const { field, type } = reader.tag()
-        const part = parts.get(field)
+        const part = parts[field]
         if (part) {
           assertWireType(field, type, part.wireType)
           part.read(reader, into)
@@ -174,15 +186,22 @@ const inlinedPart = (codec: MessageCodec): Part => ({
   read: (reader, into) => codec.read(reader.nested(), into),
 })
 
-function partOf({ name, schema, omitEmpty }: Field): Part {
+/** Go writes these values in protobuf but omits them from JSON. They are about half of an object's fields. */
+const emptyScalars: Readonly<Partial<Record<Scalar, unknown>>> = { string: '', int32: 0, int64: 0, bool: false }
+
+function partOf(field: Field): Part {
+  const { name, schema, omitEmpty } = field
   if (schema.kind === 'list') return listPart(name, elementCodec(schema.element))
   if (schema.kind === 'map') return mapPart(name, elementCodec(schema.element))
   if (schema.kind === 'struct') return structPart(name, messageCodec(schema))
   const codec = elementCodec(schema)
+  const omitted = omitEmpty && !field.pointer ? emptyScalars[schema.scalar] : undefined
   return {
     wireType: codec.wireType,
     read(reader, into) {
       const member = codec.read(reader)
+      // The last occurrence of a field wins, even if it is empty.
+      if (member === omitted && into[name] === undefined) return
       // A zero time is an empty message, which decodes to null.
       if (member !== null || !omitEmpty) into[name] = member
     },
@@ -210,7 +229,7 @@ const zeroValue = new Uint8Array(8)
 const mapPart = (name: string, codec: ScalarCodec): Part => ({
   wireType: wire.bytes,
   read(reader, into) {
-    const map = (into[name] ??= {}) as Record<string, unknown>
+    const map = (into[name] ??= {}) as JsonObject
     const entry = reader.nested()
     let key = ''
     let value: unknown
@@ -223,7 +242,7 @@ const mapPart = (name: string, codec: ScalarCodec): Part => ({
     }
     // Some encoders omit a zero value.
     if (value === undefined) value = codec.read(new ProtoReader(zeroValue))
-    Object.defineProperty(map, key, { value, enumerable: true, writable: true, configurable: true })
+    setMember(map, key, value as JsonValue)
   },
 })
 

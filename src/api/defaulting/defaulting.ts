@@ -1,4 +1,5 @@
 /** Maps each kind to its defaulting function. A kind without an entry has no defaults. */
+import { toBase64 } from '../codec/base64.js'
 import { forgetEmptied, wasEmptied } from '../codec/emptied.js'
 import { sharedParts } from '../structural/version-parts.js'
 import { dropRoundTripAnnotations } from '../conversion/horizontal-pod-autoscaler.js'
@@ -175,10 +176,8 @@ function mergeStringData(secret: Secret): void {
   if (!stringData) return
   const data: Record<string, string> = { ...secret.data }
   for (const [key, text] of Object.entries(stringData)) {
-    const bytes = new TextEncoder().encode(text)
-    let binary = ''
-    for (const byte of bytes) binary += String.fromCharCode(byte)
-    Object.defineProperty(data, key, { value: btoa(binary), enumerable: true, configurable: true, writable: true })
+    const value = toBase64(new TextEncoder().encode(text))
+    Object.defineProperty(data, key, { value, enumerable: true, configurable: true, writable: true })
   }
   if (Object.keys(data).length > 0) secret.data = data
   delete secret.stringData

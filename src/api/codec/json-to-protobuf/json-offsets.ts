@@ -7,13 +7,13 @@ import { parseJson } from '../exact-json.js'
 import {
   afterColon,
   afterSpace,
-  backslash,
   closeList,
   closeObject,
   comma,
   endOfText,
   endOfValue,
   endOfWord,
+  nextQuoteOrEscape,
   openList,
   openObject,
   quote,
@@ -40,7 +40,7 @@ export class JsonOffsets {
   numbers = new Int32Array(1024)
   #view = new DataView(this.json.buffer)
   #used = 1
-  /** The slots of the strings and numbers, in document order. Objects that share a plan may differ in these. */
+  /** The slots of the strings, numbers and field sets, in document order. Objects that share a plan may differ in these. */
   #variables: number[] = []
 
   /** Starts a new document. */
@@ -60,11 +60,16 @@ export class JsonOffsets {
     for (const slot of this.#variables) {
       const length = (numbers[slot] as number) - from
       if (!isSame(known, from, view, at, length)) return false
+      const knownStart = from + length
       from = Math.abs(numbers[slot + 1] as number)
       at += length
       const first = json[at] as number
-      if (first !== quote && (first < minus || first > nine)) return false
-      at = this.value(at, slot)
+      if (first !== quote && first !== openObject && (first < minus || first > nine)) return false
+      // Most field sets repeat, and comparing one is faster than finding its end.
+      if (first === openObject && isSame(known, knownStart, view, at, from - knownStart)) {
+        numbers[slot] = at
+        at = numbers[slot + 1] = at + from - knownStart
+      } else at = this.value(at, slot)
     }
     const length = known.byteLength - from
     return at + length === json.length && isSame(known, from, view, at, length)
@@ -75,7 +80,7 @@ export class JsonOffsets {
     return (this.#view = new DataView(json.buffer, json.byteOffset, json.length))
   }
 
-  /** Records a string or number, which may differ between objects that share a plan. */
+  /** Records a string, number or field set, which may differ between objects that share a plan. */
   variable(at: number, slot: number): number {
     this.#variables.push(slot)
     return this.value(at, slot)
@@ -107,8 +112,7 @@ export class JsonOffsets {
     const { json, numbers } = this
     numbers[slot] = at
     if (json[at] !== quote) return (numbers[slot + 1] = this.skip(at))
-    let end = at + 1
-    while (end < json.length && json[end] !== quote && json[end] !== backslash) end++
+    let end = nextQuoteOrEscape(json, at + 1)
     if (json[end] === quote) return (numbers[slot + 1] = end + 1)
     end = endOfText(json, at) + 1
     numbers[slot + 1] = -end
@@ -177,7 +181,7 @@ export class JsonOffsets {
   #keyBytes(entry: number): Uint8Array {
     const slot = this.keyOf(entry)
     const end = this.numbers[slot + 1] as number
-    return end > 0 ? this.json.subarray((this.numbers[slot] as number) + 1, end - 1) : encoder.encode(this.valueOf(slot) as string)
+    return end > 0 ? this.json.subarray((this.numbers[slot] as number) + 1, end - 1) : encoder.encode(this.stringOf(slot))
   }
 
   isText(slot: number): boolean {
@@ -187,6 +191,13 @@ export class JsonOffsets {
   /** Returns the JSON text of a slot that `value` recorded. */
   textOf(slot: number): string {
     return decoder.decode(this.json.subarray(this.numbers[slot], Math.abs(this.numbers[slot + 1] as number)))
+  }
+
+  /** Returns the value as a string. Only one with escapes needs to be parsed. */
+  stringOf(slot: number): string {
+    const end = this.numbers[slot + 1] as number
+    if (end < 0 || !this.isText(slot)) return String(this.valueOf(slot))
+    return decoder.decode(this.json.subarray((this.numbers[slot] as number) + 1, end - 1))
   }
 
   valueOf(slot: number): unknown {

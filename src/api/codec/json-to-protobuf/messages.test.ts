@@ -15,6 +15,9 @@ const podOf = (name: string, more: JsonObject = {}, env: JsonObject[] = [{ name:
     spec: { containers: [{ name: 'c', env, resources: { limits: { memory: '1Gi', cpu: '1' } } }], ...more },
   })
 
+const managedPodOf = (name: string, fieldsV1: JsonObject | null) =>
+  pod.decode({ kind: 'Pod', apiVersion: 'v1', metadata: { name, managedFields: [{ manager: 'm', fieldsV1 }] }, spec: { hostname: name } })
+
 const pods = {
   'a pod': podOf('a'),
   'one of the same template': podOf('another'),
@@ -26,6 +29,12 @@ const pods = {
   'one without it': podOf('f', { hostNetwork: false }),
   'one with more in a list': podOf('l', {}, [{ name: 'A' }, { name: 'B', value: 'b' }]),
   'one with none in it': podOf('l', {}, []),
+  'one with an escape late in a long text': podOf(`${'x'.repeat(300)}"${'y'.repeat(300)}`),
+  'one with a field set': managedPodOf('m', { 'k:{"ip":"10.0.0.1"}': {} }),
+  'one with the same set at another offset': managedPodOf('moved', { 'k:{"ip":"10.0.0.1"}': {} }),
+  'one with a longer set': managedPodOf('m', { 'k:{"ip":"10.0.0.1"}': {}, 'f:}': {} }),
+  'one with an empty set': managedPodOf('m', {}),
+  'one without a set': managedPodOf('m', null),
 }
 
 describe('JSON to protobuf', () => {
@@ -47,8 +56,22 @@ describe('JSON to protobuf', () => {
     expect(Object.keys(data)).toEqual(keys.toSorted((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b))))
   })
 
-  it('ignores whitespace', () => {
-    for (const object of Object.values(pods)) {
+  it('starts afresh after JSON that is cut off', () => {
+    const object = pods['a pod']
+    const whole = encodeProtobuf(pod.schema, object)
+    expect(() => jsonToProtobuf(pod.schema, object, new TextEncoder().encode('{"metadata":{"name":"a'))).toThrow(SyntaxError)
+    expect(encodeProtobuf(pod.schema, object)).toEqual(whole)
+  })
+
+  it('decodes base64 with and without line breaks', () => {
+    const data = Buffer.from(Array.from({ length: 1000 }, (_, i) => i % 256)).toString('base64')
+    const object = { kind: 'ConfigMap', apiVersion: 'v1', binaryData: { plain: data, wrapped: data.replace(/.{64}/g, '$&\r\n') } }
+    const bytes = encodeProtobuf(configMap.schema, configMap.decode(object))
+    expect(decodeProtobuf(bytes)).toMatchObject({ binaryData: { plain: data, wrapped: data } })
+  })
+
+  it('ignores whitespace outside of embedded JSON', () => {
+    for (const object of Object.values(pods).filter(({ metadata }) => !metadata.managedFields)) {
       const spaced = jsonToProtobuf(pod.schema, object, new TextEncoder().encode(JSON.stringify(object, null, 2)))
       expect(spaced).toEqual(encodeProtobuf(pod.schema, object))
     }

@@ -1,7 +1,7 @@
 /**
  * Transcodes JSON to protobuf without building an object. It records the offset of each field, builds a plan that orders the fields by tag,
- * and executes the plan. The plan is reused if the next object differs only in strings and numbers. As in gogo/protobuf, non-pointer fields
- * are always written and maps are sorted by key.
+ * and executes the plan. The plan is reused if the next object differs only in strings, numbers and field sets.
+ * As in gogo/protobuf, non-pointer fields are always written and maps are sorted by key.
  *
  * For example, an HTTPHeader has the fields name = 1 and value = 2. For {"value":"b","name":"a"}, the three steps are:
  *
@@ -56,7 +56,7 @@ const planners = new WeakMap<StructSchema, ValuePlanner>()
 const scalars = scalarPlanners(messagePlanner)
 
 /** Larger input gets its own buffers, so that they are not retained. */
-const keptBytesMax = 2 ** 18
+export const keptBytesMax = 2 ** 18
 /** The offsets, plan and schema of the previous object. */
 const offsets = new JsonOffsets()
 const plan = new Plan()

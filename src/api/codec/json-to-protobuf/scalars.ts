@@ -1,6 +1,7 @@
 /** Transcodes each scalar type from JSON to protobuf. */
 import { wire } from '../../../base/protowire.js'
 import { type Scalar, type StructSchema, typeSchema } from '../../schema/schema.js'
+import { fromBase64 } from '../base64.js'
 import { openList, openObject } from '../json-bytes.js'
 import { type Scan, type JsonOffsets, valueNumbers } from './json-offsets.js'
 import type { Plan, Write } from './plan.js'
@@ -16,7 +17,7 @@ export interface ValuePlanner {
 
 const nothing = [0]
 
-/** A planner for strings and numbers, which may differ between objects that share a plan. */
+/** A planner for strings, numbers and field sets, which may differ between objects that share a plan. */
 const variable = (wireType: number, write: Write, zero = nothing): ValuePlanner => ({
   wireType,
   zero: Uint8Array.from(zero),
@@ -50,7 +51,7 @@ export const text: Write = (writer, offsets, slot) => {
     const start = (numbers[slot] as number) + 1
     writer.varint(end - 1 - start)
     writer.part(json, start, end - 1)
-  } else writer.string(String(offsets.valueOf(slot)))
+  } else writer.string(offsets.stringOf(slot))
 }
 
 const integer: Write = (writer, offsets, slot) => {
@@ -70,8 +71,7 @@ const integer: Write = (writer, offsets, slot) => {
 const boolean: Write = (writer, { json, numbers }, slot) => writer.varint(json[numbers[slot] as number] === trueStart ? 1 : 0)
 const trueStart = 0x74
 
-const bytes: Write = (writer, offsets, slot) =>
-  writer.bytes(Uint8Array.from(atob(offsets.valueOf(slot) as string), (char) => char.charCodeAt(0)))
+const bytes: Write = (writer, offsets, slot) => writer.bytes(fromBase64(offsets.stringOf(slot)))
 
 /** Embeds the raw JSON text. */
 const embedded: Write = (writer, { json, numbers }, slot) => {
@@ -92,7 +92,7 @@ function secondsOf(offsets: JsonOffsets, slot: number): number {
   // Date.UTC maps years before 100 to the 1900s.
   if ((numbers[slot + 1] as number) - from === plainTimeLength && two(1) >= 10)
     return Date.UTC(two(1) * 100 + two(3), two(6) - 1, two(9), two(12), two(15), two(18)) / 1000
-  return Math.floor(Date.parse(offsets.valueOf(slot) as string) / 1000)
+  return Math.floor(Date.parse(offsets.stringOf(slot)) / 1000)
 }
 
 /** Seconds and nanoseconds since 1970; the zero time is an empty message. */
@@ -216,7 +216,8 @@ export function scalarPlanners(plannerOf: (schema: StructSchema) => ValuePlanner
     microTime: variable(wire.bytes, message(microTime)),
     raw: json,
     json,
-    fields: json,
+    // Field sets have keys such as the pod's IP address, so they differ between objects of one template.
+    fields: variable(wire.bytes, message(embedded)),
     any: json,
     schemaOrArray: schemaOr(schema, 1, 2),
     schemaOrBool: schemaOr(schema, 2, 1, flag),

@@ -1,4 +1,5 @@
 /** Validates Secrets (core/v1), including the keys that each type requires. */
+import { fromBase64 } from '../../codec/base64.js'
 import { wasEmptied } from '../../codec/emptied.js'
 import type { Secret } from '../../types/core-v1.js'
 import { sameJson } from '../../same-json.js'
@@ -51,7 +52,7 @@ function validateJson(errors: FieldErrors, key: string, data: Readonly<Record<st
 
 export function isJsonObject(base64: string): boolean {
   try {
-    const value: unknown = JSON.parse(new TextDecoder().decode(Uint8Array.from(atob(base64), (char) => char.charCodeAt(0))))
+    const value: unknown = JSON.parse(new TextDecoder().decode(fromBase64(base64)))
     return typeof value === 'object' && !Array.isArray(value)
   } catch {
     return false
