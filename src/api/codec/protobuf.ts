@@ -137,18 +137,8 @@ function endEnvelope(writer: ProtoWriter): void {
 
 function messageCodec(schema: StructSchema): MessageCodec {
   let codec = codecs.get(schema)
-  if (!codec) codecs.set(schema, (codec = lazily(() => compile(schema.fields, 0))))
+  if (!codec) codecs.set(schema, (codec = compile(schema.fields, 0)))
   return codec
-}
-
-/** Compiling on first use supports recursive types. */
-function lazily(make: () => MessageCodec): MessageCodec {
-  let made: MessageCodec | undefined
-  const codec = () => (made ??= make())
-  return {
-    read: (reader, into) => codec().read(reader, into),
-    readNext: (reader) => codec().readNext(reader),
-  }
 }
 
 interface Part {
@@ -158,11 +148,11 @@ interface Part {
 
 /** `depth` is the number of tag path elements already consumed. */
 function compile(fields: readonly Field[], depth: number): MessageCodec {
-  const parts: (Part | undefined)[] = []
-  for (const { tag, field, inlined } of fieldsByTag(fields, depth))
-    parts[tag] = field ? partOf(field) : inlinedPart(compile(inlined, depth + 1))
+  // Compiling on first use supports recursive types.
+  let parts: readonly (Part | undefined)[] | undefined
   const codec: MessageCodec = {
     read(reader, into) {
+      parts ??= partsByTag(fields, depth)
       while (!reader.done) {
         const { field, type } = reader.tag()
         const part = parts[field]
@@ -179,6 +169,13 @@ function compile(fields: readonly Field[], depth: number): MessageCodec {
     },
   }
   return codec
+}
+
+function partsByTag(fields: readonly Field[], depth: number): (Part | undefined)[] {
+  const parts: (Part | undefined)[] = []
+  for (const { tag, field, inlined } of fieldsByTag(fields, depth))
+    parts[tag] = field ? partOf(field) : inlinedPart(compile(inlined, depth + 1))
+  return parts
 }
 
 const inlinedPart = (codec: MessageCodec): Part => ({
@@ -250,5 +247,5 @@ function elementCodec(schema: Schema): ScalarCodec {
   if (schema.kind === 'scalar') return scalars[schema.scalar]
   if (schema.kind !== 'struct') throw new Error('assertion failed: a list of lists cannot be encoded as protobuf')
   const codec = messageCodec(schema)
-  return { wireType: wire.bytes, read: (reader) => codec.readNext(reader) }
+  return { wireType: wire.bytes, read: codec.readNext }
 }
