@@ -5,14 +5,19 @@ import { sortedMembers } from './sorted-members.js'
 export function sameJson(a: unknown, b: unknown): boolean {
   if (a === b) return true
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false
-  if (Array.isArray(a) || Array.isArray(b))
-    return Array.isArray(a) && Array.isArray(b) && a.length === b.length && a.every((item, index) => sameJson(item, b[index]))
-  return sameMembers(a as Members, b as Members)
+  if (Array.isArray(a)) return Array.isArray(b) && sameItems(a, b)
+  return !Array.isArray(b) && sameMembers(a as Members, b as Members)
 }
 
 /** Returns a text that is equal for two JSON values exactly when `sameJson` holds, for use as a key of a Set or Map. */
 export function jsonKey(value: unknown): string {
   return stringifyJson(sortedMembers(value))
+}
+
+function sameItems(a: readonly unknown[], b: readonly unknown[]): boolean {
+  if (a.length !== b.length) return false
+  for (let i = 0; i < a.length; i++) if (!sameJson(a[i], b[i])) return false
+  return true
 }
 
 type Members = Readonly<Record<string, unknown>>

@@ -61,9 +61,10 @@ function compile(schema: JSONSchemaProps): Defaulter | undefined {
     if (typeof value !== 'object' || value === null) return
     const object: JsonObject = value
     for (const { name, standard, nullable, inner } of members) {
-      const isMissing = object[name] === undefined || (object[name] === null && !nullable)
-      if (isMissing && standard !== undefined) object[name] = standard(budget)
-      if (object[name] !== undefined) inner?.(object[name], budget)
+      let member = object[name]
+      const isMissing = member === undefined || (member === null && !nullable)
+      if (isMissing && standard !== undefined) member = object[name] = standard(budget)
+      if (member !== undefined) inner?.(member, budget)
     }
     if (!inAdditional) return
     for (const name of Object.keys(object)) if (!known.has(name)) object[name] = inAdditional(object[name] as JsonValue, budget)

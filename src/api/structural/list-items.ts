@@ -1,5 +1,5 @@
 /** Validates uniqueness in lists of type set or map (KEP-2066). */
-import { stringifyJson } from '../codec/exact-json.js'
+import { jsonKey } from '../same-json.js'
 import { sortedMembers } from '../sorted-members.js'
 import type { FieldError } from '../status.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
@@ -28,21 +28,34 @@ function uniquenessCheck(schema: JSONSchemaProps): ValueCheck | undefined {
           detail: 'must be an object for an array of list-type map',
         },
       ]
-    return repeated(isMap ? list.map((item) => keysOf(item, keys)) : list, path)
+    return repeated(list, (item) => (isMap ? keysText(item, keys) : jsonKey(item))).map((i) => ({
+      path: `${path()}[${i}]`,
+      reason: 'FieldValueDuplicate',
+      value: sortedMembers(isMap ? keysOf(list[i], keys) : list[i]),
+      detail: '',
+    }))
   }
 }
 
-/** Reports each duplicate value once, at its second occurrence. */
-function repeated(list: readonly unknown[], path: () => string): FieldError[] {
+/** Returns the index of each duplicate's second occurrence. Items with the same `textOf` are duplicates. */
+function repeated<T>(list: readonly T[], textOf: (item: T) => string): number[] {
   const times = new Map<string, number>()
-  return list.flatMap((value, i): FieldError[] => {
-    const text = stringifyJson(sortedMembers(value))
+  const indexes: number[] = []
+  list.forEach((item, i) => {
+    const text = textOf(item)
     const before = times.get(text) ?? 0
     times.set(text, before + 1)
-    return before === 1 ? [{ path: `${path()}[${i}]`, reason: 'FieldValueDuplicate', value: sortedMembers(value), detail: '' }] : []
+    if (before === 1) indexes.push(i)
   })
+  return indexes
 }
 
-function keysOf(item: Readonly<Record<string, unknown>> | null, keys: readonly string[]): unknown {
+type MapItem = Readonly<Record<string, unknown>> | null
+
+function keysText(item: MapItem, keys: readonly string[]): string {
+  return keys.map((key) => (item && Object.hasOwn(item, key) ? jsonKey(item[key]) : '')).join(',')
+}
+
+function keysOf(item: MapItem, keys: readonly string[]): unknown {
   return Object.fromEntries(keys.flatMap((key) => (item && Object.hasOwn(item, key) ? [[key, item[key]]] : [])))
 }

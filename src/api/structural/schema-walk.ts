@@ -1,6 +1,7 @@
 /** Walks a value along with its schema, skipping subtrees that have nothing to check. */
 import { abbreviate, lengthMax } from '../error-limits.js'
 import { append } from '../lists.js'
+import type { JsonObject } from '../object.js'
 import type { JSONSchemaProps } from '../types/apiextensions-v1.js'
 import type { FieldError } from '../status.js'
 import { additionalOf, itemsOf, propertiesOf } from './members.js'
@@ -44,17 +45,20 @@ function compile(schema: JSONSchemaProps, lookAt: (schema: JSONSchemaProps) => V
         errors,
         look(value, () => steps.join('').replace(/^\./, '')),
       )
-    const enter = (walk: Walk | undefined, inner: unknown, step: string) => {
-      if (!walk || typeof inner !== 'object' || inner === null) return
+    const enter = (walk: Walk, inner: unknown, step: string) => {
+      if (typeof inner !== 'object' || inner === null) return
       steps.push(step)
       walk(inner, steps, errors)
       steps.pop()
     }
-    if (Array.isArray(value)) for (const [i, inner] of value.entries()) enter(item, inner, `[${i}]`)
-    else
-      for (const [name, inner] of Object.entries(value)) {
-        const member = members.get(name)
-        enter(member ?? additional, inner, member ? `.${name}` : `[${abbreviate(name, lengthMax.name)}]`)
-      }
+    if (Array.isArray(value)) {
+      if (item) for (const [i, inner] of value.entries()) enter(item, inner, `[${i}]`)
+      return
+    }
+    for (const name of Object.keys(value)) {
+      const member = members.get(name)
+      const walk = member ?? additional
+      if (walk) enter(walk, (value as JsonObject)[name], member ? `.${name}` : `[${abbreviate(name, lengthMax.name)}]`)
+    }
   }
 }

@@ -53,7 +53,8 @@ export function compileStructural(source: () => JSONSchemaProps, patterns: Patte
   /** Duplicates are allowed if the old object already had some. */
   const duplicatesOf = (object: UnknownObject, old: UnknownObject | undefined) => {
     const find = duplicates()
-    return !find || (old && find(old).length > 0) ? [] : find(object)
+    const errors = find?.(object) ?? []
+    return errors.length > 0 && old && find?.(old).length ? [] : errors
   }
   /** A stored object keeps the malformed owner references of its embedded resources, so that it stays updatable. */
   const embeddedOf = (object: UnknownObject, old: UnknownObject | undefined) => {
