@@ -6,16 +6,7 @@ import { join } from 'node:path'
 const defaults = ['lab', 'up', 'up-stacked', 'idle', 'envtest', 'one-process', 'api-server', 'scale', 'large-writes']
 
 /** The benchmarks that also measure the previous release. */
-export const releaseComparisons: readonly string[] = [
-  'lab',
-  'up',
-  'up-stacked',
-  'idle',
-  'envtest',
-  'api-server',
-  'scale',
-  'waits',
-]
+export const releaseComparisons: readonly string[] = ['lab', 'up', 'up-stacked', 'idle', 'envtest', 'api-server', 'scale', 'waits']
 
 /** Returns the rounds of a benchmark without ROUNDS. Starts are short and noisy, so they get enough rounds to show a change of 10%. */
 export function defaultRounds(name: string): number {

@@ -105,7 +105,8 @@ export const kubeletKinds: RequestKinds = {
   },
 }
 
-const scrapeFormats = 'application/openmetrics-text;version=1.0.0,application/openmetrics-text;version=0.0.1;q=0.75,text/plain;version=0.0.4;q=0.5,*/*;q=0.1'
+const scrapeFormats =
+  'application/openmetrics-text;version=1.0.0,application/openmetrics-text;version=0.0.1;q=0.75,text/plain;version=0.0.4;q=0.5,*/*;q=0.1'
 
 export const prometheusKinds: RequestKinds = {
   'service-discovery': {

@@ -2,7 +2,6 @@
 import { tooLarge } from '../api/status.js'
 import { ConnectionError, type Transport, type TransportRequest, type TransportResponse, type TransportStream } from '../client/client.js'
 import type { Credentials, UserInfo } from './authn/authenticator.js'
-import { concat } from './cacher/events.js'
 import type { ApiRequest, ByteSink, Headers, Responder } from './handler.js'
 
 export interface Handle {
@@ -25,7 +24,7 @@ export function inProcessTransport(handle: Handle, caller: Caller | (() => Calle
     request: (request) =>
       new Promise<TransportResponse>((resolve, reject) => {
         const respond = (status: number, headers: Headers, chunks: readonly Uint8Array[]) =>
-          resolve({ status, headers: flat(headers), body: chunks.length === 1 ? (chunks[0] as Uint8Array) : concat(chunks) })
+          resolve({ status, headers: flat(headers), body: chunks.length === 1 ? (chunks[0] as Uint8Array) : Buffer.concat(chunks) })
         // Proxied responses are always streamed, so collect the body.
         const stream = (status: number, headers: Headers) =>
           new BufferingSink((body) => resolve({ status, headers: flat(headers), body }), request.signal)
@@ -38,7 +37,7 @@ export function inProcessTransport(handle: Handle, caller: Caller | (() => Calle
     stream: (request) =>
       new Promise<TransportStream>((resolve, reject) => {
         const respond = (status: number, headers: Headers, chunks: readonly Uint8Array[]) =>
-          resolve({ status, headers: flat(headers), body: once(concat(chunks)) })
+          resolve({ status, headers: flat(headers), body: once(Buffer.concat(chunks)) })
         let pipe: Pipe | undefined
         let failure: Error | undefined
         const disconnect = () => {
@@ -131,7 +130,7 @@ class BufferingSink implements ByteSink {
   }
 
   end(): void {
-    this.#done(concat(this.#chunks))
+    this.#done(Buffer.concat(this.#chunks))
   }
 
   onClose(fn: () => void): void {

@@ -141,7 +141,7 @@ export class ProtoWriter {
 
 const varintBytesMax = 10
 
-function varintLength(value: number): number {
+export function varintLength(value: number): number {
   let length = 1
   for (let rest = value >>> 7; rest > 0; rest >>>= 7) length++
   return length

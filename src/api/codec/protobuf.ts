@@ -95,13 +95,21 @@ export function listItemEncoder(schema: StructSchema): (json: Uint8Array) => Uin
 /** Returns the bytes before and after a list's items, which are its last field. `itemBytes` is their total length. */
 export function listFrame(schema: StructSchema, list: Typed, itemBytes: number): { head: Uint8Array; tail: Uint8Array } {
   const metadata = encodeBareProtobuf(schema, list)
-  const head = new ProtoWriter()
-  beginEnvelope(head, list)
-  head.varint(metadata.length + itemBytes)
-  head.raw(metadata)
-  const tail = new ProtoWriter()
-  endEnvelope(tail)
-  return { head: head.finish(), tail: tail.finish() }
+  const { head, tail } = envelopeFrame(list)
+  const writer = new ProtoWriter()
+  writer.raw(head)
+  writer.varint(metadata.length + itemBytes)
+  writer.raw(metadata)
+  return { head: writer.finish(), tail }
+}
+
+/** Returns the bytes of an envelope before its object's length prefix, and after the object. */
+export function envelopeFrame(type: TypeMeta): { head: Uint8Array; tail: Uint8Array } {
+  const writer = new ProtoWriter()
+  beginEnvelope(writer, type)
+  const head = writer.take()
+  endEnvelope(writer)
+  return { head, tail: writer.take() }
 }
 
 const sharedWriter = new ProtoWriter()

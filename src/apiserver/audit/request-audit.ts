@@ -11,7 +11,6 @@ import { type Clock, microTimestamp } from '../../base/clock.js'
 import type { UserInfo } from '../authn/authenticator.js'
 import { wireUser } from '../authn/wire-user.js'
 import type { Attributes } from '../authz/authorizer.js'
-import { concat } from '../cacher/events.js'
 import type { ApiRequest, Headers, Responder } from '../handler.js'
 import type { UpgradeConnection } from '../http/upgrade-connection.js'
 import type { RequestInfo } from '../request-info.js'
@@ -141,7 +140,7 @@ export class RequestAudit {
     this.#status = { metadata: {}, code: status }
     // Errors are recorded at every level. Other responses are recorded only at RequestResponse.
     if (status < 400 && !this.#wants('RequestResponse')) return
-    const answer = valueOf({ bytes: concat(chunks), type: String(headers['content-type'] ?? '') })
+    const answer = valueOf({ bytes: Buffer.concat(chunks), type: String(headers['content-type'] ?? '') })
     if (isStatus(answer)) {
       const { kind: _, apiVersion: __, ...members } = answer
       this.#status = { ...members, code: status }

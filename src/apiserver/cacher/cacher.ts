@@ -31,8 +31,8 @@ import {
 import { type Cell, cellOfObject, decodeStored, encodeForStore, peekObject, type Layout, objectOf, withRevision } from './cell.js'
 import { CellMemory } from './cell-memory.js'
 import { CacheEvent, framesOf, initialFrames } from './events.js'
-import type { Filter } from './filter.js'
 import type { Freshness } from './freshness.js'
+import { type CachedPage, pageBefore, type PageRequest } from './snapshot.js'
 import { SortedCells } from './sorted-cells.js'
 import { Watcher, type WatcherOptions } from './watcher.js'
 import { Watchers } from './watchers.js'
@@ -181,16 +181,16 @@ export class Cacher {
     return this.#cells.get(key)
   }
 
-  /** Returns the matching cells in key order. */
-  list(filter: Filter, after?: string): readonly Cell[] {
-    const cells = this.#cells.range(filter.prefix, after)
-    return filter.matches ? cells.filter(filter.matches) : cells
+  /** Returns a page of the current state. */
+  page(request: PageRequest): CachedPage {
+    return pageBefore(this.#cells, [], request)
   }
 
-  /** Returns true if any cell under the filter's prefix follows this one, regardless of selectors. */
-  hasMoreAfter(filter: Filter, { key }: Cell): boolean {
-    const last = this.#cells.last(filter.prefix)
-    return last !== undefined && last.key > key
+  /** Returns a page of the state at a revision, or undefined if the cache cannot be sure of that state. */
+  pageAt(revision: number, request: PageRequest): CachedPage | undefined {
+    if (!this.#isVerified || revision < this.#ringFrom || revision > this.#revision) return undefined
+    const undone = this.#ring.slice(this.#ring.findLastIndex((event) => event.revision <= revision) + 1)
+    return pageBefore(this.#cells, undone, request)
   }
 
   /** Waits until the cache includes every write acknowledged before this call. */
@@ -250,7 +250,7 @@ export class Cacher {
     const { filter, sink, form } = options
     let hasEvents: boolean
     if (from === undefined) {
-      const cells = this.list(filter).slice()
+      const cells = this.#cells.select(filter)
       const bookmark = initialEnd ? this.#bookmark({ 'k8s.io/initial-events-end': 'true' }) : undefined
       hasEvents = cells.length > 0 || bookmark !== undefined
       watcher.writeLazily(initialFrames(cells, bookmark, form))
@@ -518,6 +518,7 @@ export class Cacher {
     this.#cancelBookmarks = clock.timer(clock.roughly(bookmarkIntervalMs), () => {
       this.#deliver()
       this.#watchers.bookmark((form) => form.bookmark(this.#bookmark()))
+      this.#cells.dropUnusedForms()
       this.#scheduleBookmarks()
     })
   }

@@ -27,7 +27,7 @@ export interface Cell {
   /** The parsed object, for as long as other code holds a reference to it. */
   parsed?: WeakRef<UnknownObject>
   /** Lazily computed data for other list formats and for shards. */
-  forms?: CellForms
+  forms?: CellForms | undefined
 }
 
 export interface CellForms {

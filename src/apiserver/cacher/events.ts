@@ -10,8 +10,8 @@ export interface Form {
   readonly name: string
   /** The format after the first event, if it differs. For example, a Table sends its columns only once. */
   readonly later?: Form
-  /** Encodes one event. `bytes` is the object's JSON, including its resourceVersion. */
-  frame(type: EventType, bytes: Uint8Array): Uint8Array
+  /** Returns the parts of one event. An initial event is likely to be requested again, so its encoding is worth keeping on the cell. */
+  frame(type: EventType, cell: Cell, isInitial: boolean): readonly Uint8Array[]
   bookmark(object: UnknownObject): Uint8Array
   /** Encodes the ERROR event that ends a failed watch. */
   error(status: Status): Uint8Array
@@ -25,10 +25,13 @@ const heads: Readonly<Record<EventType, Uint8Array>> = {
 }
 const tail = encoder.encode('}\n')
 
+/** Returns the parts of an event from those of its object's JSON. */
+export const jsonEvent = (type: EventType, object: readonly Uint8Array[]): Uint8Array[] => [heads[type], ...object, tail]
+
 /** Encodes each event as one line of JSON. */
 export const jsonForm: Form = {
   name: 'json',
-  frame: (type, bytes) => concat([heads[type], bytes, tail]),
+  frame: (type, { bytes }) => jsonEvent(type, [bytes]),
   bookmark: (object) => encoder.encode(`${JSON.stringify({ type: 'BOOKMARK', object })}\n`),
   error: (object) => encoder.encode(`${JSON.stringify({ type: 'ERROR', object })}\n`),
 }
@@ -40,7 +43,6 @@ export const jsonForm: Form = {
 export class CacheEvent {
   readonly #layout: Layout
   #frames: Map<string, Uint8Array> | undefined
-  #deletedBytes: Uint8Array | undefined
 
   /** `cell` is undefined for a deletion, and `old` for a creation. */
   constructor(
@@ -77,26 +79,27 @@ export class CacheEvent {
   /** Returns the encoded event for a filtered watch, or undefined if it does not match. */
   frameFor(filter: Filter, form: Form): Uint8Array | undefined {
     const type = this.typeFor(filter)
-    return type && this.#frame(form, type, type === 'DELETED' ? this.#bytesOfDeleted() : (this.cell as Cell).bytes)
+    return type && this.#frame(form, type)
   }
 
   dropFrames(): void {
     this.#frames = undefined
-    this.#deletedBytes = undefined
   }
 
-  #frame(form: Form, type: EventType, bytes: Uint8Array): Uint8Array {
+  #frame(form: Form, type: EventType): Uint8Array {
     const key = `${form.name}/${type}`
     this.#frames ??= new Map()
     let frame = this.#frames.get(key)
-    if (!frame) this.#frames.set(key, (frame = form.frame(type, bytes)))
+    if (!frame)
+      this.#frames.set(key, (frame = Buffer.concat(form.frame(type, type === 'DELETED' ? this.#deleted() : (this.cell as Cell), false))))
     return frame
   }
 
   /** Returns the last state with this event's revision, so that a client can resume from it. */
-  #bytesOfDeleted(): Uint8Array {
-    this.#deletedBytes ??= atRevision(this.#layout, this.old as Cell, this.revision)
-    return this.#deletedBytes
+  #deleted(): Cell {
+    const old = this.old as Cell
+    const { key, labels, fields } = old
+    return { key, labels, fields, revision: this.revision, bytes: atRevision(this.#layout, old, this.revision) }
   }
 }
 
@@ -112,24 +115,22 @@ export function* framesOf(events: readonly CacheEvent[], filter: Filter, first: 
   }
 }
 
-/** Encodes a state as ADDED events, one at a time, followed by the bookmark if there is one. */
+/** The size of one write of initial events. It is also about what a stalled client keeps in memory. */
+const batchBytes = 128 * 1024
+
+/** Encodes a state as ADDED events, one batch at a time, followed by the bookmark if there is one. */
 export function* initialFrames(cells: readonly Cell[], bookmark: UnknownObject | undefined, first: Form): Generator<Uint8Array> {
   let form = first
-  for (const { bytes } of cells) {
-    yield form.frame('ADDED', bytes)
-    form = form.later ?? form
+  for (let at = 0; at < cells.length; ) {
+    const parts: Uint8Array[] = []
+    for (let size = 0; at < cells.length && size < batchBytes; at++) {
+      for (const part of form.frame('ADDED', cells[at] as Cell, true)) {
+        parts.push(part)
+        size += part.length
+      }
+      form = form.later ?? form
+    }
+    yield Buffer.concat(parts)
   }
   if (bookmark) yield form.bookmark(bookmark)
-}
-
-export function concat(parts: readonly Uint8Array[]): Uint8Array {
-  let size = 0
-  for (const part of parts) size += part.length
-  const whole = new Uint8Array(size)
-  let at = 0
-  for (const part of parts) {
-    whole.set(part, at)
-    at += part.length
-  }
-  return whole
 }

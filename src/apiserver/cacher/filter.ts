@@ -12,6 +12,20 @@ export interface Scope {
   readonly fields?: readonly FieldRequirement[]
 }
 
+/** A label or a selectable field. */
+export interface Attribute {
+  /** Differs for a label and a field with the same key. */
+  readonly name: string
+  readonly isLabel: boolean
+  /** Returns undefined if the object does not have the label. */
+  read(cell: Cell): string | undefined
+}
+
+export interface Equality {
+  readonly attribute: Attribute
+  readonly value: string
+}
+
 /** A compiled scope. */
 export interface Filter {
   /** Only keys with this prefix can match. */
@@ -20,9 +34,14 @@ export interface Filter {
   readonly text: string
   /** Is undefined if every key under the prefix matches. */
   readonly matches: ((cell: Cell) => boolean) | undefined
+  /** The values that every match has, by which an index can find the matches. */
+  readonly equalities: readonly Equality[]
   /** The text of the shard selector, if there is one. */
   readonly shard?: string
 }
+
+/** A selector can have thousands of terms, and a few of them narrow a list enough. */
+const labelEqualitiesMax = 4
 
 /** Throws BadRequest for a field that is not selectable. */
 export function compileFilter(layout: Layout, scope: Scope): Filter {
@@ -30,21 +49,30 @@ export function compileFilter(layout: Layout, scope: Scope): Filter {
   const { labels, fields = [] } = scope
   const tests: ((cell: Cell) => boolean)[] = []
   if (labels && !labels.empty) tests.push((cell) => labels.matches(cell.labels))
-  for (const [field, values] of valuesByField(fields)) tests.push(fieldTest(layout, field, values))
+  const equalities: Equality[] = []
+  for (const [field, values] of valuesByField(fields)) {
+    const attribute = fieldAttribute(layout, field)
+    const test = valueTest(values)
+    tests.push((cell) => test(attribute.read(cell) as string))
+    const [value] = values.required
+    if (value !== undefined) equalities.push({ attribute, value })
+  }
+  equalities.push(...labelEqualities(labels))
   // As JSON, because a namespace or a field value may contain any separator.
   const text = JSON.stringify([prefix, labels?.text ?? '', fields.map(({ field, equal, value }) => [field, equal, value])])
-  if (tests.length === 0) return { prefix, text, matches: undefined }
+  if (tests.length === 0) return { prefix, text, equalities, matches: undefined }
   const [first, second] = tests
-  if (first && !second) return { prefix, text, matches: first }
-  return { prefix, text, matches: (cell) => tests.every((test) => test(cell)) }
+  if (first && !second) return { prefix, text, equalities, matches: first }
+  return { prefix, text, equalities, matches: (cell) => tests.every((test) => test(cell)) }
 }
 
 /** Returns a filter for the objects of `filter` that are in the shard. */
-export function withinShard({ prefix, text, matches }: Filter, shard: ShardSelector): Filter {
+export function withinShard({ prefix, text, equalities, matches }: Filter, shard: ShardSelector): Filter {
   const hashOf = shard.field === 'object.metadata.uid' ? uidHash : namespaceHash
   return {
     prefix,
     text: `${text}${shard.text}`,
+    equalities,
     matches: (cell) => (!matches || matches(cell)) && shard.includes(hashOf(cell)),
     shard: shard.text,
   }
@@ -76,13 +104,25 @@ function valuesByField(requirements: readonly FieldRequirement[]): Map<string, F
   return byField
 }
 
-function fieldTest(layout: Layout, field: string, values: FieldValues): (cell: Cell) => boolean {
-  const test = valueTest(values)
-  if (field === 'metadata.name') return ({ key }) => test(nameOfKey(key).name)
-  if (field === 'metadata.namespace') return ({ key }) => test(nameOfKey(key).namespace)
+function fieldAttribute(layout: Layout, field: string): Attribute {
+  return { name: field, isLabel: false, read: fieldReader(layout, field) }
+}
+
+function fieldReader(layout: Layout, field: string): (cell: Cell) => string {
+  if (field === 'metadata.name') return ({ key }) => nameOfKey(key).name
+  if (field === 'metadata.namespace') return ({ key }) => nameOfKey(key).namespace
   const index = layout.fieldNames.indexOf(field)
   if (index < 0) throw badRequest(`field label not supported: ${field}`)
-  return ({ fields }) => test(fields[index] as string)
+  return ({ fields }) => fields[index] as string
+}
+
+function labelEqualities(selector: Selector | undefined): Equality[] {
+  const exact = selector?.requirements.filter(({ operator, values }) => operator === 'in' && values.length === 1) ?? []
+  return exact.slice(0, labelEqualitiesMax).map(({ key, values }) => ({ attribute: labelAttribute(key), value: values[0] as string }))
+}
+
+function labelAttribute(key: string): Attribute {
+  return { name: `label ${key}`, isLabel: true, read: ({ labels }) => (Object.hasOwn(labels, key) ? labels[key] : undefined) }
 }
 
 function valueTest({ required, denied }: FieldValues): (value: string) => boolean {

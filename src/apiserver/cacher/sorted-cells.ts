@@ -1,19 +1,22 @@
 import type { Cell } from './cell.js'
+import { CellIndex } from './cell-index.js'
+import type { Attribute, Filter } from './filter.js'
+import { type KeyRange, OrderedSlots, type Slot } from './ordered-slots.js'
 
-/** A block is split when it grows beyond this size, so an insertion or deletion moves at most this many pointers. */
-const blockSizeMax = 512
+/** Testing this many cells is faster than keeping an index up to date. */
+const scannedMax = 128
+/** Every index slows down writes, and clients can select by any label. Further labels are therefore found by a scan. */
+const labelIndexesMax = 8
 
-/** The index of a block, and an index in that block. */
-type Position = readonly [block: number, at: number]
-
-/** Cells by key and in key order. Finding a cell is a hash lookup. */
+/** Cells by key, in key order, and by the labels and fields that lists have selected. */
 export class SortedCells {
-  readonly #byKey = new Map<string, Cell>()
-  /** No block is empty. */
-  #blocks: Cell[][] = []
-  /** The block of each key. A search by key would read dozens of strings from memory, which is slow in a large cache. */
-  readonly #blockOf = new Map<string, Cell[]>()
+  readonly #byKey = new Map<string, Slot>()
+  #all = new OrderedSlots()
+  readonly #indexes = new Map<string, CellIndex>()
+  #labelIndexCount = 0
   #bytes = 0
+  /** The calls of `dropUnusedForms` since the last `select`. */
+  #idleCalls = Number.POSITIVE_INFINITY
 
   /** The total size of the cells' JSON. */
   get bytes(): number {
@@ -25,102 +28,86 @@ export class SortedCells {
   }
 
   get(key: string): Cell | undefined {
-    return this.#byKey.get(key)
+    return this.#byKey.get(key)?.cell
   }
 
   /** Inserts a cell and returns the one that it replaces. */
   set(cell: Cell): Cell | undefined {
-    const old = this.#byKey.get(cell.key)
-    this.#byKey.set(cell.key, cell)
-    this.#bytes += cell.bytes.length - (old?.bytes.length ?? 0)
-    const block = this.#blockOf.get(cell.key)
-    if (old && block) block[block.indexOf(old)] = cell
-    else this.#insert(cell)
+    let slot = this.#byKey.get(cell.key)
+    const old = slot?.cell
+    if (slot) slot.cell = cell
+    else {
+      slot = { key: cell.key, cell }
+      this.#byKey.set(cell.key, slot)
+      this.#all.add(slot)
+    }
+    this.#account(slot, old, cell)
     return old
-  }
-
-  #insert(cell: Cell): void {
-    const [index, at] = this.#position(cell.key)
-    const block = this.#blocks[index]
-    if (!block) return this.#addBlock(0, [cell])
-    block.splice(at, 0, cell)
-    this.#blockOf.set(cell.key, block)
-    if (block.length > blockSizeMax) this.#addBlock(index + 1, block.splice(blockSizeMax / 2))
-  }
-
-  #addBlock(index: number, block: Cell[]): void {
-    this.#blocks.splice(index, 0, block)
-    for (const { key } of block) this.#blockOf.set(key, block)
   }
 
   delete(key: string): Cell | undefined {
-    const old = this.#byKey.get(key)
-    if (!old) return undefined
+    const slot = this.#byKey.get(key)
+    if (!slot) return undefined
     this.#byKey.delete(key)
-    this.#blockOf.delete(key)
-    this.#bytes -= old.bytes.length
-    const [index, at] = this.#position(key)
-    const block = this.#blocks[index] as Cell[]
-    if (block.length === 1) this.#blocks.splice(index, 1)
-    else block.splice(at, 1)
-    return old
+    this.#all.remove(slot)
+    this.#account(slot, slot.cell, undefined)
+    return slot.cell
   }
 
-  /** Returns the cells whose key starts with `prefix` and is greater than `after`, in order. */
-  range(prefix: string, after = ''): readonly Cell[] {
-    const [first, start] = this.#position(after > prefix ? `${after}\0` : prefix)
-    const [last, end] = this.#end(prefix)
-    if (first > last) return []
-    const head = this.#blocks[first] ?? []
-    if (first === last) return head.slice(start, end)
-    return head.slice(start).concat(...this.#blocks.slice(first + 1, last), (this.#blocks[last] as Cell[]).slice(0, end))
+  #account(slot: Slot, old: Cell | undefined, cell: Cell | undefined): void {
+    this.#bytes += (cell?.bytes.length ?? 0) - (old?.bytes.length ?? 0)
+    for (const index of this.#indexes.values()) index.update(slot, old, cell)
   }
 
-  /** The last cell whose key starts with `prefix`. */
-  last(prefix: string): Cell | undefined {
-    const [index, end] = this.#end(prefix)
-    const cell = end > 0 ? this.#blocks[index]?.[end - 1] : this.#blocks[index - 1]?.at(-1)
-    return cell?.key.startsWith(prefix) ? cell : undefined
-  }
-
-  /** Replaces all cells. `cells` must be sorted by key. */
   replace(cells: readonly Cell[]): void {
     this.#byKey.clear()
-    this.#blockOf.clear()
-    for (const cell of cells) this.#byKey.set(cell.key, cell)
-    this.#bytes = cells.reduce((sum, { bytes }) => sum + bytes.length, 0)
-    this.#blocks = []
-    for (let at = 0; at < cells.length; at += blockSizeMax) this.#addBlock(this.#blocks.length, cells.slice(at, at + blockSizeMax))
+    this.#all = new OrderedSlots()
+    this.#indexes.clear()
+    this.#labelIndexCount = 0
+    this.#bytes = 0
+    for (const cell of cells) this.set(cell)
   }
 
-  /** Returns the position after the last cell whose key starts with `prefix`. */
-  #end(prefix: string): Position {
-    if (prefix !== '') return this.#position(`${prefix}\uffff`)
-    return [Math.max(0, this.#blocks.length - 1), this.#blocks.at(-1)?.length ?? 0]
+  /** Returns the cells whose key starts with `prefix`, in order. */
+  range(prefix: string): Cell[] {
+    return this.#all.take({ prefix })
   }
 
-  /** Returns the position of the first cell whose key is not before `key`, or the end of the last block. */
-  #position(key: string): Position {
-    const blocks = this.#blocks
-    let low = 0
-    let high = blocks.length - 1
-    while (low < high) {
-      const middle = (low + high) >> 1
-      const block = blocks[middle] as Cell[]
-      if ((block[block.length - 1] as Cell).key < key) low = middle + 1
-      else high = middle
+  count(range: KeyRange): number {
+    return this.#all.count(range)
+  }
+
+  /** Returns the first `limit` cells that match the filter and whose key is greater than `after`, in order. */
+  select(filter: Filter, after = '', limit?: number): Cell[] {
+    this.#idleCalls = 0
+    const range = { prefix: filter.prefix, after }
+    return this.#candidates(filter, range).take(range, filter.matches, limit)
+  }
+
+  /** Call this at intervals. After a whole interval without a list, it drops the other formats that lists have kept on the cells. */
+  dropUnusedForms(): void {
+    if (++this.#idleCalls !== 2) return
+    for (const { cell } of this.#byKey.values()) cell.forms &&= undefined
+  }
+
+  /** Returns slots that include all matches, and few others. */
+  #candidates({ equalities }: Filter, range: KeyRange): OrderedSlots {
+    let fewest = this.#all
+    for (const { attribute, value } of equalities) {
+      const count = fewest.count(range)
+      if (count <= scannedMax && !this.#indexes.has(attribute.name)) continue
+      const slots = this.#indexOf(attribute)?.get(value)
+      if (slots && slots.count(range) < count) fewest = slots
     }
-    return [low, lowerBound(blocks[low] ?? [], key)]
+    return fewest
   }
-}
 
-function lowerBound(cells: readonly Cell[], key: string): number {
-  let low = 0
-  let high = cells.length
-  while (low < high) {
-    const middle = (low + high) >> 1
-    if ((cells[middle] as Cell).key < key) low = middle + 1
-    else high = middle
+  #indexOf(attribute: Attribute): CellIndex | undefined {
+    const known = this.#indexes.get(attribute.name)
+    if (known || (attribute.isLabel && this.#labelIndexCount >= labelIndexesMax)) return known
+    if (attribute.isLabel) this.#labelIndexCount++
+    const index = new CellIndex(attribute, this.#byKey.values())
+    this.#indexes.set(attribute.name, index)
+    return index
   }
-  return low
 }

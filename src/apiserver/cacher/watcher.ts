@@ -67,7 +67,7 @@ export class Watcher {
    */
   end(): void {
     if (this.#ended) return
-    if (this.#first && !(this.#first.frames instanceof Uint8Array))
+    if (this.#first && !ArrayBuffer.isView(this.#first.frames))
       return this.fail(expired('the watch ended before the client had read all pending events'))
     this.#discard()
     this.#sink.end()
@@ -105,7 +105,7 @@ export class Watcher {
     try {
       while (this.#first && !this.#blocked) {
         const { frames } = this.#first
-        const frame: Uint8Array | undefined = frames instanceof Uint8Array ? frames : frames.next().value
+        const frame: Uint8Array | undefined = ArrayBuffer.isView(frames) ? frames : frames.next().value
         if (!frame || frame === frames) this.#dequeue(this.#first)
         if (frame) this.#send(frame)
       }

@@ -1,7 +1,8 @@
 /** Dispatches events to the watchers of one resource. Watchers with the same filter and format share the encoded frames. */
 import type { StatusError } from '../../api/status.js'
-import { type CacheEvent, concat, type Form, framesOf } from './events.js'
+import { type CacheEvent, type Form, framesOf } from './events.js'
 import type { Filter } from './filter.js'
+import { GroupIndex } from './group-index.js'
 import type { Watcher, WatcherOptions } from './watcher.js'
 
 interface Group {
@@ -12,6 +13,7 @@ interface Group {
 
 export class Watchers {
   readonly #groups = new Map<string, Group>()
+  readonly #index = new GroupIndex<Group>()
   readonly #places = new Map<Watcher, Group>()
 
   get count(): number {
@@ -25,8 +27,12 @@ export class Watchers {
   /** Adds a watcher for all future events. Returns a function that removes it. */
   add(watcher: Watcher, { filter, form }: Pick<WatcherOptions, 'filter' | 'form'>): () => void {
     const key = keyOf({ filter, form })
-    const group = this.#groups.get(key) ?? { filter, form, watchers: new Set() }
-    this.#groups.set(key, group)
+    let group = this.#groups.get(key)
+    if (!group) {
+      group = { filter, form, watchers: new Set() }
+      this.#groups.set(key, group)
+      this.#index.add(group)
+    }
     group.watchers.add(watcher)
     this.#places.set(watcher, group)
     return () => void this.#remove(watcher)
@@ -37,17 +43,20 @@ export class Watchers {
     if (!group) return false
     this.#places.delete(watcher)
     group.watchers.delete(watcher)
-    if (group.watchers.size === 0) this.#groups.delete(keyOf(group))
+    if (group.watchers.size === 0) {
+      this.#groups.delete(keyOf(group))
+      this.#index.delete(group)
+    }
     return true
   }
 
   dispatch(events: readonly CacheEvent[]): void {
     const begun: Watcher[] = []
-    for (const { filter, form: first, watchers } of this.#groups.values()) {
+    for (const [{ filter, form: first, watchers }, candidates] of this.#candidatesOf(events)) {
       const frames: Uint8Array[] = []
       const matching: CacheEvent[] = []
       let form = first
-      for (const event of events) {
+      for (const event of candidates) {
         const frame = event.frameFor(filter, form)
         if (!frame) continue
         frames.push(frame)
@@ -56,7 +65,7 @@ export class Watchers {
       }
       if (frames.length === 0) continue
       if (first.later) begun.push(...watchers)
-      const bytes = frames.length === 1 ? (frames[0] as Uint8Array) : concat(frames)
+      const bytes = frames.length === 1 ? (frames[0] as Uint8Array) : Buffer.concat(frames)
       for (const watcher of watchers) {
         if (watcher.hasRoomFor(bytes)) watcher.write(bytes)
         else watcher.writeLazily(framesOf(matching, filter, first), sizeOf(matching))
@@ -64,6 +73,20 @@ export class Watchers {
     }
     for (const event of events) event.dropFrames()
     this.#switchToLaterForm(begun)
+  }
+
+  /** Returns the events that may match each group's filter, in their order. */
+  #candidatesOf(events: readonly CacheEvent[]): Map<Group, CacheEvent[]> {
+    const byGroup = new Map<Group, CacheEvent[]>()
+    for (const event of events) {
+      this.#index.forEachCandidate(event.old, event.cell, (group) => {
+        if (!event.key.startsWith(group.filter.prefix)) return
+        const candidates = byGroup.get(group)
+        if (candidates) candidates.push(event)
+        else byGroup.set(group, [event])
+      })
+    }
+    return byGroup
   }
 
   /** Sends a bookmark to each watcher that allows bookmarks. */

@@ -1,4 +1,4 @@
-/** Renders the responses that cannot reuse the cached JSON: other versions, Tables, PartialObjectMetadata, YAML and protobuf. */
+/** Renders objects and lists in the form that the client accepts: a version, a Table or PartialObjectMetadata, as JSON, YAML or protobuf. */
 import { protobufType } from '../../api/codec/protobuf.js'
 import { apiVersionOf, type UnknownObject } from '../../api/object.js'
 import { type TableOptions, tableOf } from '../../api/tables/table.js'
@@ -10,10 +10,11 @@ import type { Stored } from '../registry/write-context.js'
 import type { ServedResource } from '../registry/resource.js'
 import type { RestDeps, RestRequest } from './context.js'
 import { toServed } from './to-served.js'
-import { encodeValue, storedAsProtobuf } from './encode.js'
+import { encodeValue } from './encode.js'
 import { respondStored } from './respond.js'
 import { type Accepted, type NegotiationOptions, assertShown, negotiate } from './negotiation.js'
 import { listMetadata, type Page } from './page.js'
+import { protobufCells } from './protobuf-cells.js'
 import { splicedList, tableInfo, versionAnnotations } from './spliced-lists.js'
 import type { Turns } from './turns.js'
 import { withWarnings } from './warnings.js'
@@ -28,11 +29,23 @@ interface Rendering {
 }
 
 export function renderObject(rendering: Rendering & { readonly cell: Cell }): void {
-  const { served, accepted, cell, responder, warnings } = rendering
-  const bytes = accepted.as === 'object' && accepted.encoding === 'protobuf' ? storedAsProtobuf(served, cell.bytes) : undefined
-  if (bytes) return responder.respond(200, withWarnings({ ...jsonHeaders, 'content-type': protobufType }, warnings), [bytes])
-  send(rendering, 200, rendered(rendering, objectOf<UnknownObject>(rendering.cell)))
+  if (!sendStored(rendering, 200, rendering.cell)) send(rendering, 200, rendered(rendering, objectOf<UnknownObject>(rendering.cell)))
 }
+
+/** Sends an object from its stored JSON, without parsing it. Returns false if the format or the version needs the parsed object. */
+function sendStored(rendering: Rendering, status: number, stored: Pick<Cell, 'bytes' | 'forms'>): boolean {
+  const { served, accepted, responder, warnings } = rendering
+  if (accepted.as !== 'object' || served.conversion) return false
+  if (accepted.encoding === 'json') {
+    respondStored(rendering, status, stored.bytes)
+    return true
+  }
+  const parts = accepted.encoding === 'protobuf' ? protobufCells(served)?.object(stored) : undefined
+  if (parts) responder.respond(status, withWarnings(protobufHeaders, warnings), [Buffer.concat(parts)])
+  return parts !== undefined
+}
+
+const protobufHeaders = { ...jsonHeaders, 'content-type': protobufType }
 
 /** The subresources that cannot be rendered as a Table. */
 const plainSubresources = new Set([
@@ -56,16 +69,14 @@ export type WriteResponder = (status: number, stored: Pick<Stored, 'object'> & P
 
 /**
  * Negotiates the format of a write's response and returns the function that sends it. Call it before the write, because an unacceptable
- * format rejects the request. Plain JSON reuses the stored bytes.
+ * format rejects the request.
  */
 export function writeResponder(rest: RestRequest, { clock }: RestDeps): WriteResponder {
   const { served, request, responder, warnings } = rest
   const accepted = negotiate(request.credentials.header('accept'), formsOf(rest))
-  const isPlain = accepted.as === 'object' && accepted.encoding === 'json' && !served.conversion
   return (status, { object, bytes }) => {
-    if (isPlain && bytes) return respondStored(rest, status, bytes)
     const rendering = { served, accepted, request, responder, nowMs: clock.now(), warnings }
-    send(rendering, status, rendered(rendering, object))
+    if (!bytes || !sendStored(rendering, status, { bytes })) send(rendering, status, rendered(rendering, object))
   }
 }
 

@@ -2,15 +2,15 @@
  * Builds protobuf, Table and PartialObjectMetadata lists from per-object fragments. Each fragment is cached until its object changes, so a
  * repeated list of thousands of objects mostly copies bytes.
  */
-import { listFrame, listItemEncoder, protobufType } from '../../api/codec/protobuf.js'
+import { listFrame, protobufType } from '../../api/codec/protobuf.js'
 import { stringifyJson } from '../../api/codec/exact-json.js'
 import { apiVersionOf } from '../../api/object.js'
-import { kindSchema } from '../../api/schema/schema.js'
 import { cellsAt, type Row, type TableLayout, tableLayout, type TableOptions } from '../../api/tables/table.js'
-import { type Cell, peekObject, metadataBytes } from '../cacher/cell.js'
+import { type Cell, type Layout, peekObject, metadataBytes } from '../cacher/cell.js'
 import type { ServedResource } from '../registry/resource.js'
 import type { Accepted } from './negotiation.js'
 import { Pieces } from './pieces.js'
+import { protobufCells } from './protobuf-cells.js'
 import { sharedList, shareList } from './shared-lists.js'
 import { inTurns, type Turns } from './turns.js'
 
@@ -34,7 +34,7 @@ export interface Spliced {
 /** Returns undefined if the list cannot be spliced and must be encoded from parsed objects. */
 export async function splicedList(list: SplicedList): Promise<Spliced | undefined> {
   const { served, accepted, table } = list
-  if (accepted.as === 'object') return accepted.encoding === 'protobuf' && !served.conversion ? protobufList(list) : undefined
+  if (accepted.as === 'object') return accepted.encoding === 'protobuf' ? protobufList(list) : undefined
   // meta.k8s.io/v1beta1 is too rare to need a fast path.
   if (accepted.encoding !== 'json' || accepted.version || !keepsMetadata(served)) return undefined
   if (!table) return partialList(list)
@@ -47,7 +47,7 @@ export async function splicedList(list: SplicedList): Promise<Spliced | undefine
 export const versionAnnotations: Readonly<Record<string, string>> = { 'apps/daemonsets': 'deprecated.daemonset.template.generation' }
 
 /** Returns true if PartialObjectMetadata can reuse the stored metadata unchanged. */
-function keepsMetadata({ info, conversion }: ServedResource): boolean {
+export function keepsMetadata({ info, conversion }: ServedResource): boolean {
   return info.typeId === 'custom' ? !conversion : !(`${info.group}/${info.resource}` in versionAnnotations)
 }
 
@@ -59,13 +59,12 @@ async function protobufList({ served, cells, metadata, key, turns }: SplicedList
   const sharedAs = key && `${key}\0${protobufType}`
   const shared = sharedAs && sharedList(served, sharedAs)
   if (shared) return { contentType: protobufType, chunks: shared }
-  const schema = kindSchema({ ...info, kind: info.listKind })
-  if (!schema) return undefined
+  const encoded = protobufCells(served)
+  if (!encoded) return undefined
   const items: Uint8Array[] = []
-  const encode = listItemEncoder(schema)
-  await inTurns(cells, turns, (cell) => void items.push(protobufItem(cell, encode)))
+  await inTurns(cells, turns, (cell) => void items.push(encoded.item(cell)))
   const bytes = items.reduce((sum, { length }) => sum + length, 0)
-  const { head, tail } = listFrame(schema, { kind: info.listKind, apiVersion: apiVersionOf(info), metadata }, bytes)
+  const { head, tail } = listFrame(encoded.listSchema, { kind: info.listKind, apiVersion: apiVersionOf(info), metadata }, bytes)
   const pieces = new Pieces()
   pieces.add(head)
   await inTurns(items, turns, (item) => pieces.add(item))
@@ -75,15 +74,15 @@ async function protobufList({ served, cells, metadata, key, turns }: SplicedList
   return { contentType: protobufType, chunks }
 }
 
-function protobufItem(cell: Cell, encode: ReturnType<typeof listItemEncoder>): Uint8Array {
-  const forms = (cell.forms ??= {})
-  return (forms.protobuf ??= encode(cell.bytes))
-}
-
 const partialHead = '{"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/v1","metadata":'
 const encoder = new TextEncoder()
 const partialHeadBytes = encoder.encode(partialHead)
 const brace = encoder.encode('}')
+
+/** Returns the JSON of an object's PartialObjectMetadata, for a resource that `keepsMetadata`. */
+export function partialParts(layout: Layout, cell: Cell): Uint8Array[] {
+  return [partialHeadBytes, metadataBytes(layout, cell), brace]
+}
 
 async function partialList({ served, cells, metadata, turns }: SplicedList): Promise<Spliced> {
   const { layout } = served.stored.cacher
@@ -93,9 +92,7 @@ async function partialList({ served, cells, metadata, turns }: SplicedList): Pro
   await inTurns(cells, turns, (cell) => {
     pieces.text(separator)
     separator = ','
-    pieces.add(partialHeadBytes)
-    pieces.add(metadataBytes(layout, cell))
-    pieces.add(brace)
+    for (const part of partialParts(layout, cell)) pieces.add(part)
   })
   // Go serializes a nil slice as null.
   pieces.text(cells.length > 0 ? ']}\n' : 'null}\n')
