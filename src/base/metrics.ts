@@ -55,15 +55,15 @@ export class Metrics {
 
   /** The page that /metrics serves (text format 0.0.4). */
   text(): string {
-    const lines: string[] = []
+    let page = ''
     for (const family of this.#families.values()) {
-      lines.push(`# HELP ${family.name} ${family.help}`, `# TYPE ${family.name} ${family.type}`)
+      page += `# HELP ${family.name} ${family.help}\n# TYPE ${family.name} ${family.type}\n`
       for (const [values, value] of family.series()) {
-        if (typeof value === 'number') lines.push(`${family.name}${labelText(family.labels, values)} ${value}`)
-        else lines.push(...histogramLines(family, values, value))
+        const pairs = labelPairs(family.labels, values)
+        page += typeof value === 'number' ? `${family.name}${inBraces(pairs)} ${value}\n` : histogramText(family.name, pairs, value)
       }
     }
-    return `${lines.join('\n')}\n`
+    return page
   }
 
   #add<F extends Family>(family: F): F {
@@ -186,28 +186,34 @@ export class Histogram implements Family {
   }
 }
 
-function* histogramLines({ name, labels }: Family, values: LabelValues, { bounds, counts, sum, count }: Distribution): Iterable<string> {
-  const names = [...labels, 'le']
+function histogramText(name: string, pairs: string, { bounds, counts, sum, count }: Distribution): string {
+  // Unlike a template, `join` returns a flat string, which V8 copies into the page faster. Every bucket repeats this one.
+  const bucket = [name, '_bucket{', pairs, pairs === '' ? 'le="' : ',le="'].join('')
+  let text = ''
   let below = 0
-  for (const [i, bound] of bounds.entries()) {
+  for (let i = 0; i < bounds.length; i++) {
     below += counts[i] as number
-    yield `${name}_bucket${labelText(names, [...values, String(bound)])} ${below}`
+    text += `${bucket}${bounds[i]}"} ${below}\n`
   }
-  yield `${name}_bucket${labelText(names, [...values, '+Inf'])} ${count}`
-  yield `${name}_sum${labelText(labels, values)} ${sum}`
-  yield `${name}_count${labelText(labels, values)} ${count}`
+  const labels = inBraces(pairs)
+  return `${text}${bucket}+Inf"} ${count}\n${name}_sum${labels} ${sum}\n${name}_count${labels} ${count}\n`
 }
 
 function forgetCells(cells: Map<string, { readonly values: LabelValues }>, isGone: (values: LabelValues) => boolean): void {
   for (const [key, { values }] of cells) if (isGone(values)) cells.delete(key)
 }
 
-function labelText(names: readonly string[], values: LabelValues): string {
-  if (names.length === 0) return ''
-  return `{${names.map((name, i) => `${name}="${escapeLabel(values[i] ?? '')}"`).join(',')}}`
+function labelPairs(names: readonly string[], values: LabelValues): string {
+  return names.map((name, i) => `${name}="${escapeLabel(values[i] ?? '')}"`).join(',')
 }
+
+function inBraces(pairs: string): string {
+  return pairs === '' ? '' : `{${pairs}}`
+}
+
+const needsEscape = /[\\"\n]/
 
 /** Escapes a label value for the text format. */
 export function escapeLabel(value: string): string {
-  return value.replace(/\\/g, '\\\\').replace(/"/g, '\\"').replace(/\n/g, '\\n')
+  return needsEscape.test(value) ? value.replace(/\\/g, '\\\\').replace(/"/g, '\\"').replace(/\n/g, '\\n') : value
 }
