@@ -43,6 +43,14 @@ describe('the endpoints', () => {
     expect(health.paths()).toEqual(['/healthz', '/healthz/ping', '/livez', '/livez/ping', '/readyz'])
   })
 
+  it('fail if an asynchronous check rejects', async () => {
+    const health = new Health()
+    health.add({ name: 'etcd', check: () => Promise.reject(new Error('the store is away')) }, 'readyz')
+    health.add({ name: 'ping', check: () => undefined }, 'readyz')
+    const text = '[-]etcd failed: reason withheld\n[+]ping ok\nreadyz check failed\n'
+    expect(await health.answer('/readyz')).toEqual({ status: 500, text })
+  })
+
   it('record the result of each check that is not excluded', async () => {
     const health = new Health()
     const fails = () => {
