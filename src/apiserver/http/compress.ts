@@ -8,7 +8,17 @@ import { gzipWatch } from './compress-watch.js'
 
 /** Below this size, compression costs more than it saves. */
 const bytesMin = 128 * 1024
+/** Each full buffer of output costs a round trip to the thread pool and a write. zlib's default is 16 KiB. */
+const outputBytes = 128 * 1024
 const bareGzip = /(?:^|,)\s*gzip\s*(?:,|$)/
+
+type Chunks = readonly Uint8Array[]
+
+/**
+ * Identical responses share their array of chunks. The compressed form of one that is sent a second time stays here as long as that array
+ * lives. Until then, the value is undefined.
+ */
+const compressedBodies = new WeakMap<Chunks, Chunks | undefined>()
 
 export function compressing(responder: Responder, method: string, acceptEncoding: string | string[] | undefined): Responder {
   if (method === 'HEAD' || !takesGzip(acceptEncoding)) return responder
@@ -17,7 +27,9 @@ export function compressing(responder: Responder, method: string, acceptEncoding
     respond(status, headers, chunks) {
       const bytes = sizeOf(chunks)
       if (bytes <= bytesMin || headers['content-encoding'] !== undefined) return responder.respond(status, headers, chunks)
-      send(chunks, responder.stream(status, { ...headers, 'content-encoding': 'gzip', vary: varyOf(headers) }))
+      const known = compressedBodies.get(chunks)
+      if (known) responder.respond(status, gzipHeaders(headers), known)
+      else send(chunks, responder.stream(status, gzipHeaders(headers)))
     },
   }
 }
@@ -31,7 +43,7 @@ export function compressingWatch(responder: Responder, query: URLSearchParams, a
     stream: (status, headers) =>
       status !== 200 || headers['content-encoding'] !== undefined || headers['content-length'] !== undefined
         ? responder.stream(status, headers)
-        : gzipWatch(responder.stream(status, { ...headers, 'content-encoding': 'gzip', vary: varyOf(headers) })),
+        : gzipWatch(responder.stream(status, gzipHeaders(headers))),
   }
 }
 
@@ -40,14 +52,20 @@ function takesGzip(acceptEncoding: string | string[] | undefined): boolean {
   return acceptEncoding !== undefined && bareGzip.test(String(acceptEncoding))
 }
 
+function gzipHeaders(headers: Headers): Headers {
+  return { ...headers, 'content-encoding': 'gzip', vary: varyOf(headers) }
+}
+
 function varyOf({ vary }: Headers): string {
   const known = [vary ?? []].flat().join(', ')
   if (known === '') return 'Accept-Encoding'
   return known.includes('Accept-Encoding') ? known : `${known}, Accept-Encoding`
 }
 
-function send(chunks: readonly Uint8Array[], sink: ByteSink): void {
-  const gzip = Readable.from(coalesced(chunks), { objectMode: false }).pipe(createGzip({ level: 1 }))
+function send(chunks: Chunks, sink: ByteSink): void {
+  const gzip = Readable.from(coalesced(chunks), { objectMode: false }).pipe(createGzip({ level: 1, chunkSize: outputBytes }))
+  if (compressedBodies.has(chunks)) remember(chunks, gzip)
+  else compressedBodies.set(chunks, undefined)
   sink.onClose(() => gzip.destroy())
   gzip.on('error', () => sink.end())
   gzip.on('data', (chunk: Buffer) => {
@@ -59,4 +77,10 @@ function send(chunks: readonly Uint8Array[], sink: ByteSink): void {
     )
   })
   gzip.once('end', () => sink.end())
+}
+
+function remember(chunks: Chunks, gzip: Readable): void {
+  const output: Buffer[] = []
+  gzip.on('data', (chunk: Buffer) => output.push(chunk))
+  gzip.once('end', () => compressedBodies.set(chunks, [Buffer.concat(output)]))
 }
