@@ -1,20 +1,19 @@
 /** Serves the non-resource paths, such as discovery, version, health, metrics and the OpenID documents. */
-import { apiGroup, apiGroupList, apiResourceList, apiVersions } from '../api/discovery/discovery.js'
 import { unknownPath, unknownResource, wrongMethod } from '../api/status.js'
 import { kubernetesMinor } from '../api/version.js'
+import { lazily } from '../base/lazily.js'
 import type { Metrics } from '../base/metrics.js'
-import { AggregatedDiscovery } from './aggregated-discovery.js'
-import { withDeclaredGroups, withDeclaredVersions } from './aggregation/documents.js'
+import { AggregatedDiscovery, asksForAggregated } from './aggregated-discovery.js'
 import type { RemoteApis } from './aggregation/remote-apis.js'
 import type { OpenIdDocument } from './authn/service-account/discovery.js'
 import { metricsPage } from './diagnostics/metrics-page.js'
 import { respondNegotiated } from './diagnostics/page.js'
 import type { ZPages } from './diagnostics/z-pages.js'
-import { type ApiRequest, jsonHeaders, type Responder } from './handler.js'
+import { type ApiRequest, isHealthPath, jsonHeaders, type Responder } from './handler.js'
 import type { Health } from './health.js'
+import { LegacyDiscovery } from './legacy-discovery.js'
 import type { OpenApi } from './openapi.js'
 import type { Resources } from './resources.js'
-import { encodeValue } from './rest/encode.js'
 import { assertAccepts, negotiate } from './rest/negotiation.js'
 import { respondPage } from './rest/respond.js'
 
@@ -43,16 +42,19 @@ const text = (responder: Responder, status: number, body: string) =>
 export class NonResources {
   readonly #deps: NonResourcesDeps
   readonly #aggregated: AggregatedDiscovery
+  readonly #legacy: LegacyDiscovery
+  readonly #versionBody = lazily(() => [encoder.encode(JSON.stringify(this.#version(), null, 2))])
 
   constructor(deps: NonResourcesDeps) {
     this.#deps = deps
     this.#aggregated = new AggregatedDiscovery(deps.resources, deps.remotes)
+    this.#legacy = new LegacyDiscovery(deps)
   }
 
   async serve(request: ApiRequest, responder: Responder): Promise<void> {
     const { path, query } = request
     const accept = request.credentials.header('accept')
-    const health = await this.#deps.health.answer(path, query)
+    const health = isHealthPath(path) ? await this.#deps.health.answer(path, query) : undefined
     if (health?.status === 404) throw unknownPath()
     if (health) return text(responder, health.status, health.text)
     const { metrics, health: checks } = this.#deps
@@ -67,7 +69,7 @@ export class NonResources {
     if (clean === '/version') {
       assertRead(request)
       assertAccepts(accept, 'application/json')
-      return respondPage(responder, this.#version())
+      return responder.respond(200, jsonHeaders, this.#versionBody())
     }
     const openId = this.#deps.openId.get(clean)
     if (openId) {
@@ -76,22 +78,20 @@ export class NonResources {
       assertAccepts(accept, contentType)
       return responder.respond(200, { 'content-type': contentType, 'cache-control': 'public, max-age=3600' }, [encoder.encode(body)])
     }
-    const body = this.#discovery(clean, request)
-    if (body === undefined) throw this.#unknown(clean)
-    const isRoute = this.#isRoute(clean)
-    if (isRoute) assertRead(request)
-    if (body === 'core' || body === 'groups') return this.#aggregated.respond(body, request, responder)
-    const { encoding } = negotiate(accept, { unrouted: !isRoute, whole: true })
-    const { contentType, bytes } = encodeValue(body, encoding)
-    responder.respond(200, { ...jsonHeaders, 'content-type': contentType }, [bytes])
+    this.#serveDiscovery(clean, request, responder)
   }
 
-  /** Returns true if a discovery path allows only GET. Upstream's handlers for groups and custom resource versions accept any method. */
-  #isRoute(path: string): boolean {
-    const [, root, group, version] = path.split('/')
-    if (root !== 'apis') return true
-    if (version === undefined) return false
-    return !this.#deps.resources.infos().some((info) => info.typeId === 'custom' && info.group === group && info.version === version)
+  #serveDiscovery(path: string, request: ApiRequest, responder: Responder): void {
+    const accept = request.credentials.header('accept')
+    if (path === '/api') assertRead(request)
+    if ((path === '/api' || path === '/apis') && asksForAggregated(accept))
+      return this.#aggregated.respond(path === '/api' ? 'core' : 'groups', request, responder)
+    const document = this.#legacy.find(path)
+    if (!document) throw this.#unknown(path)
+    if (document.isRoute) assertRead(request)
+    const { encoding } = negotiate(accept, { unrouted: !document.isRoute, whole: true })
+    const { headers, chunks } = document.response(encoding)
+    responder.respond(200, headers, chunks)
   }
 
   /** Returns the 404 error for an unknown path. Only paths under a built-in group get a Status body. */
@@ -101,22 +101,6 @@ export class NonResources {
       (root === 'api' && group !== undefined) ||
       (root === 'apis' && this.#deps.resources.infos().some((info) => info.group === group && info.typeId !== 'custom'))
     return isBuiltin ? unknownResource() : unknownPath()
-  }
-
-  /** Returns the discovery document for a path, or 'core' or 'groups' if the client wants aggregated discovery. */
-  #discovery(path: string, request: ApiRequest): unknown {
-    const infos = this.#deps.resources.infos()
-    const [, root, group, version, ...more] = path.split('/')
-    if (more.length > 0 || group === '') return undefined
-    if (root === 'api') {
-      if (group === undefined) return asksForAggregated(request) ? 'core' : apiVersions(this.#deps.serverAddress)
-      return version === undefined ? apiResourceList(infos, '', group) : undefined
-    }
-    if (root !== 'apis') return undefined
-    if (group === undefined) return asksForAggregated(request) ? 'groups' : withDeclaredGroups(apiGroupList(infos), this.#deps.remotes)
-    return version === undefined
-      ? withDeclaredVersions(apiGroup(infos, group), group, this.#deps.remotes)
-      : apiResourceList(infos, group, version)
   }
 
   #version(): unknown {
@@ -163,17 +147,6 @@ export class NonResources {
     }
     return [...groups].sort()
   }
-}
-
-function asksForAggregated(request: ApiRequest): boolean {
-  const accept = request.credentials.header('accept') ?? ''
-  for (const clause of accept.split(',')) {
-    const [type = '', ...parameters] = clause.split(';').map((part) => part.trim())
-    if (type !== 'application/json' && type !== '*/*') continue
-    if (!parameters.some((parameter) => parameter.startsWith('as='))) return false
-    if (['g=apidiscovery.k8s.io', 'v=v2', 'as=APIGroupDiscoveryList'].every((wanted) => parameters.includes(wanted))) return true
-  }
-  return false
 }
 
 /** Rejects every method except GET, including HEAD. */
