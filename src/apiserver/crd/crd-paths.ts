@@ -1,4 +1,6 @@
 /** Decides which requests an API server must not serve before it knows the latest CRDs. */
+import { builtinResources } from '../../api/registry.js'
+import { lazily } from '../../base/lazily.js'
 import type { ServedResource } from '../registry/resource.js'
 import type { RequestInfo } from '../request-info.js'
 
@@ -23,9 +25,16 @@ function hasSubresource({ subresource }: RequestInfo, { info }: ServedResource):
   return subresource === '' || info.subresources.has(subresource)
 }
 
+const documentPrefix = '/openapi/v3/'
+const builtinVersions = lazily(() => new Set(builtinResources().map(({ group, version }) => `${group}/${version}`)))
+
 function listsCustomResources(path: string): boolean {
-  const [, root, group] = path.split('/')
-  return root === 'openapi' || (root === 'apis' && (!group || isCrdGroup(group)))
+  // An OpenAPI v3 document describes the path that follows this prefix.
+  const described = path.startsWith(documentPrefix) ? path.slice(documentPrefix.length - 1) : path
+  const [, root, group, version] = described.split('/')
+  if (root !== 'apis') return root === 'openapi'
+  // Upstream's discovery of a built-in group version lists no custom resources, so clients do not wait for one there.
+  return !group || (isCrdGroup(group) && !builtinVersions().has(`${group}/${version}`))
 }
 
 /** Validation requires a dot in the group of a CRD. */
