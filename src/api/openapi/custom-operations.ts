@@ -22,8 +22,8 @@ export function customPaths(info: ResourceInfo, version: OpenApiVersion, schemas
   const object = schemas.of(info) ?? {}
   const list = (id: string) => operation({ method: 'get', action: 'list', id, query: listParameters, answer: schemas.listOf(info) ?? {} })
   const inNamespace = info.namespaced ? ['namespace'] : []
-  const item = (operations: readonly Operation[], inPath: readonly string[]) =>
-    pathItem(operations, { version, inPath, tag: tagOf(info.group, info.version), kind: info })
+  const tag = tagOf(info.group, info.version)
+  const item = (operations: readonly Operation[], inPath: readonly string[]) => pathItem(operations, { version, inPath, tag, kind: info })
   const collection = `${root}${info.namespaced ? '/namespaces/{namespace}' : ''}/${info.resource}`
   const readAndWrite = (after: string, shown: JsonSchema) => itemOperations(`${groupVersion}${name}${after}`, shown, schemas)
   const paths: Record<string, JsonSchema> = {

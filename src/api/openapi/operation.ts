@@ -38,11 +38,13 @@ export const objectTypes = ['application/json', 'application/yaml', 'application
 /** Builds a path item. Parameters that all operations share are listed once, on the path. */
 export function pathItem(operations: readonly Operation[], place: Place): JsonSchema {
   const item: JsonSchema = {}
-  const [first, ...others] = operations
-  const common = (first?.query ?? []).filter(([name]) => others.every(({ query }) => query.some(([each]) => each === name)))
+  const common = commonParameters(operations)
+  const commonNames = new Set(common.map(nameOf))
   for (const operation of operations) {
-    const query = byName(operation.query.filter(([name]) => !common.some(([each]) => each === name)))
-    item[operation.method] = (place.version === 3 ? operationV3 : operationV2)({ ...operation, query }, place)
+    const own = operation.query.filter((each) => !commonNames.has(nameOf(each))).sort(byName)
+    const parameters = own.map((each) => parameter(place.version, each, 'query'))
+    const rendered = (place.version === 3 ? operationV3 : operationV2)(operation, parameters, place)
+    item[operation.method] = addExtensions(rendered, operation, place)
   }
   const parameters = [
     ...place.inPath.map((name) => parameter(place.version, [name, 'string'], 'path')),
@@ -52,57 +54,74 @@ export function pathItem(operations: readonly Operation[], place: Place): JsonSc
   return item
 }
 
-const byName = (parameters: readonly Parameter[]) => [...parameters].sort(([a], [b]) => (a < b ? -1 : 1))
+const nameOf = (parameter: Parameter): string => parameter[0]
+const byName = (a: Parameter, b: Parameter): number => (nameOf(a) < nameOf(b) ? -1 : 1)
+
+function commonParameters([first, ...others]: readonly Operation[]): Parameter[] {
+  const otherNames = others.map(({ query }) => query.map(nameOf))
+  return (first?.query ?? []).filter((each) => otherNames.every((names) => names.includes(nameOf(each))))
+}
+
+// A document has a thousand operations, and V8 has not optimized this code when it builds them. Until then, an assignment costs a fraction
+// of a spread.
 
 function parameter(version: OpenApiVersion, [name, type]: Parameter, place: 'path' | 'query'): JsonSchema {
-  const schema = { type, uniqueItems: true }
-  return { name, in: place, ...(place === 'path' ? { required: true } : {}), ...(version === 3 ? { schema } : schema) }
+  const result: JsonSchema = { name, in: place }
+  if (place === 'path') result.required = true
+  const schema: JsonSchema = version === 3 ? {} : result
+  schema.type = type
+  schema.uniqueItems = true
+  if (version === 3) result.schema = schema
+  return result
 }
 
-function extensionsOf({ action }: Operation, { kind }: Place): JsonSchema {
-  return {
-    ...(action ? { 'x-kubernetes-action': action } : {}),
-    ...(kind ? { 'x-kubernetes-group-version-kind': { group: kind.group, version: kind.version, kind: kind.kind } } : {}),
-  }
+function addExtensions(result: JsonSchema, { action }: Operation, { kind }: Place): JsonSchema {
+  if (action) result['x-kubernetes-action'] = action
+  if (kind) result['x-kubernetes-group-version-kind'] = { group: kind.group, version: kind.version, kind: kind.kind }
+  return result
 }
 
-function operationV3(operation: Operation, place: Place): JsonSchema {
-  const content = (types: readonly string[], schema: JsonSchema) => Object.fromEntries(types.map((type) => [type, { schema }]))
-  const { id, query, body, answer, codes, consumes, produces } = operation
-  const isRequired = operation.method !== 'delete'
-  return {
-    tags: [place.tag],
-    operationId: id,
-    ...(query.length > 0 ? { parameters: query.map((each) => parameter(3, each, 'query')) } : {}),
-    ...(body ? { requestBody: { content: content(consumes, body), ...(isRequired ? { required: true } : {}) } } : {}),
-    responses: {
-      ...Object.fromEntries(codes.map((code) => [code, { description: describe(code), content: content(produces, answer) }])),
-      401: { description: 'Unauthorized' },
-    },
-    ...extensionsOf(operation, place),
+function operationV3(operation: Operation, parameters: readonly JsonSchema[], place: Place): JsonSchema {
+  const { id, method, body, answer, codes, consumes, produces } = operation
+  const result: JsonSchema = { tags: [place.tag], operationId: id }
+  if (parameters.length > 0) result.parameters = parameters
+  if (body) {
+    const content = contentOf(consumes, body)
+    result.requestBody = method === 'delete' ? { content } : { content, required: true }
   }
+  const content = contentOf(produces, answer)
+  result.responses = responsesOf(codes, (description) => ({ description, content }))
+  return result
 }
 
-function operationV2(operation: Operation, place: Place): JsonSchema {
-  const { id, query, body, answer, codes, consumes, produces } = operation
-  const isRequired = operation.method !== 'delete'
-  const parameters = [
-    ...(body ? [{ name: 'body', in: 'body', ...(isRequired ? { required: true } : {}), schema: body }] : []),
-    ...query.map((each) => parameter(2, each, 'query')),
-  ]
-  return {
-    ...(consumes.length > 0 ? { consumes } : {}),
-    produces,
-    schemes: ['https'],
-    tags: [place.tag],
-    operationId: id,
-    ...(parameters.length > 0 ? { parameters } : {}),
-    responses: {
-      ...Object.fromEntries(codes.map((code) => [code, { description: describe(code), schema: answer }])),
-      401: { description: 'Unauthorized' },
-    },
-    ...extensionsOf(operation, place),
-  }
+function contentOf(types: readonly string[], schema: JsonSchema): JsonSchema {
+  const content: JsonSchema = {}
+  for (const type of types) content[type] = { schema }
+  return content
+}
+
+function operationV2(operation: Operation, query: readonly JsonSchema[], place: Place): JsonSchema {
+  const { id, method, body, answer, codes, consumes, produces } = operation
+  const result: JsonSchema = consumes.length > 0 ? { consumes } : {}
+  result.produces = produces
+  result.schemes = ['https']
+  result.tags = [place.tag]
+  result.operationId = id
+  const parameters = body ? [bodyParameter(method, body), ...query] : query
+  if (parameters.length > 0) result.parameters = parameters
+  result.responses = responsesOf(codes, (description) => ({ description, schema: answer }))
+  return result
+}
+
+function bodyParameter(method: Method, schema: JsonSchema): JsonSchema {
+  return method === 'delete' ? { name: 'body', in: 'body', schema } : { name: 'body', in: 'body', required: true, schema }
+}
+
+function responsesOf(codes: readonly number[], response: (description: string) => JsonSchema): JsonSchema {
+  // V8 stores the numeric keys of a literal in a table. An empty object would get an array with room for every smaller number.
+  const responses: JsonSchema = { 401: { description: 'Unauthorized' } }
+  for (const code of codes) responses[code] = response(describe(code))
+  return responses
 }
 
 function describe(code: number): string {

@@ -122,7 +122,8 @@ function writeMessage(writer: ProtoWriter, name: string, value: JsonSchema): voi
   if (name === 'SecurityRequirement') return writeRequirement(writer, value)
   const message = messages[name]
   if (!message) throw new Error(`assertion failed: no message ${name} in the table`)
-  for (const [key, member] of Object.entries(value)) {
+  for (const key of Object.keys(value)) {
+    const member = value[key]
     const known = message.members[key]
     if (known) writeMember(writer, known[0], known[1], member)
     else if (message.extension !== undefined && key.startsWith('x-')) writeExtension(writer, message.extension, key, member)
