@@ -2,12 +2,14 @@ import { gunzipSync, gzipSync } from 'node:zlib'
 import protobuf from 'protobufjs'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { documentV3, documentV2, type Part, partsV3 } from '../api/openapi/documents.js'
+import { prebuiltDocuments } from '../api/openapi/prebuilt.js'
 import { encodeOpenApiV2 } from '../api/openapi/protobuf-v2.js'
 import { builtinResources } from '../api/registry.js'
+import { gitVersion } from '../api/version.js'
 import { type TestApiServer, testApiServer } from '../client/testdata/api-server.js'
 import type { Headers } from './handler.js'
 import { RemoteApis } from './aggregation/remote-apis.js'
-import { OpenApi } from './openapi.js'
+import { type Compression, OpenApi } from './openapi.js'
 
 type Document = {
   paths: Record<string, Record<string, Record<string, unknown>>>
@@ -147,6 +149,38 @@ describe('/openapi', () => {
     const deployment = components.schemas.schema.find(({ name }) => name === 'io.k8s.api.apps.v1.Deployment')?.value.schema
     const reference = { ref: '#/components/schemas/io.k8s.api.apps.v1.DeploymentSpec' }
     expect(deployment?.properties.schema).toContainEqual({ name: 'spec', value: { schema: { allOf: [{ reference }] } } })
+  })
+
+  it('finds a prebuilt document for each path, which equals the one that it would build', () => {
+    const prebuilt = prebuiltDocuments()
+    const readAll = (compression?: Compression): string[] => {
+      openApi = new OpenApi({ remotes: new RemoteApis(), resources: api.server.resources, gitVersion, ...(compression && { compression }) })
+      const { paths } = JSON.parse(get('/openapi/v3')?.text ?? '') as { paths: Record<string, { serverRelativeURL: string }> }
+      return ['/openapi/v2', ...Object.values(paths).map((each) => each.serverRelativeURL)].map((url) => get(url)?.text ?? '')
+    }
+    const found = readAll({ gzip: () => expect.fail('built a document'), gunzip: (bytes) => bytes, prebuilt: (name) => prebuilt.get(name) })
+    expect(found).toEqual(readAll())
+  })
+
+  it('follows changes to the served resources and to aggregated APIs', () => {
+    const { resources } = api.server
+    const remotes = new RemoteApis()
+    openApi = new OpenApi({ remotes, resources, gitVersion })
+    const read = () => ({ index: get('/openapi/v3')?.text, apps: get('/openapi/v3/apis/apps/v1')?.text, two: get('/openapi/v2')?.text })
+    const before = read()
+    const daemonSets = resources.shown().filter(({ info }) => info.resource === 'daemonsets')
+    resources.replace(daemonSets, [])
+    const after = read()
+    expect(after.index).not.toBe(before.index)
+    for (const document of [after.apps, after.two]) expect(document?.includes('/daemonsets')).toBe(false)
+    resources.replace([], daemonSets)
+    read()
+    const service = { namespace: 'default', name: 'remote' }
+    remotes.set([{ metadata: {}, spec: { group: 'example.com', version: 'v1', service, groupPriorityMinimum: 1, versionPriority: 1 } }])
+    const documentPart = { hash: 'A', text: JSON.stringify({ paths: { '/apis/example.com/v1/remotes': {} }, definitions: {} }) }
+    for (const remote of remotes.all) remotes.setDiscovery(remote, { resources: [], openApiUrl: '/remote?hash=A', documentPart })
+    expect(read().index).toContain('/remote?hash=A')
+    expect(read().two?.includes('/apis/example.com/v1/remotes')).toBe(true)
   })
 
   it('has custom resources as long as they are defined', async () => {

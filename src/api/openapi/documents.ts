@@ -12,8 +12,8 @@ import { type JsonSchema, type OpenApiVersion, TypeSchemas } from './type-schema
 
 export interface DocumentedResource {
   readonly info: ResourceInfo
-  /** The schema of a custom resource. */
-  readonly schema?: { read(): JSONSchemaProps }
+  /** The schema of a custom resource. `hash` changes whenever its CRD does. */
+  readonly schema?: { readonly hash: string; read(): JSONSchemaProps }
 }
 
 /** The contents of one OpenAPI v3 document. */

@@ -13,29 +13,37 @@ export interface ServerPath {
 
 const pathOf = ({ document }: ServerPath) => `/${document}/`
 
-function read(document: string, id: string, tag: string, more: (schemas: OperationSchemas) => Partial<Operation>): ServerPath {
-  const operation = (schemas: OperationSchemas): Operation => ({
-    method: 'get',
-    id,
-    query: [],
-    answer: { type: 'string' },
-    codes: [200],
-    consumes: [],
-    produces: ['application/json'],
-    ...more(schemas),
-  })
-  return { document, item: (version, schemas) => pathItem([operation(schemas)], { version, inPath: [], tag }) }
+/** The ID and tag of an operation. They are computed on demand, because the index of the documents needs only the paths. */
+type Names = () => readonly [id: string, tag: string]
+
+function read(document: string, names: Names, more: (schemas: OperationSchemas) => Partial<Operation>): ServerPath {
+  return {
+    document,
+    item(version, schemas) {
+      const [id, tag] = names()
+      const operation: Operation = {
+        method: 'get',
+        id,
+        query: [],
+        answer: { type: 'string' },
+        codes: [200],
+        consumes: [],
+        produces: ['application/json'],
+        ...more(schemas),
+      }
+      return pathItem([operation], { version, inPath: [], tag })
+    },
+  }
 }
 
-function discovery(document: string, id: string, tag: string, kind: string): ServerPath {
-  return read(document, id, tag, (schemas) => ({ answer: schemas.meta(kind), consumes: objectTypes, produces: objectTypes }))
+function discovery(document: string, kind: string, names: Names): ServerPath {
+  return read(document, names, (schemas) => ({ answer: schemas.meta(kind), consumes: objectTypes, produces: objectTypes }))
 }
 
 /** Returns the discovery path of a group version. */
 export function groupVersionPath(of: Pick<GroupVersionKind, 'group' | 'version'>): ServerPath {
   const { group, version } = of
-  const id = `get${groupVersionName(group, version)}APIResources`
-  return discovery(documentPath(of), id, tagOf(group, version), 'APIResourceList')
+  return discovery(documentPath(of), 'APIResourceList', () => [`get${groupVersionName(group, version)}APIResources`, tagOf(group, version)])
 }
 
 /** Returns a group version's path under /openapi/v3/, such as "api/v1" or "apis/apps/v1". */
@@ -47,12 +55,24 @@ export function documentPath(of: Pick<GroupVersionKind, 'group' | 'version'>): s
 export function serverPaths(groups: Iterable<string>): ServerPath[] {
   const named = [...groups].filter((group) => group !== '')
   return [
-    discovery('api', 'getCoreAPIVersions', 'core', 'APIVersions'),
-    discovery('apis', 'getAPIVersions', 'apis', 'APIGroupList'),
-    ...named.map((group) => discovery(`apis/${group}`, `get${groupVersionName(group)}APIGroup`, tagOf(group), 'APIGroup')),
-    read('version', 'getCodeVersion', 'version', (schemas) => ({ answer: schemas.other('Info'), consumes: ['application/json'] })),
-    read('.well-known/openid-configuration', 'getServiceAccountIssuerOpenIDConfiguration', 'WellKnown', () => ({})),
-    read('openid/v1/jwks', 'getServiceAccountIssuerOpenIDKeyset', 'openid', () => ({ produces: ['application/jwk-set+json'] })),
+    discovery('api', 'APIVersions', () => ['getCoreAPIVersions', 'core']),
+    discovery('apis', 'APIGroupList', () => ['getAPIVersions', 'apis']),
+    ...named.map((group) => discovery(`apis/${group}`, 'APIGroup', () => [`get${groupVersionName(group)}APIGroup`, tagOf(group)])),
+    read(
+      'version',
+      () => ['getCodeVersion', 'version'],
+      (schemas) => ({ answer: schemas.other('Info'), consumes: ['application/json'] }),
+    ),
+    read(
+      '.well-known/openid-configuration',
+      () => ['getServiceAccountIssuerOpenIDConfiguration', 'WellKnown'],
+      () => ({}),
+    ),
+    read(
+      'openid/v1/jwks',
+      () => ['getServiceAccountIssuerOpenIDKeyset', 'openid'],
+      () => ({ produces: ['application/jwk-set+json'] }),
+    ),
   ]
 }
 
