@@ -4,38 +4,37 @@ import { sameJson } from '../../api/same-json.js'
 import { forbidden, notFound } from '../../api/status.js'
 import { encodeForStore } from '../cacher/cell.js'
 import { assertPreconditions, copyForDeletion, type DeletionOptions, markDeletion, withDeletionRevision } from './deletion.js'
-import { commit, failCleanup, type Progress, readBack, readObject, written } from './persistence.js'
+import { commit, failCleanup, type Progress, readBack, type Version, written } from './persistence.js'
 import { objectKey } from './resource.js'
 import { asSeenByWrite, asStored } from './storage-form.js'
 import { admissionRequest, type ObjectStoreDeps, strategyContext, type WriteRequest } from './write-context.js'
-import { readAfterConflict, readForFirstAttempt } from './retries.js'
+import { confirm, readAfterConflict, readForFirstAttempt } from './retries.js'
 
 export async function deleteOrMark(
   deps: ObjectStoreDeps,
   request: WriteRequest,
   options: DeletionOptions,
 ): Promise<{ object: UnknownObject; gone: boolean }> {
-  let old = await readForFirstAttempt(deps, request)
+  let base = await readForFirstAttempt(deps, request)
   const progress: Progress = { mayHaveWritten: false }
-  for (let tries = 1; old; tries++) {
+  for (let tries = 1; base; tries++) {
     let outcome: { object: UnknownObject; gone: boolean } | 'conflict'
     try {
-      outcome = await tryDelete(deps, request, old, progress.marked ? { ...options, preconditions: undefined } : options, progress)
+      outcome = await tryDelete(deps, request, base.object, progress.marked ? { ...options, preconditions: undefined } : options, progress)
     } catch (error) {
-      // A later attempt has read the object from the store.
-      if (progress.mayHaveWritten || tries > 1) throw error
-      const fresh = await readObject(request, true)
-      if (fresh?.metadata.resourceVersion === old.metadata.resourceVersion) throw error
-      old = fresh
+      const fresh: Version | undefined = await confirm(request, base, progress)
+      if (fresh === base) throw error
+      base = fresh
       continue
     }
-    if (outcome !== 'conflict' && (progress.mayHaveWritten || tries > 1)) return outcome
-    const fresh = await (outcome === 'conflict' ? readAfterConflict(deps, request, tries) : readObject(request, true))
-    // The cache may be stale, so a dry run or a no-op stands only if `old` is still the stored version.
-    if (outcome !== 'conflict' && fresh?.metadata.resourceVersion === old.metadata.resourceVersion) return outcome
-    old = fresh
+    if (outcome === 'conflict') base = await readAfterConflict(deps, request, progress, tries)
+    else {
+      const fresh: Version | undefined = await confirm(request, base, progress)
+      if (fresh === base) return outcome
+      base = fresh
+    }
     // This request began the deletion, and another one completed it.
-    if (progress.marked && old?.metadata.uid !== progress.marked.metadata.uid) return { object: progress.marked, gone: true }
+    if (progress.marked && base?.object.metadata.uid !== progress.marked.metadata.uid) return { object: progress.marked, gone: true }
   }
   throw notFound(request.served.info, request.name)
 }

@@ -6,10 +6,12 @@
  * admission and validation run again. A request is never retried once it may have changed the store.
  */
 import type { GroupVersionKind, UnknownObject } from '../../api/object.js'
+import { isAbsentFromCache } from './cache-demand.js'
 import { create } from './create.js'
 import { deleteOrMark } from './delete.js'
 import type { DeletionOptions } from './deletion.js'
 import { readObject } from './persistence.js'
+import { objectKey } from './resource.js'
 import { guaranteedUpdate } from './update.js'
 import { admissionRequest, type ObjectStoreDeps, type Stored, type WriteRequest } from './write-context.js'
 import { WriteQueues } from './write-queues.js'
@@ -24,6 +26,11 @@ export class ObjectStore {
   /** Reads an object from the watch cache, or from the store if it is not cached or `live` is set. */
   read(request: Parameters<typeof readObject>[0], live = false): Promise<UnknownObject | undefined> {
     return readObject(request, live)
+  }
+
+  /** Returns true if the watch cache shows that an object does not exist. Only the store can confirm it. */
+  seemsAbsent({ served, namespace, name }: WriteRequest): boolean {
+    return isAbsentFromCache(served.stored, objectKey(served.info, namespace, name))
   }
 
   /** Creates an object, which must be decoded, defaulted and in the storage version. This method modifies it. */

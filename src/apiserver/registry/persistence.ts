@@ -2,8 +2,9 @@
 import type { UnknownObject } from '../../api/object.js'
 import { internalError, timeout } from '../../api/status.js'
 import { messageOf } from '../../base/errors.js'
-import { type Change, type CommitResult, StoreUnavailableError } from '../../storage/store.js'
-import { decodeStored, encodeForStore, peekObject } from '../cacher/cell.js'
+import { type Change, type CommitResult, type Entry, StoreUnavailableError } from '../../storage/store.js'
+import { decodeStored, encodeForStore, peekObject, withRevision } from '../cacher/cell.js'
+import { noteCreated } from './cache-demand.js'
 import type { Pacer } from './pacer.js'
 import { objectKey, type RoundTrip } from './resource.js'
 import type { Stored, WriteRequest } from './write-context.js'
@@ -14,6 +15,8 @@ export interface Progress {
   mayHaveWritten: boolean
   /** The object as this request marked it for deletion, before removing it. */
   marked?: UnknownObject
+  /** The store's response to the last commit, if it rejected the comparison. */
+  conflict?: { readonly current: Entry | undefined }
 }
 
 interface Write {
@@ -24,27 +27,46 @@ interface Write {
   readonly created?: true
 }
 
-/**
- * Reads an object from the watch cache, or from the store if it is not cached or `live` is set. A stale result surfaces as a conflict on
- * commit.
- */
-export async function readObject(
-  { served, namespace, name, pacer }: Pick<WriteRequest, 'served' | 'namespace' | 'name'> & { readonly pacer?: Pacer },
-  live = false,
-): Promise<UnknownObject | undefined> {
-  const key = objectKey(served.info, namespace, name)
-  if (!live) {
-    const cell = served.stored.cacher.get(key)
-    if (cell) {
-      pacer?.measure(cell.bytes)
-      return peekObject(cell)
-    }
-  }
-  const entry = await served.stored.store.get(served.stored.prefix + key)
-  if (!entry) return undefined
-  pacer?.measure(entry.value)
-  const object = decodeStored(entry.value, entry.revision)
-  return served.stored.normalize?.(object, entry.value) ?? object
+/** One version of an object, which is shared and must not be modified. */
+export interface Version {
+  readonly object: UnknownObject
+  /** The object as JSON, including its resourceVersion. */
+  readonly bytes: Uint8Array
+  /** True if the store had this version at some moment of the request. A version from the watch cache can be older. */
+  readonly isLive: boolean
+}
+
+type Target = Pick<WriteRequest, 'served' | 'namespace' | 'name'> & { readonly pacer?: Pacer }
+
+/** Reads an object from the watch cache, or from the store if it is not cached or `live` is set. */
+export async function readObject(target: Target, live = false): Promise<UnknownObject | undefined> {
+  const cached = live ? undefined : readCached(target)
+  return (cached ?? (await readLive(target)))?.object
+}
+
+/** Returns the watch cache's version of an object. A stale one surfaces as a conflict on commit. */
+export function readCached({ served, namespace, name, pacer }: Target): Version | undefined {
+  const cell = served.stored.cacher.get(objectKey(served.info, namespace, name))
+  if (!cell) return undefined
+  pacer?.measure(cell.bytes)
+  return { object: peekObject(cell), bytes: cell.bytes, isLive: false }
+}
+
+/** Reads an object from the store. Returns `known` itself if that is still the stored version. */
+export async function readLive(target: Target, known?: Version): Promise<Version | undefined> {
+  const { served, namespace, name } = target
+  const entry = await served.stored.store.get(served.stored.prefix + objectKey(served.info, namespace, name))
+  if (known && entry?.revision === Number(known.object.metadata.resourceVersion)) return known
+  return entry && versionOf(target, entry)
+}
+
+/** Decodes an entry that the store has just returned. */
+export function versionOf({ served: { stored }, pacer }: Target, { value, revision }: Entry): Version {
+  pacer?.measure(value)
+  const object = decodeStored(value, revision)
+  const normalized = stored.normalize?.(object, value)
+  const bytes = withRevision(stored.cacher.layout, normalized ? encodeForStore(normalized) : value, revision)
+  return { object: normalized ?? object, bytes, isLive: true }
 }
 
 /** Stops a write whose result the client will not receive. */
@@ -58,6 +80,7 @@ export async function commit(request: WriteRequest, change: Change, progress: Pr
   progress.mayHaveWritten = true
   const result = await request.served.stored.store.commit(change)
   progress.mayHaveWritten = result.ok || progress.marked !== undefined
+  if (!result.ok) progress.conflict = result
   return result
 }
 
@@ -84,6 +107,8 @@ export function written({ served }: WriteRequest, { object, old, value, created 
   const { namespace = '', name = '' } = object.metadata
   const { cacher } = served.stored
   const bytes = cacher.bytesOf(value, revision)
-  cacher.adopt(objectKey(served.info, namespace, name), revision, { object, old, bytes })
+  const key = objectKey(served.info, namespace, name)
+  cacher.adopt(key, revision, { object, old, bytes })
+  if (created) noteCreated(served.stored, key, revision)
   return { object, revision, written: true, created, bytes }
 }

@@ -1,6 +1,6 @@
 /** The steps between the attempts of an update or a deletion. As upstream, a write is retried until its request ends. */
-import type { UnknownObject } from '../../api/object.js'
-import { assertNotAbandoned, readObject } from './persistence.js'
+import { noteCacheMiss } from './cache-demand.js'
+import { assertNotAbandoned, type Progress, readCached, readLive, type Version, versionOf } from './persistence.js'
 import type { ObjectStoreDeps, WriteRequest } from './write-context.js'
 
 /** A write that has lost this often pauses between attempts. A webhook that changes the object can make it lose every time. */
@@ -8,20 +8,49 @@ const promptTriesMax = 50
 const pauseMs = 20
 
 /** Returns the object for the first attempt, after the writes that are already queued for it. */
-export function readForFirstAttempt(deps: ObjectStoreDeps, request: WriteRequest): Promise<UnknownObject | undefined> {
-  return deps.queues.isBusy(request) ? readAfterConflict(deps, request, 0) : readObject(request)
+export function readForFirstAttempt(deps: ObjectStoreDeps, request: WriteRequest): Version | Promise<Version | undefined> {
+  if (deps.queues.isBusy(request)) return readInTurn(deps, request, undefined)
+  const cached = readCached(request)
+  if (cached) return cached
+  noteCacheMiss(request.served.stored)
+  return readLive(request)
 }
 
-/** Waits for the request's turn, and returns the stored object. The caller must leave the queue when the request ends. */
+/** Returns the object for the next attempt. The caller must leave the queue when the request ends. */
 export async function readAfterConflict(
-  { queues, clock }: ObjectStoreDeps,
+  deps: ObjectStoreDeps,
   request: WriteRequest,
+  { conflict }: Progress,
   tries: number,
-): Promise<UnknownObject | undefined> {
-  if (tries > promptTriesMax) await clock.sleep(pauseMs)
+): Promise<Version | undefined> {
+  const isPausing = tries > promptTriesMax
+  if (isPausing) await deps.clock.sleep(pauseMs)
+  // The response to a commit does not pass through the conversion webhook.
+  return readInTurn(deps, request, isPausing || request.served.stored.webhook ? undefined : conflict)
+}
+
+/** Waits for the request's turn. Reads from the store only if neither the previous write nor the conflict has provided the object. */
+async function readInTurn(
+  { queues }: ObjectStoreDeps,
+  request: WriteRequest,
+  conflict: Progress['conflict'],
+): Promise<Version | undefined> {
   // A write with a resourceVersion has only one chance, which waiting would lower.
-  if (!request.isConditional) await queues.awaitTurn(request)
+  const waiting = request.isConditional ? undefined : queues.takeTurn(request)
+  const passed = waiting && (await waiting)
   assertNotAbandoned(request)
-  // Reading from the cache would let the server that wrote last win every race against the other API servers.
-  return readObject(request, true)
+  if (passed) {
+    request.pacer.measure(passed.bytes)
+    return passed
+  }
+  if (waiting || !conflict) return readLive(request)
+  return conflict.current && versionOf(request, conflict.current)
+}
+
+/**
+ * Checks the version that an attempt was decided on, and returns it unless it was stale. Otherwise the attempt's error, dry run or no-op
+ * does not stand, and the result is the object for the next attempt.
+ */
+export function confirm(request: WriteRequest, base: Version, { mayHaveWritten }: Progress): Version | Promise<Version | undefined> {
+  return base.isLive || mayHaveWritten ? base : readLive(request, base)
 }

@@ -1,8 +1,8 @@
 /** Repeats an update after a conflict, or after it was decided on a stale object. */
 import type { UnknownObject } from '../../api/object.js'
 import { notFound } from '../../api/status.js'
-import { type Progress, readObject } from './persistence.js'
-import { readAfterConflict, readForFirstAttempt } from './retries.js'
+import type { Progress, Version } from './persistence.js'
+import { confirm, readAfterConflict, readForFirstAttempt } from './retries.js'
 import { tryUpdate } from './update-attempt.js'
 import type { ObjectStoreDeps, Stored, WriteRequest } from './write-context.js'
 
@@ -11,12 +11,12 @@ export async function guaranteedUpdate(
   request: WriteRequest,
   change: (old: UnknownObject) => UnknownObject | Promise<UnknownObject>,
 ): Promise<Stored> {
-  let old = await readForFirstAttempt(deps, request)
+  let base = await readForFirstAttempt(deps, request)
   const { warnings } = request
   const warnedBefore = warnings.length
   const progress: Progress = { mayHaveWritten: false }
-  for (let tries = 1; old; tries++) {
-    const isLive = tries > 1
+  for (let tries = 1; base; tries++) {
+    const old = base.object
     // Discard the warnings of the previous attempt.
     warnings.length = warnedBefore
     let outcome: Stored | 'conflict'
@@ -24,22 +24,26 @@ export async function guaranteedUpdate(
     try {
       outcome = await tryUpdate({ deps, request, object: await change(old), old, progress })
     } catch (error) {
-      if (progress.mayHaveWritten || isLive) throw error
-      // The cache may be stale, so the error stands only if `old` is still the stored version.
-      const fresh = await readObject(request, true)
-      if (fresh?.metadata.resourceVersion === old.metadata.resourceVersion) throw error
-      old = fresh
+      const fresh: Version | undefined = await confirm(request, base, progress)
+      if (fresh === base) throw error
+      base = fresh
       continue
     }
     if (outcome === 'conflict') {
-      old = await readAfterConflict(deps, request, tries)
+      base = await readAfterConflict(deps, request, progress, tries)
       continue
     }
-    if (outcome.written || isLive) return outcome
-    const fresh = await readObject(request, true)
-    // Likewise, a no-op stands only if `old` is still the stored version.
-    if (fresh?.metadata.resourceVersion === old.metadata.resourceVersion) return outcome
-    old = fresh
+    if (outcome.written) {
+      // An update that completes a deletion has no bytes, and leaves no object to pass on.
+      if (outcome.bytes) deps.queues.leave(request, { object: outcome.object, bytes: outcome.bytes, isLive: true })
+      return outcome
+    }
+    const fresh: Version | undefined = await confirm(request, base, progress)
+    if (fresh === base) {
+      if (base.isLive) deps.queues.leave(request, base)
+      return outcome.object === old ? { ...outcome, bytes: base.bytes } : outcome
+    }
+    base = fresh
   }
   throw notFound(request.served.info, request.name)
 }

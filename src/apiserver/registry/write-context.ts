@@ -74,7 +74,7 @@ export interface Stored {
   readonly written: boolean
   /** True when the write created the object. */
   readonly created?: boolean
-  /** The written object as JSON, including its resourceVersion. */
+  /** The object as JSON, including its resourceVersion. */
   readonly bytes?: Uint8Array
 }
 

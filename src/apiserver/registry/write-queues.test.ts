@@ -158,9 +158,9 @@ it('starts twice as many waiting writes each time that a turn times out', async 
   const queues = new WriteQueues(virtual)
   const served = { info: { namespaced: true }, stored: { prefix: '/registry/configmaps/' } }
   const [first, ...others] = range(9).map(() => ({ served, ...metadata }) as unknown as QueuedWrite) as [QueuedWrite, ...QueuedWrite[]]
-  await queues.awaitTurn(first)
+  expect(queues.takeTurn(first)).toBeUndefined()
   let started = 0
-  for (const request of others) void queues.awaitTurn(request).then(() => started++)
+  for (const request of others) void queues.takeTurn(request)?.then(() => started++)
   expect([queues.isBusy(first), queues.isBusy({ ...first, name: 'other' })]).toEqual([true, false])
   const counts: number[] = []
   for (const ms of [499, 1, 500, 500, 500]) {

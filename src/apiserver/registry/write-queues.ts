@@ -2,14 +2,19 @@
  * Orders the writes that compete for one object. Without a queue, each round of N concurrent writes has one winner, and the others start
  * over. A queue exists only after a write has lost such a race, so other writes pay for one map lookup.
  *
+ * A write passes its result to the next one, so a busy object takes one call of the store for each change, and none for a no-op.
+ *
  * The queues only save work. The store's comparison of revisions still decides every write, also among several API servers.
  */
 import type { Cancel, Clock } from '../../base/clock.js'
 import type { Waits } from '../request-metrics.js'
+import type { Version } from './persistence.js'
 import { objectKey, type ServedResource } from './resource.js'
 
 /** A write loses its turn if one attempt takes this long, such as for a slow webhook. */
 const attemptMsMax = 500
+/** After this many new versions in a row, the next write reads from the store. The delay lets other API servers win a race. */
+const streakMax = 4
 
 /** The parts of a write request that a queue needs. */
 export interface QueuedWrite {
@@ -21,7 +26,9 @@ export interface QueuedWrite {
 
 interface Waiter {
   readonly request: QueuedWrite
-  readonly resume: () => void
+  /** Numbers the waiters of a queue in the order of their arrival. */
+  readonly ticket: number
+  readonly resume: (version?: Version) => void
 }
 
 interface Queue {
@@ -31,6 +38,13 @@ interface Queue {
   /** The number of turns in a row that have timed out. */
   timeouts: number
   cancelTimer?: Cancel
+  lastTicket: number
+  /** The last ticket when the holder's turn began. */
+  ticketAtTurn: number
+  /** The version that the holder received, and the last waiter that had arrived before the store confirmed it. */
+  passed?: { readonly version: Version; readonly ticket: number } | undefined
+  /** The number of new versions that were passed on since a write last read from the store. */
+  streak: number
 }
 
 export class WriteQueues {
@@ -49,32 +63,39 @@ export class WriteQueues {
     return holder !== undefined && !holder.waits?.pending
   }
 
-  /** Resolves when the request may make an attempt. It keeps its turn for additional attempts until it calls `leave`. */
-  async awaitTurn(request: QueuedWrite): Promise<void> {
+  /**
+   * Returns undefined if the request may make an attempt now. Otherwise the promise resolves when it may, with the previous write's result
+   * if that can replace a read. The request keeps its turn for additional attempts until it calls `leave`.
+   */
+  takeTurn(request: QueuedWrite): Promise<Version | undefined> | undefined {
     const key = keyOf(request)
-    const queue = this.#queues.get(key) ?? { holder: request, waiters: [], timeouts: 0 }
-    if (queue.holder !== request) return new Promise((resume) => queue.waiters.push({ request, resume }))
+    const queue = this.#queues.get(key) ?? { holder: request, waiters: [], timeouts: 0, lastTicket: 0, ticketAtTurn: 0, streak: 0 }
+    if (queue.holder !== request) return new Promise((resume) => queue.waiters.push({ request, ticket: ++queue.lastTicket, resume }))
     this.#queues.set(key, queue)
     queue.timeouts = 0
     this.#limitAttempt(key, queue)
+    return undefined
   }
 
-  /** Passes the turn on, if the request has it. */
-  leave(request: QueuedWrite): void {
+  /** Passes the turn on, if the request has it. `version` is the stored object as the request last read or wrote it. */
+  leave(request: QueuedWrite, version?: Version): void {
     if (this.#queues.size === 0) return
     const key = keyOf(request)
     const queue = this.#queues.get(key)
     if (queue?.holder !== request) return
     queue.timeouts = 0
-    this.#passTurn(key, queue)
+    this.#passTurn(key, queue, version)
   }
 
-  #passTurn(key: string, queue: Queue): void {
+  #passTurn(key: string, queue: Queue, version?: Version): void {
     const next = queue.waiters.shift()
     if (next) {
+      queue.passed = passedTo(next, queue, version)
+      if (!queue.passed) queue.streak = 0
       queue.holder = next.request
+      queue.ticketAtTurn = queue.lastTicket
       this.#limitAttempt(key, queue)
-      next.resume()
+      next.resume(queue.passed?.version)
     } else {
       queue.cancelTimer?.()
       this.#queues.delete(key)
@@ -90,6 +111,17 @@ export class WriteQueues {
       this.#passTurn(key, queue)
     })
   }
+}
+
+/** Returns undefined if the next write must read from the store. */
+function passedTo(next: Waiter, queue: Queue, version: Version | undefined): Queue['passed'] {
+  // Each revision of a CRD, and each version with a conversion webhook, decodes the stored object in its own way.
+  if (!version || next.request.served.stored !== queue.holder.served.stored) return undefined
+  const isNew = version !== queue.passed?.version
+  if (isNew && ++queue.streak > streakMax) return undefined
+  const passed = isNew ? { version, ticket: queue.ticketAtTurn } : queue.passed
+  // A request that arrived later may follow a write through another API server, which this version lacks.
+  return passed && next.ticket <= passed.ticket ? passed : undefined
 }
 
 function keyOf({ served, namespace, name }: QueuedWrite): string {

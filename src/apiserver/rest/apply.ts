@@ -5,7 +5,7 @@ import { isUnsetOrEmpty, noteEmptied } from '../../api/codec/emptied.js'
 import { withNarrowInts } from '../../api/codec/narrow-ints.js'
 import { sameJson } from '../../api/same-json.js'
 import { kindCodec } from '../../api/scheme.js'
-import { badRequest, conflict, hasReason, unexplained } from '../../api/status.js'
+import { badRequest, conflict, hasReason, StatusError, unexplained } from '../../api/status.js'
 import type { Stored, WriteRequest } from '../registry/write-context.js'
 import { applyConfiguration, type ApplyRequest, describeConfiguration, withoutEntries } from '../registry/server-side-apply.js'
 import { setEntries } from '../registry/field-tracking.js'
@@ -67,40 +67,61 @@ export function assertKind({ apiVersion, kind }: JsonObject, wanted: { apiVersio
 }
 
 async function applyOrCreate(rest: RestRequest, deps: RestDeps, application: Application): Promise<Stored> {
-  const { served, info } = rest
+  const { info, warnings } = rest
   const write: WriteRequest = { ...writeRequest(rest), isApply: true }
+  const mayCreate = info.subresource === ''
+  if (mayCreate && deps.objects.seemsAbsent(write)) {
+    const warnedBefore = warnings.length
+    try {
+      return await createApplied(rest, deps, application, write)
+    } catch (error) {
+      // The cache may be stale, so the error stands only if the object does not exist. A request that may have written is not repeated.
+      const isRejection = error instanceof StatusError
+      if (!isRejection || (error.reason !== 'AlreadyExists' && !(await deps.objects.read(write, true)))) throw error
+      warnings.length = warnedBefore
+    }
+  }
   for (let tries = 1; ; tries++) {
     try {
-      return await deps.objects.update(write, async (old) => {
-        const before = toServed(served, old)
-        const applied = await merged(rest, application, before)
-        // A conversion can lose information, as autoscaling/v1 does, so an apply that changes nothing must not pass through it.
-        if (served.conversion && served.info.typeId !== 'custom' && sameJson(withoutEntries(applied), withoutEntries(before))) {
-          const same = cloneJson(old)
-          setEntries(same, applied.metadata.managedFields)
-          return same
-        }
-        const object = decoded(rest, application, applied)
-        bindName(rest, object)
-        return toStored(served, object)
-      })
+      return await deps.objects.update(write, (old) => appliedTo(rest, application, old))
     } catch (error) {
-      if (!hasReason(error, 'NotFound') || info.subresource !== '' || tries > triesMax) throw error
+      if (!hasReason(error, 'NotFound') || !mayCreate || tries > triesMax) throw error
     }
-    await authorizeCreate(rest, deps)
-    const object = decoded(rest, application, await merged(rest, application, undefined))
-    if (object.metadata.uid) {
-      const why = `uid mismatch: the provided object specified uid ${object.metadata.uid}, and no existing object was found`
-      throw conflict(served.info, info.name, why)
-    }
-    bindName(rest, object)
-    dropSentVersion(object.metadata, write.dryRun)
     try {
-      return await deps.objects.create(write, toStored(served, object))
+      return await createApplied(rest, deps, application, write)
     } catch (error) {
       if (!hasReason(error, 'AlreadyExists') || tries > triesMax) throw error
     }
   }
+}
+
+/** Returns the object that replaces `old`. Both are in the storage version. */
+async function appliedTo(rest: RestRequest, application: Application, old: UnknownObject): Promise<UnknownObject> {
+  const { served } = rest
+  const before = toServed(served, old)
+  const applied = await merged(rest, application, before)
+  // A conversion can lose information, as autoscaling/v1 does, so an apply that changes nothing must not pass through it.
+  if (served.conversion && served.info.typeId !== 'custom' && sameJson(withoutEntries(applied), withoutEntries(before))) {
+    const same = cloneJson(old)
+    setEntries(same, applied.metadata.managedFields)
+    return same
+  }
+  const object = decoded(rest, application, applied)
+  bindName(rest, object)
+  return toStored(served, object)
+}
+
+async function createApplied(rest: RestRequest, deps: RestDeps, application: Application, write: WriteRequest): Promise<Stored> {
+  const { served, info } = rest
+  await authorizeCreate(rest, deps)
+  const object = decoded(rest, application, await merged(rest, application, undefined))
+  if (object.metadata.uid) {
+    const why = `uid mismatch: the provided object specified uid ${object.metadata.uid}, and no existing object was found`
+    throw conflict(served.info, info.name, why)
+  }
+  bindName(rest, object)
+  dropSentVersion(object.metadata, write.dryRun)
+  return deps.objects.create(write, toStored(served, object))
 }
 
 async function merged(rest: RestRequest, application: Application, old: UnknownObject | undefined): Promise<UnknownObject> {
