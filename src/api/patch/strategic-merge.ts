@@ -8,7 +8,7 @@ import type { JsonObject, JsonValue } from '../object.js'
 import type { Field, Schema, StructSchema } from '../schema/schema.js'
 import { goText } from '../structured-merge/go-values.js'
 import { isObject, PatchError, setMember } from './json.js'
-import { type ItemKey, mergeOrder } from './strategic-order.js'
+import { type ItemKey, mergeOrder, positions } from './strategic-order.js'
 
 const orderPrefix = '$setElementOrder/'
 const deletePrefix = '$deleteFromPrimitiveList/'
@@ -55,19 +55,20 @@ function shapeOf(schema: Schema | undefined, key: string): Shape {
 function mergeObject(schema: Schema | undefined, target: JsonObject, patch: JsonObject, budget: Budget): JsonObject {
   if (patch[directive] !== undefined) return byDirective(patch)
   const retained = retainedKeys(patch)
-  const result: JsonObject = {}
-  for (const key of Object.keys(target)) if (!retained || retained.has(key)) setMember(result, key, target[key] as JsonValue)
-  const ordered = new Set<string>()
-  for (const key of Object.keys(patch)) {
+  const result: JsonObject = retained ? Object.fromEntries(Object.entries(target).filter(([key]) => retained.has(key))) : { ...target }
+  const keys = Object.keys(patch)
+  let ordered: Set<string> | undefined
+  for (const key of keys) {
     if (!key.startsWith(orderPrefix)) continue
     const name = key.slice(orderPrefix.length)
     const order = asList(key, patch[key])
     if (!isListField(schema, name)) throw unexplained(`cannot apply $setElementOrder: ${name} is not a list field`)
     mergeOrdered(shapeOf(schema, name), result, name, patch, order, budget)
+    ordered ??= new Set()
     ordered.add(name)
   }
-  for (const key of Object.keys(patch)) {
-    if (key === retainKeys || key.startsWith(orderPrefix) || ordered.has(key)) continue
+  for (const key of keys) {
+    if (key === retainKeys || key.startsWith(orderPrefix) || ordered?.has(key)) continue
     if (key.startsWith(deletePrefix)) deleteValues(result, key.slice(deletePrefix.length), patch[key])
     else mergeMember(shapeOf(schema, key), result, key, patch[key] as JsonValue, budget)
   }
@@ -203,8 +204,7 @@ function mergeByKey({ schema, mergeKey }: Shape, old: readonly JsonObject[], pat
   const element = schema?.kind === 'list' ? schema.element : undefined
   const { kept, given } = applyListDirectives(mergeKey, old, patch)
   const merged: JsonObject[] = [...kept]
-  const places = new Map<JsonValue | undefined, number>()
-  for (const [index, item] of kept.entries()) if (!places.has(item[mergeKey])) places.set(item[mergeKey], index)
+  const places = positions(kept, itemKey(mergeKey))
   const seen = new Set<JsonValue>()
   for (const item of given) {
     const key = keyOf(mergeKey, item)

@@ -14,14 +14,17 @@ export function mergeOrder(
   liveOrder: readonly JsonValue[],
   keyOf: ItemKey,
 ): JsonValue[] {
-  const [inPatch, inLive] = [positions(patchOrder, keyOf), positions(liveOrder, keyOf)]
+  const inPatch = positions(patchOrder, keyOf)
+  const inLive = positions(liveOrder, keyOf)
   const ranked = merged.map((item) => ({ item, patch: inPatch.get(keyOf(item)) ?? -1, live: inLive.get(keyOf(item)) ?? -1 }))
   const mine = ranked.filter(({ patch }) => patch >= 0).sort((a, b) => a.patch - b.patch)
   const others = ranked.filter(({ patch }) => patch < 0).sort((a, b) => (a.live < 0 || b.live < 0 ? 0 : a.live - b.live))
   const result: JsonValue[] = []
-  let [m, o] = [0, 0]
+  let m = 0
+  let o = 0
   while (m < mine.length || o < others.length) {
-    const [next, other] = [mine[m], others[o]]
+    const next = mine[m]
+    const other = others[o]
     const otherFirst = !next || (other !== undefined && other.live >= 0 && next.live >= 0 && other.live < next.live)
     const taken = otherFirst ? others[o++] : mine[m++]
     if (taken) result.push(taken.item)
@@ -29,11 +32,12 @@ export function mergeOrder(
   return result
 }
 
-function positions(list: readonly JsonValue[], keyOf: ItemKey): ReadonlyMap<JsonValue | undefined, number> {
+/** Returns the index of the first item with each key. */
+export function positions(list: readonly JsonValue[], keyOf: ItemKey): Map<JsonValue | undefined, number> {
   const known = new Map<JsonValue | undefined, number>()
-  for (const [index, item] of list.entries()) {
-    const key = keyOf(item)
-    if (key !== undefined && !known.has(key)) known.set(key, index)
+  for (let index = list.length - 1; index >= 0; index--) {
+    const key = keyOf(list[index] as JsonValue)
+    if (key !== undefined) known.set(key, index)
   }
   return known
 }

@@ -14,7 +14,7 @@ import type { Members } from './elements.js'
 import { difference, type FieldTree, intersection, isSubset, leaf, pathTexts, union, unionAll, withNamedFields } from './field-tree.js'
 import { inOrder } from './field-order.js'
 import { fieldsOfConfiguration, fieldsOfObject } from './field-set.js'
-import { entryOf, fieldsOf, managerId, remaining, sorted, type Writer } from './managed-fields.js'
+import { entryOf, fieldsOf, isApplier, remaining, sorted, type Writer } from './managed-fields.js'
 import { mergeObjects } from './merge.js'
 import type { MergeType } from './merge-type.js'
 import { removeFields } from './remove.js'
@@ -77,9 +77,7 @@ export function* apply(application: Application): Steps<Applied> {
   const fields = yield* step(fieldsOfConfiguration(type, configuration))
   const mentioned = fields ?? leaf
   const wanted = fields && ownership.owned(fields)
-  const own = entryOf(writer, 'Apply', wanted ?? leaf)
-  const id = managerId(own)
-  const last = entries.find((entry) => managerId(entry) === id)
+  const last = entries.find((entry) => isApplier(entry, writer))
   const others = entries.filter((entry) => entry !== last)
   const liveIn = memoized((apiVersion) => inVersion(versions, live, writer.apiVersion, apiVersion))
   // Kubernetes converts the live object first, which decides the message if a conversion fails.
@@ -96,16 +94,14 @@ export function* apply(application: Application): Steps<Applied> {
     if (fields) kept.push(fields === entry.fieldsV1 ? entry : { ...entry, fieldsV1: fields })
   }
   const isSame = yield* step(sameJson(object, live))
-  if (wanted) {
-    const { time: _, ...untimed } = own
-    const time = isSame ? last?.time : writer.time
-    kept.push(entryWithTime(untimed, time))
-  }
+  if (wanted) kept.push(applyEntry(writer, wanted, isSame ? last?.time : writer.time))
   return { object: isSame ? live : object, entries: sorted(kept) }
 }
 
-function entryWithTime(entry: ManagedFieldsEntry, time: string | undefined): ManagedFieldsEntry {
-  return time === undefined ? entry : { ...entry, time }
+function applyEntry(writer: Writer, fields: FieldTree, time: string | undefined): ManagedFieldsEntry {
+  const entry = entryOf({ ...writer, time: undefined }, 'Apply', fields)
+  if (time !== undefined) entry.time = time
+  return entry
 }
 
 function comparisonsOf(

@@ -92,7 +92,8 @@ function compareValues(type: MergeType, before: unknown, after: unknown): Pair |
   if (before === after) return undefined
   if (before === undefined) return { changed: wholeFields(type, after), removed: undefined }
   if (after === undefined) return { changed: undefined, removed: wholeFields(type, before) }
-  const [old, next] = [kindOf(before), kindOf(after)]
+  const old = kindOf(before)
+  const next = kindOf(after)
   if (old === 'scalar' || next === 'scalar') return old === next ? changedLeaf : ofOtherKind(type, before, after)
   const kind = old === 'null' ? next : old
   if (next !== 'null' && next !== kind) return ofOtherKind(type, before, after)
@@ -118,7 +119,8 @@ function ofOtherKind(type: MergeType, before: unknown, after: unknown): Pair {
 }
 
 function compareMaps(type: MapType, before: Members | null, after: Members | null): Pair | undefined {
-  const [old, next] = [before ?? nothing, after ?? nothing]
+  const old = before ?? nothing
+  const next = after ?? nothing
   // A change between null and empty is a change to the field itself.
   if (isEmptyMap(old) && isEmptyMap(next)) return before === null || after === null ? changedLeaf : undefined
   const result: Pair = { changed: undefined, removed: undefined }
@@ -129,13 +131,15 @@ function compareMaps(type: MapType, before: Members | null, after: Members | nul
 const noItems: readonly unknown[] = []
 
 function compareLists(type: ListType, before: readonly unknown[] | null, after: readonly unknown[] | null): Pair | undefined {
-  const [old, next] = [before ?? noItems, after ?? noItems]
+  const old = before ?? noItems
+  const next = after ?? noItems
   if (old.length === 0 && next.length === 0) return before === null || after === null ? changedLeaf : undefined
-  if (old.length === next.length && old.every((item, index) => sameJson(item, next[index])) && !holdsEmptiedInList(next)) return undefined
+  if (sameJson(old, next) && !holdsEmptiedInList(next)) return undefined
   const result: Pair = { changed: undefined, removed: undefined }
-  const [known, wanted] = [itemsByElement(type, old), itemsByElement(type, next)]
-  for (const [element, items] of wanted) compareItems(type, element, known.get(element) ?? noItems, items, result)
-  for (const [element, items] of known) if (!wanted.has(element)) compareItems(type, element, items, noItems, result)
+  const known = itemsByElement(type, old)
+  const wanted = itemsByElement(type, next)
+  wanted.forEach((items, element) => compareItems(type, element, known.get(element) ?? noItems, items, result))
+  known.forEach((items, element) => wanted.has(element) || compareItems(type, element, items, noItems, result))
   return result.changed || result.removed ? result : undefined
 }
 
@@ -152,7 +156,8 @@ function itemsByElement(type: ListType, items: readonly unknown[]): Map<string, 
 
 /** Items with duplicate keys are compared together, as one atomic field. */
 function compareItems(type: ListType, element: string, before: readonly unknown[], after: readonly unknown[], into: Pair): void {
-  const [wasTwice, isTwice] = [before.length > 1, after.length > 1]
+  const wasTwice = before.length > 1
+  const isTwice = after.length > 1
   if (wasTwice && isTwice) {
     if (!sameJson(before, after)) addElement(into, element, changedLeaf)
     return

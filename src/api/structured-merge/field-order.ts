@@ -19,6 +19,7 @@ export function markSettled(tree: FieldTree): FieldTree {
 
 /** Sorts a field set. Returns the same tree if it is already sorted, as stored sets are. */
 export function inOrder(tree: FieldTree): FieldTree {
+  if (tree === leaf || settledTrees.has(tree)) return tree
   let last: string | undefined
   let isSorted = true
   let moved: Map<string, FieldTree> | undefined
@@ -26,7 +27,7 @@ export function inOrder(tree: FieldTree): FieldTree {
     if (isSorted && last !== undefined && compareElements(last, element) > 0) isSorted = false
     last = element
     const fields = tree[element] as FieldTree
-    const ordered = fields === leaf || settledTrees.has(fields) ? fields : inOrder(fields)
+    const ordered = inOrder(fields)
     if (ordered !== fields) (moved ??= new Map()).set(element, ordered)
   }
   if (isSorted && !moved) return tree

@@ -3,6 +3,7 @@ import { limitedCauses } from '../error-limits.js'
 import { fieldElement, isEmptyMap, isInvalidElement, isMap, itemElement, type Members } from './elements.js'
 import { type FieldTree, leaf } from './field-tree.js'
 import type { ListType, MapType, MergeType } from './merge-type.js'
+import { Shape } from './shapes.js'
 import { fits, schemaViolations } from './schema-violations.js'
 
 /** The object does not match its schema. As upstream, the message lists each error with its path. */
@@ -60,30 +61,23 @@ function listFields(list: ListType, items: readonly unknown[], strict: boolean, 
     for (const item of items) fieldsOf(itemType, item, true, false)
     return leaf
   }
-  let result: FieldTree | undefined
-  let twice: Set<string> | undefined
+  let shape = Shape.empty()
+  const seen = strict && items.length > 1 ? new Set<string>() : undefined
   for (const item of items) {
     const element = itemElement(list, item)
-    if (isInvalidElement(element)) {
+    if (isInvalidElement(element) || seen?.has(element)) {
       if (strict) throw new SchemaViolation()
       continue
     }
-    result ??= own ? { '.': leaf } : {}
-    if (result[element] === undefined) {
-      result[element] = fieldsOf(itemType, item, strict, true) ?? leaf
-    } else {
-      if (strict) throw new SchemaViolation()
-      ;(twice ??= new Set()).add(element)
-    }
+    seen?.add(element)
+    shape = shape.and(element, fieldsOf(itemType, item, strict, true) ?? leaf)
   }
-  // A duplicate item can be owned only as a whole.
-  if (result && twice) for (const element of twice) result[element] = leaf
-  return result ?? (own ? leaf : undefined)
+  return own ? shape.fields() : shape.contents()
 }
 
 function mapFields(map: MapType, members: Members, strict: boolean, own: boolean): FieldTree | undefined {
   if (map.isAtomic && !strict) return leaf
-  let result: FieldTree | undefined
+  let shape = Shape.empty()
   for (const name in members) {
     const value = members[name]
     if (value === undefined) continue
@@ -95,7 +89,8 @@ function mapFields(map: MapType, members: Members, strict: boolean, own: boolean
     }
     const isOwn = !declared || value === null || (isMap(value) && isEmptyMap(value))
     const field = fieldsOf(type, value, strict, isOwn)
-    if (field) (result ??= own ? { '.': leaf } : {})[fieldElement(name)] = field
+    if (field && !map.isAtomic) shape = shape.and(fieldElement(name), field)
   }
-  return map.isAtomic ? leaf : (result ?? (own ? leaf : undefined))
+  if (map.isAtomic) return leaf
+  return own ? shape.fields() : shape.contents()
 }

@@ -50,7 +50,8 @@ function isOnlySelf(tree: FieldTree): boolean {
 
 export function union(a: FieldTree, b: FieldTree): FieldTree {
   if (a === b) return a
-  const [aLeaf, bLeaf] = [isLeaf(a), isLeaf(b)]
+  const aLeaf = isLeaf(a)
+  const bLeaf = isLeaf(b)
   if (aLeaf && bLeaf) return a
   if (aLeaf || bLeaf) return withSelf(aLeaf ? b : a)
   let result: FieldTree | undefined

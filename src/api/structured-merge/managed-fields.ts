@@ -45,6 +45,11 @@ export function managerId({ manager, operation, apiVersion, subresource }: Manag
   })
 }
 
+/** Returns whether an entry is the one that the writer's next apply replaces. */
+export function isApplier(entry: ManagedFieldsEntry, { manager, subresource }: Writer): boolean {
+  return entry.operation === 'Apply' && (entry.manager ?? '') === manager && (entry.subresource ?? '') === subresource
+}
+
 /** Keeps the last entry of each manager. Duplicates come from scale updates and from clients. */
 export function distinct(entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsEntry[] {
   if (entries.length < 2 || new Set(entries.map(({ manager }) => manager)).size === entries.length) return entries
@@ -100,15 +105,12 @@ export function entryOf(
   operation: 'Apply' | 'Update',
   fieldsV1: FieldTree,
 ): ManagedFieldsEntry {
-  return {
-    manager,
-    operation,
-    apiVersion,
-    ...(time === undefined ? {} : { time }),
-    fieldsType: 'FieldsV1',
-    fieldsV1,
-    ...(subresource === '' ? {} : { subresource }),
-  }
+  const entry: ManagedFieldsEntry =
+    time === undefined
+      ? { manager, operation, apiVersion, fieldsType: 'FieldsV1', fieldsV1 }
+      : { manager, operation, apiVersion, time, fieldsType: 'FieldsV1', fieldsV1 }
+  if (subresource !== '') entry.subresource = subresource
+  return entry
 }
 
 /** Merges the oldest Update entries of each version until the cap is met. */
@@ -145,15 +147,21 @@ function capped(entries: readonly ManagedFieldsEntry[]): readonly ManagedFieldsE
 }
 
 function byTime(a: ManagedFieldsEntry, b: ManagedFieldsEntry): number {
-  return (a.time ?? '') < (b.time ?? '') ? -1 : (a.time ?? '') > (b.time ?? '') ? 1 : 0
+  return byText(a.time, b.time)
+}
+
+function byText(a = '', b = ''): number {
+  return a < b ? -1 : a > b ? 1 : 0
 }
 
 /** Sorts entries deterministically, with Apply before Update, then by time, then by name. */
 export function sorted(entries: readonly ManagedFieldsEntry[]): ManagedFieldsEntry[] {
-  if (entries.length < 2) return [...entries]
-  const text = ({ operation, manager, apiVersion, subresource }: ManagedFieldsEntry) =>
-    [operation, manager, apiVersion, subresource ?? ''].join('\0')
-  return [...entries].sort(
-    (a, b) => (a.operation === b.operation ? byTime(a, b) : 0) || (text(a) < text(b) ? -1 : text(a) > text(b) ? 1 : 0),
+  return entries.toSorted(
+    (a, b) =>
+      byText(a.operation, b.operation) ||
+      byTime(a, b) ||
+      byText(a.manager, b.manager) ||
+      byText(a.apiVersion, b.apiVersion) ||
+      byText(a.subresource, b.subresource),
   )
 }

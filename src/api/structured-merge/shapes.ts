@@ -22,6 +22,7 @@ export class Shape {
   readonly #length: number
   #next: Map<string | FieldTree, Shape> | undefined
   #fields: FieldTree | undefined
+  #contents: FieldTree | undefined
 
   private constructor(before?: Shape, last?: string | FieldTree) {
     this.#before = before
@@ -42,7 +43,12 @@ export class Shape {
 
   /** Returns the shared, frozen set of the container and its contents. A duplicate item becomes a leaf. */
   fields(): FieldTree {
-    return (this.#fields ??= this.#before ? settled(Shape.#collect(this)) : leaf)
+    return (this.#fields ??= this.#before ? settled(Shape.#collect(this).set('.', leaf)) : leaf)
+  }
+
+  /** Returns the set without the container itself, or undefined if the container is empty. */
+  contents(): FieldTree | undefined {
+    return (this.#contents ??= this.#before && settled(Shape.#collect(this)))
   }
 
   #add(last: string | FieldTree): Shape {
@@ -55,7 +61,7 @@ export class Shape {
   }
 
   static #collect(whole: Shape): Map<string, FieldTree> {
-    const fields = new Map([['.', leaf]])
+    const fields = new Map<string, FieldTree>()
     let within = leaf
     for (let shape: Shape | undefined = whole; shape && shape.#last !== undefined; shape = shape.#before) {
       const last = shape.#last

@@ -2,23 +2,25 @@
 import type { UnknownObject } from '../../api/object.js'
 import { sameJson } from '../../api/same-json.js'
 import { forbidden, notFound } from '../../api/status.js'
-import { encodeForStore } from '../cacher/cell.js'
+import { encodeForStore, withRevision } from '../cacher/cell.js'
 import { assertPreconditions, copyForDeletion, type DeletionOptions, markDeletion, withDeletionRevision } from './deletion.js'
 import { commit, failCleanup, type Progress, readBack, type Version, written } from './persistence.js'
 import { objectKey } from './resource.js'
 import { asSeenByWrite, asStored } from './storage-form.js'
-import { admissionRequest, type ObjectStoreDeps, strategyContext, type WriteRequest } from './write-context.js'
+import { admissionRequest, type ObjectStoreDeps, type Stored, strategyContext, type WriteRequest } from './write-context.js'
 import { confirm, readAfterConflict, readForFirstAttempt } from './retries.js'
 
-export async function deleteOrMark(
-  deps: ObjectStoreDeps,
-  request: WriteRequest,
-  options: DeletionOptions,
-): Promise<{ object: UnknownObject; gone: boolean }> {
+/** The result of a deletion, with the object in its storage version. */
+export interface Deleted extends Pick<Stored, 'object' | 'bytes'> {
+  /** False if the object is only terminating. */
+  readonly gone: boolean
+}
+
+export async function deleteOrMark(deps: ObjectStoreDeps, request: WriteRequest, options: DeletionOptions): Promise<Deleted> {
   let base = await readForFirstAttempt(deps, request)
   const progress: Progress = { mayHaveWritten: false }
   for (let tries = 1; base; tries++) {
-    let outcome: { object: UnknownObject; gone: boolean } | 'conflict'
+    let outcome: Deleted | 'conflict'
     try {
       outcome = await tryDelete(deps, request, base.object, progress.marked ? { ...options, preconditions: undefined } : options, progress)
     } catch (error) {
@@ -45,7 +47,7 @@ async function tryDelete(
   old: UnknownObject,
   options: DeletionOptions,
   progress: Progress,
-): Promise<{ object: UnknownObject; gone: boolean } | 'conflict'> {
+): Promise<Deleted | 'conflict'> {
   const { served, dryRun } = request
   const { strategy } = served.stored
   const { name = '' } = old.metadata
@@ -75,7 +77,8 @@ async function tryDelete(
     const result = await commit(request, { key, expect: mark?.revision ?? expect }, progress)
     if (!result.ok) return 'conflict'
     await strategy.afterDelete?.(object, strategyContext(deps, request)).catch(failCleanup)
-    return { object: withDeletionRevision(last, result.revision), gone: true }
+    const bytes = value && withRevision(served.stored.cacher.layout, value, result.revision)
+    return { object: withDeletionRevision(last, result.revision), bytes, gone: true }
   }
   if (sameJson(object, old)) return { object, gone: false }
   const trip = served.stored.webhook && (await served.stored.webhook.roundTrip(object))
@@ -84,7 +87,7 @@ async function tryDelete(
   const value = encodeForStore(trip?.stored ?? kept)
   const result = await commit(request, { key, expect, value }, progress)
   if (!result.ok) return 'conflict'
-  return { object: written(request, { object: kept, old, value, ...readBack(trip) }, result.revision).object, gone: false }
+  return { ...written(request, { object: kept, old, value, ...readBack(trip) }, result.revision), gone: false }
 }
 
 /** Returns true if a terminating object has no finalizers and no grace period left. */

@@ -1,6 +1,5 @@
 /** Updates metadata.managedFields from the object that the client sent, before admission. */
 import { memoized } from '../../base/memoized.js'
-import { cloneJson } from '../../api/clone-json.js'
 import { apiVersionOf, type GroupVersionKind, type UnknownObject } from '../../api/object.js'
 import { ConversionError } from '../../api/structured-merge/apply.js'
 import { sameJson } from '../../api/same-json.js'
@@ -12,6 +11,7 @@ import { schemaViolations } from '../../api/structured-merge/schema-violations.j
 import type { ManagedFieldsEntry } from '../../api/types/meta-v1.js'
 import { timestamp } from '../../base/clock.js'
 import { allAtOnce, step, type Steps } from '../../base/steps.js'
+import { copyObject } from './copy-object.js'
 import { kindTracking, scaleTracking, scaleVersion, type Tracking, trackingOf } from './field-ownership.js'
 import { acrossVersions, type PacedWrite } from './manager-versions.js'
 import type { ServedResource } from './resource.js'
@@ -40,7 +40,7 @@ export function trackFields(
 ): UnknownObject | Promise<UnknownObject> {
   const { served } = write
   const withEntries = (entries: readonly ManagedFieldsEntry[] | undefined) => {
-    setEntries(object, entries)
+    setEntries(object, entries, old)
     return object
   }
   const before = entriesBefore(object, old, writer.subresource)
@@ -76,7 +76,7 @@ function ignoredPartOf({ info }: ServedResource, object: UnknownObject, subresou
 
 /** Round-trips through the storage version, because the client also owns the defaults that conversion adds, as for an HPA. */
 function asStored({ conversion, info }: ServedResource, object: UnknownObject): UnknownObject {
-  return conversion && info.typeId !== 'custom' ? conversion.fromStored(conversion.toStored(cloneJson(object))) : object
+  return conversion && info.typeId !== 'custom' ? conversion.fromStored(conversion.toStored(copyObject(object))) : object
 }
 
 /** Sets the managedFields of a Scale. The entries of `old` must already use the Scale's field paths. */
@@ -115,8 +115,10 @@ function* entriesAfter(
   }
 }
 
-export function setEntries({ metadata }: UnknownObject, entries: readonly ManagedFieldsEntry[] | undefined): void {
-  if (entries && entries.length > 0) metadata.managedFields = entries.map(withOrderedFields)
+/** Sorts the field set of each entry, unless it is the one that `old` was stored with. */
+export function setEntries({ metadata }: UnknownObject, entries: readonly ManagedFieldsEntry[] | undefined, old?: UnknownObject): void {
+  const stored = new Set(old?.metadata.managedFields)
+  if (entries && entries.length > 0) metadata.managedFields = entries.map((entry) => (stored.has(entry) ? entry : withOrderedFields(entry)))
   else delete metadata.managedFields
 }
 

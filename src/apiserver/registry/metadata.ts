@@ -70,7 +70,8 @@ export function dropNewVersion(metadata: ObjectMeta): void {
 
 /** Returns true if uid, creationTimestamp and resourceVersion match the stored object, as after a read-modify-write. */
 export function isAsRead({ metadata }: UnknownObject, old: UnknownObject): boolean {
-  return (['uid', 'creationTimestamp', 'resourceVersion'] as const).every((name) => metadata[name] === old.metadata[name])
+  const { uid, creationTimestamp, resourceVersion } = old.metadata
+  return metadata.uid === uid && metadata.creationTimestamp === creationTimestamp && metadata.resourceVersion === resourceVersion
 }
 
 /** Restores the metadata fields that an update cannot change. */
@@ -86,8 +87,8 @@ export function keepSystemMetadata(object: UnknownObject, old: UnknownObject): v
 }
 
 function setOrDelete<K extends keyof ObjectMeta>(metadata: ObjectMeta, key: K, value: ObjectMeta[K]): void {
-  if (value === undefined) delete metadata[key]
-  else metadata[key] = value
+  if (value !== undefined) metadata[key] = value
+  else if (key in metadata) delete metadata[key]
 }
 
 /** Returns the generation after an update. The strategy decides which changes increase it. */
@@ -98,8 +99,9 @@ export function nextGeneration(object: UnknownObject, old: UnknownObject, strate
   return changed ? (old.metadata.generation ?? 0) + 1 : old.metadata.generation
 }
 
-function contentOf({ metadata: _, status: __, kind: ___, apiVersion: ____, ...content }: UnknownObject): unknown {
-  return content
+/** Returns the spec, or the fields that a kind has in its place. */
+export function contentOf(object: UnknownObject): unknown {
+  return { ...object, metadata: undefined, status: undefined, kind: undefined, apiVersion: undefined }
 }
 
 /** Throws Conflict if the object's UID is set and differs from the stored one. */

@@ -8,7 +8,7 @@
 import type { GroupVersionKind, UnknownObject } from '../../api/object.js'
 import { isAbsentFromCache } from './cache-demand.js'
 import { create } from './create.js'
-import { deleteOrMark } from './delete.js'
+import { type Deleted, deleteOrMark } from './delete.js'
 import type { DeletionOptions } from './deletion.js'
 import { readObject } from './persistence.js'
 import { objectKey } from './resource.js'
@@ -47,7 +47,7 @@ export class ObjectStore {
   }
 
   /** Deletes an object, or only marks it as terminating if it has a grace period or finalizers. */
-  delete(request: WriteRequest, options: DeletionOptions): Promise<{ object: UnknownObject; gone: boolean }> {
+  delete(request: WriteRequest, options: DeletionOptions): Promise<Deleted> {
     return deleteOrMark(this.#deps, request, options).finally(() => this.#deps.queues.leave(request))
   }
 

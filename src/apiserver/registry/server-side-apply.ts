@@ -78,7 +78,7 @@ function* applyTo(
   const application = { live, configuration, entries, writer: asWriter, force, ownership: ownership(subresource), versions }
   const { object, entries: next } = yield* applied(application)
   const result = { ...object, metadata: { ...(object as UnknownObject).metadata } } as UnknownObject
-  setEntries(result, next)
+  setEntries(result, next, old)
   if (manager === kubectlManager) renewLastApplied(result, configuration)
   return result
 }

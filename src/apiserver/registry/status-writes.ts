@@ -1,6 +1,7 @@
 /** Decides for each kind whether a status update can change metadata, like PrepareForUpdate in upstream's status strategies. */
 import { cloneJson } from '../../api/clone-json.js'
 import type { KubeObject, UnknownObject } from '../../api/object.js'
+import { copyObject } from './copy-object.js'
 
 interface Kind {
   readonly group: string
@@ -54,7 +55,7 @@ export function keepMetadata(kind: Kind, object: UnknownObject, old: UnknownObje
   if (kind.group === 'apiregistration.k8s.io') return restoreFields(object, old, userFields)
   if (!ignoresMetadata(kind)) return resetMetadata(object, old)
   const { managedFields } = object.metadata
-  object.metadata = cloneJson(old.metadata)
+  object.metadata = copyObject({ metadata: old.metadata }).metadata
   if (managedFields) object.metadata.managedFields = managedFields
   else delete object.metadata.managedFields
 }

@@ -1,8 +1,8 @@
 /** Normalizes an object to the form in which it is stored. */
-import { cloneJson } from '../../api/clone-json.js'
 import type { UnknownObject } from '../../api/object.js'
 import { withQuantityFormsOf } from '../../api/quantity-forms.js'
 import { kindCodec } from '../../api/scheme.js'
+import { copyObject } from './copy-object.js'
 import type { ServedResource } from './resource.js'
 
 /** The client or a mutator can have used another version, so a custom resource is pruned and defaulted for the storage version. */
@@ -16,7 +16,7 @@ export function asStored({ stored }: ServedResource, object: UnknownObject): Unk
 
 /** With the conversion strategy None, a write sees only the stored fields that its own version has, and therefore drops the others. */
 export function asSeenByWrite({ info, conversion }: ServedResource, object: UnknownObject): UnknownObject {
-  return conversion && info.typeId === 'custom' ? conversion.toStored(conversion.fromStored(cloneJson(object))) : object
+  return conversion && info.typeId === 'custom' ? conversion.toStored(conversion.fromStored(copyObject(object))) : object
 }
 
 /** Returns the old object for a comparison with the new one, in which an equal quantity in another form is no change. */

@@ -107,7 +107,7 @@ export interface Strategy<T extends KubeObject = UnknownObject> {
   readonly subresources?: Readonly<Record<string, SubresourceStrategy<T>>>
   /**
    * Handles POST for subresources whose body is another kind, such as "binding". Each function modifies `object` according to `body`, or
-   * throws a StatusError.
+   * throws a StatusError. The fields of its metadata and spec are shared with the stored object, so it may only replace those.
    */
   readonly actions?: Readonly<Record<string, (object: T, body: UnknownObject, context: StrategyContext) => void>>
   /** Sets the key prefix under /registry/, such as "services/specs". Defaults to the name of the resource. */

@@ -8,13 +8,13 @@ import { sameJson } from '../../api/same-json.js'
 import { invalid } from '../../api/status.js'
 import type { AdmissionRequest } from '../admission/admission.js'
 import { isReadyForRemoval } from './delete.js'
-import { assertVersion, dropDuplicateOwners, isAsRead, keepSystemMetadata, nextGeneration } from './metadata.js'
+import { assertVersion, contentOf, dropDuplicateOwners, isAsRead, keepSystemMetadata, nextGeneration } from './metadata.js'
 import { droppingManagersIfTooLarge, encodeForEtcd, encodeWithinLimit } from './object-size.js'
 import { commit, failCleanup, hasUnknownOutcome, type Progress, readBack, written } from './persistence.js'
 import { objectKey } from './resource.js'
 import { ignoresMetadata, keepMetadata } from './status-writes.js'
 import { asCompared, asSeenByWrite, asStored, clearEmptyLists, defaultAgain } from './storage-form.js'
-import type { Allocation, StrategyContext } from './strategy.js'
+import type { Allocation, Strategy, StrategyContext } from './strategy.js'
 import { assertValid } from './validation.js'
 import { admissionRequest, type ObjectStoreDeps, type Stored, strategyContext, type WriteRequest } from './write-context.js'
 
@@ -39,7 +39,7 @@ interface Attempt extends Update {
   stored?: Stored
 }
 
-const steps = [checkPreconditions, mutate, prepare, allocate, validate, addWarnings, admit, store]
+const steps = [checkPreconditions, mutate, prepare, allocate, validate, addWarnings, admit, applyDefaults, store]
 
 /** Returns the stored object, or "conflict" if `old` is no longer the stored version. */
 export async function tryUpdate(update: Update): Promise<Stored | 'conflict'> {
@@ -105,11 +105,13 @@ function prepare(attempt: Attempt): void {
   if (generation !== undefined) object.metadata.generation = generation
 }
 
-async function allocate(attempt: Attempt): Promise<void> {
+/** Returns a promise only for the few kinds that allocate, so that the others do not pay for one. */
+function allocate(attempt: Attempt): void | Promise<void> {
   const { deps, request, object, old } = attempt
-  const { strategy } = request.served.stored
-  if (request.subresource === '' && strategy.beforeWrite)
-    attempt.allocation = await strategy.beforeWrite(object, old, strategyContext(deps, request))
+  if (request.subresource !== '') return
+  return request.served.stored.strategy.beforeWrite?.(object, old, strategyContext(deps, request)).then((allocation) => {
+    attempt.allocation = allocation
+  })
 }
 
 function validate({ deps, request, object, old, compared, otherUid }: Attempt): void | Promise<void> {
@@ -124,10 +126,13 @@ function addWarnings({ request: { served, subresource, warnings }, object, old }
 }
 
 /** Runs validating admission. */
-async function admit({ deps, request: { served, form }, object, old, admission }: Attempt): Promise<void> {
+function admit({ deps, request: { form }, object, old, admission }: Attempt): void | Promise<void> {
   object.metadata.resourceVersion ||= old.metadata.resourceVersion
-  if (admission) await deps.admission.validate(form ? { ...admission, object: form.of(object), oldObject: form.of(old) } : admission)
-  defaultAgain(served, object)
+  return admission && deps.admission.validate(form ? { ...admission, object: form.of(object), oldObject: form.of(old) } : admission)
+}
+
+function applyDefaults({ request, object }: Attempt): void {
+  defaultAgain(request.served, object)
 }
 
 async function store(attempt: Attempt): Promise<void> {
@@ -141,7 +146,7 @@ async function commitUpdate({ deps, request, object, old, progress }: Update): P
   const kept = asStored(request.served, object)
   const gone = isReadyForRemoval(request, object)
   // Upstream clears selfLink when it stores an object, so a dry run and an update that completes a deletion keep it.
-  if (!request.dryRun && !gone) delete kept.metadata.selfLink
+  if (kept.metadata.selfLink !== undefined && !request.dryRun && !gone) delete kept.metadata.selfLink
   const key = stored.prefix + objectKey(info, old.metadata.namespace ?? '', old.metadata.name ?? '')
   const expect = Number(old.metadata.resourceVersion)
   // As upstream, applying empty labels to a custom resource counts as a change, even if only a managedFields time differs.
@@ -173,8 +178,7 @@ function prepareForUpdate(request: WriteRequest, object: UnknownObject, old: Unk
     if (info.subresources.has('status')) copyMember(object, old, 'status')
     strategy.prepareForUpdate?.(object, old, context)
   } else if (request.subresource === 'status') {
-    for (const member of new Set([...Object.keys(object), ...Object.keys(old)]))
-      if (member !== 'status' && member !== 'metadata') copyMember(object, old, member)
+    keepAllButStatus(object, old, strategy)
     keepMetadata(info, object, old)
     strategy.prepareForStatusUpdate?.(object, old, context)
   } else if (request.subresource === 'scale') {
@@ -184,6 +188,13 @@ function prepareForUpdate(request: WriteRequest, object: UnknownObject, old: Unk
   }
 }
 
+/** Shares the restored fields with `old`, which lets the later comparisons skip them. Only a second defaulting would modify them. */
+function keepAllButStatus(object: UnknownObject, old: UnknownObject, { isDefaultedTwice }: Strategy): void {
+  for (const member in object) if (member !== 'status' && !(member in old)) delete object[member]
+  for (const member in old)
+    if (member !== 'status' && member !== 'metadata') object[member] = isDefaultedTwice ? cloneJson(old[member]) : old[member]
+}
+
 function copyMember(object: UnknownObject, old: UnknownObject, member: string): void {
   if (member in old) object[member] = cloneJson(old[member])
   else delete object[member]
@@ -191,12 +202,11 @@ function copyMember(object: UnknownObject, old: UnknownObject, member: string): 
 
 /** Compares two objects and ignores managedFields times, so that a no-op update is not written. */
 function isSame(object: UnknownObject, old: UnknownObject): boolean {
-  const { metadata, ...rest } = object
-  const { metadata: oldMetadata, ...oldRest } = old
-  // Metadata first: it is small, and most writes change it.
-  return sameJson(withoutTimes(metadata), withoutTimes(oldMetadata)) && sameJson(rest, oldRest)
+  // The status and the metadata come first, because they are small and most writes change one of them.
+  if (!sameJson(object.status, old.status) || !sameJson(withoutTimes(object.metadata), withoutTimes(old.metadata))) return false
+  return sameJson(contentOf(object), contentOf(old)) && object.kind === old.kind && object.apiVersion === old.apiVersion
 }
 
 function withoutTimes(metadata: UnknownObject['metadata']): unknown {
-  return { ...metadata, managedFields: metadata.managedFields?.map(({ time: _, ...entry }) => entry) }
+  return { ...metadata, managedFields: metadata.managedFields?.map((entry) => ({ ...entry, time: undefined })) }
 }

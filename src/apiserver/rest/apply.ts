@@ -1,5 +1,4 @@
 /** Handles server-side apply (application/apply-patch+yaml) for an object, or for a subresource of the same kind. */
-import { cloneJson } from '../../api/clone-json.js'
 import { apiVersionOf, type JsonObject, type JsonValue, type UnknownObject, versionKind } from '../../api/object.js'
 import { isUnsetOrEmpty, noteEmptied } from '../../api/codec/emptied.js'
 import { withNarrowInts } from '../../api/codec/narrow-ints.js'
@@ -8,6 +7,7 @@ import { kindCodec } from '../../api/scheme.js'
 import { badRequest, conflict, hasReason, StatusError, unexplained } from '../../api/status.js'
 import type { Stored, WriteRequest } from '../registry/write-context.js'
 import { applyConfiguration, type ApplyRequest, describeConfiguration, withoutEntries } from '../registry/server-side-apply.js'
+import { copyObject } from '../registry/copy-object.js'
 import { setEntries } from '../registry/field-tracking.js'
 import { authorizeCreate } from './authorize-create.js'
 import { decodeObject, fieldValidationOf, UndecodableError } from './body.js'
@@ -102,7 +102,7 @@ async function appliedTo(rest: RestRequest, application: Application, old: Unkno
   const applied = await merged(rest, application, before)
   // A conversion can lose information, as autoscaling/v1 does, so an apply that changes nothing must not pass through it.
   if (served.conversion && served.info.typeId !== 'custom' && sameJson(withoutEntries(applied), withoutEntries(before))) {
-    const same = cloneJson(old)
+    const same = copyObject(old)
     setEntries(same, applied.metadata.managedFields)
     return same
   }
@@ -142,7 +142,7 @@ function decoded(rest: RestRequest, { configuration }: Application, applied: Unk
   const { info, codec } = rest.served
   const { decodeApplied } = codec
   // `decodeApplied` works in place, so copy the merge result, which shares values with the stored object.
-  const decode = decodeApplied ? (value: JsonValue) => decodeApplied(cloneJson(value)) : codec.decode
+  const decode = decodeApplied ? (value: JsonValue) => decodeApplied(copyObject(value)) : codec.decode
   const decodable = { info, codec: { decode, applyDefaults: codec.applyDefaults } }
   const narrow = withNarrowInts(kindCodec(info)?.schema, applied as unknown as JsonValue, configuration)
   const object = asObject(configuration, () => decodeObject(decodable, narrow, 'Ignore', () => undefined))

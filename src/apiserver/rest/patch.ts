@@ -18,11 +18,11 @@ import {
   unrouted,
   unsupportedMediaType,
 } from '../../api/status.js'
-import { cloneJson } from '../../api/clone-json.js'
 import { unknownMax } from '../../api/codec/decode.js'
 import { goText } from '../../api/structured-merge/go-values.js'
 import { messageOf } from '../../base/errors.js'
 import { lazily } from '../../base/lazily.js'
+import { copyObject } from '../registry/copy-object.js'
 import { applyObject, applyType } from './apply.js'
 import { type Decodable, fieldValidationOf, noteDuplicates, UndecodableError } from './body.js'
 import type { RestDeps, RestRequest } from './context.js'
@@ -80,7 +80,7 @@ export async function patchObject(rest: RestRequest, deps: RestDeps): Promise<vo
     const result = applyPatch(patcher, served.info, target, patch)
     if (pacer.isDue()) await pacer.pause()
     // Custom resources are decoded in place, so copy the result, which shares values with the stored object.
-    const patched = isCustom ? cloneJson(result) : result
+    const patched = isCustom ? copyObject(result) : result
     const warn = (message: string) => warnings.push(message)
     const readAs = isCustom || hasVersion(patched) ? served : { info: served.info, codec: ofNoVersion }
     const object = decodePatched({ type, patch, patched }, () => decodeSent(readAs, patched, validation, warn, twice))

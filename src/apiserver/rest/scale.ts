@@ -8,6 +8,7 @@ import { labelSelectorOf, selectorOfLabels } from '../../api/selectors/label.js'
 import { badRequest, internalError, invalid, methodNotSupported, notFound } from '../../api/status.js'
 import type { LabelSelector, ObjectMeta } from '../../api/types/meta-v1.js'
 import { FieldErrors } from '../../api/validation/field-errors.js'
+import { copyObject } from '../registry/copy-object.js'
 import { scaleVersion } from '../registry/field-ownership.js'
 import { setEntries, trackScale } from '../registry/field-tracking.js'
 import { assertUid } from '../registry/metadata.js'
@@ -70,7 +71,7 @@ export async function serveScale(rest: RestRequest, deps: RestDeps): Promise<voi
       assertUid({ group: served.info.group, resource: `${served.info.resource}/scale` }, object, old)
     }
     const untracked = entries.length === 0 && !next.metadata.managedFields?.length
-    setEntries(object, untracked ? [] : parentEntries(entries, next.metadata.managedFields ?? [], pathOf, apiVersion))
+    setEntries(object, untracked ? [] : parentEntries(entries, next.metadata.managedFields ?? [], pathOf, apiVersion), old)
     return toStored(served, object)
   })
   answer(scaleOf(view, toServed(served, object)))
@@ -83,7 +84,7 @@ function admittedScale(served: ServedResource, view: ScaleView, sent: AdmittedFo
     sent,
     of: (object) => scaleOf(view, toServed(served, object)),
     into(object, { spec }: Scalable) {
-      const inServed = cloneJson(toServed(served, object))
+      const inServed = toServed(served, object)
       if ((spec?.replicas ?? 0) === (view.replicas(inServed) ?? 0)) return
       view.setReplicas(inServed, spec?.replicas ?? 0)
       Object.assign(object, toStored(served, inServed))
@@ -114,7 +115,7 @@ async function changeOf(rest: RestRequest, deps: RestDeps): Promise<Change> {
     return decodePatched({ type, patch: value, patched: next }, () => decodeScale(next, validation, warn, twice))
   }
   return (present) => {
-    const wanted = patched(cloneJson(present) as unknown as JsonValue)
+    const wanted = patched(present as unknown as JsonValue)
     bindName(rest, wanted)
     trackScale(wanted, present, writer)
     return wanted
@@ -187,7 +188,7 @@ function withReplicas({ info, codec, stored }: ServedResource, view: ScaleView, 
     errors.nonNegative('spec.replicas', replicas)
     if (errors.count > 0) throw invalid(scaleKind, old.metadata.name ?? '', errors.list)
   }
-  const object = cloneJson(old)
+  const object = copyObject(old)
   view.setReplicas(object, replicas)
   // The parent of the replicas can be new and have defaults. With several versions, the storage version's defaults are applied later.
   if (stored.defined?.size === 1) codec.applyDefaults(object)

@@ -1,16 +1,16 @@
 /** Handles POST, PUT and DELETE for objects, and for subresources of the same kind. */
 import { cloneJson } from '../../api/clone-json.js'
-import { parseJson, stringifyJson } from '../../api/codec/exact-json.js'
 import type { UnknownObject } from '../../api/object.js'
 import { returnsDeleted } from '../../api/returned-objects.js'
 import { badRequest, conflict, StatusError } from '../../api/status.js'
-import { type Cell, objectOf } from '../cacher/cell.js'
+import type { Steps } from '../../base/steps.js'
+import { type Cell, nameOfKey } from '../cacher/cell.js'
 import type { FieldWriter } from '../registry/field-tracking.js'
 import { bindNamespace, dropDuplicateOwners, dropSentVersion, dropSystemMetadata } from '../registry/metadata.js'
 import type { DeletionOptions } from '../registry/deletion.js'
 import type { Stored, WriteRequest } from '../registry/write-context.js'
 import { authorizeCreate } from './authorize-create.js'
-import { fieldValidationOf, parseBody } from './body.js'
+import { type FieldValidation, fieldValidationOf, parseBody } from './body.js'
 import type { RestDeps, RestRequest } from './context.js'
 import { deletionOptions, unsafeOptionError } from './deletion-options.js'
 import { toServed } from './to-served.js'
@@ -31,14 +31,7 @@ export async function createObject(rest: RestRequest, deps: RestDeps): Promise<v
   const validation = fieldValidationOf(request.query, info.verb)
   const write = writeRequest(rest)
   const writer = fieldWriter(rest, deps)
-  const twice: string[] = []
-  const value = parseBody(pacer.measure(await request.body()), request.credentials.header('content-type'), {
-    twice,
-    kind: served.info.kind,
-  })
-  if (pacer.isDue()) await pacer.pause()
-  const object = decodeSent(served, value, validation, (message) => warnings.push(message), twice)
-  if (pacer.isDue()) await pacer.pause()
+  const object = await pacer.run(decodeBody(rest, pacer.measure(await request.body()), validation, warnings))
   bindNamespace(object.metadata, served.info.namespaced, info.namespace)
   dropSystemMetadata(object.metadata)
   dropDuplicateOwners(object.metadata, warnings)
@@ -47,24 +40,35 @@ export async function createObject(rest: RestRequest, deps: RestDeps): Promise<v
   answer(201, stored)
 }
 
+function* decodeBody(
+  { served, request }: RestRequest,
+  bytes: Uint8Array,
+  validation: FieldValidation,
+  warnings: string[],
+): Steps<UnknownObject> {
+  const twice: string[] = []
+  const value = parseBody(bytes, request.credentials.header('content-type'), { twice, kind: served.info.kind })
+  yield
+  const object = decodeSent(served, value, validation, (message) => warnings.push(message), twice)
+  yield
+  return object
+}
+
 export async function updateObject(rest: RestRequest, deps: RestDeps): Promise<void> {
-  const { served, info, request, warnings, pacer } = rest
+  const { info, request, pacer } = rest
   const answer = writeResponder(rest, deps)
   const validation = fieldValidationOf(request.query, info.verb)
   const write = writeRequest(rest)
   const writer = fieldWriter(rest, deps)
-  const twice: string[] = []
-  const value = parseBody(pacer.measure(await request.body()), request.credentials.header('content-type'), {
-    twice,
-    kind: served.info.kind,
-  })
-  if (pacer.isDue()) await pacer.pause()
-  const object = decodeSent(served, value, validation, (message) => warnings.push(message), twice)
-  if (pacer.isDue()) await pacer.pause()
-  bindName(rest, object)
-  // Drop duplicates before field tracking, so that they do not count as a change.
-  dropDuplicateOwners(object.metadata, warnings)
-  const result = await updateOrCreate(rest, deps, { write, writer, object })
+  const bytes = pacer.measure(await request.body())
+  const read = async (warnings: string[]): Promise<UnknownObject> => {
+    const object = await pacer.run(decodeBody(rest, bytes, validation, warnings))
+    bindName(rest, object)
+    // Drop duplicates before field tracking, so that they do not count as a change.
+    dropDuplicateOwners(object.metadata, warnings)
+    return object
+  }
+  const result = await updateOrCreate(rest, deps, { write, writer, object: await read(rest.warnings), readAgain: () => read([]) })
   answer(result.created ? 201 : 200, result)
 }
 
@@ -72,21 +76,20 @@ interface Replacement {
   readonly write: WriteRequest
   readonly writer: FieldWriter
   readonly object: UnknownObject
+  /** Decodes the body again. Each retry needs its own object, because an attempt modifies it. */
+  readAgain(): Promise<UnknownObject>
 }
 
 /** Updates an object, or creates it if its kind allows create on update, as Lease and Endpoints do. */
-async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer, object }: Replacement): Promise<Stored> {
+async function updateOrCreate(rest: RestRequest, deps: RestDeps, { write, writer, object, readAgain }: Replacement): Promise<Stored> {
   const { served } = rest
   const { strategy } = served.stored
   const mayCreate = strategy.allowCreateOnUpdate === true && write.subresource === ''
-  const pristine = stringifyJson(object)
-  if (write.pacer.isDue()) await write.pacer.pause()
   const isConditional = (object.metadata.resourceVersion || '0') !== '0'
   let tries = 0
   try {
-    return await deps.objects.update(isConditional ? { ...write, isConditional } : write, (old) => {
-      // Each retry needs a fresh copy, because an attempt modifies the object.
-      const next = tries++ === 0 ? object : (parseJson(pristine) as UnknownObject)
+    return await deps.objects.update(isConditional ? { ...write, isConditional } : write, async (old) => {
+      const next = tries++ === 0 ? object : await readAgain()
       return toTracked(rest, next, toServed(served, old), writer)
     })
   } catch (error) {
@@ -117,8 +120,8 @@ export async function deleteObject(rest: RestRequest, deps: RestDeps): Promise<v
     return respondDeleted(rest, { details: { name: info.name, kind: served.info.kind }, code: 200 })
   }
   const write = { ...writeRequest(rest), dryRun, options: { ...options } }
-  const { object, gone } = await deps.objects.delete(write, options)
-  if (!gone || returnsDeleted(served.info)) return answer(!gone && cascades ? 202 : 200, { object })
+  const { object, bytes, gone } = await deps.objects.delete(write, options)
+  if (!gone || returnsDeleted(served.info)) return answer(!gone && cascades ? 202 : 200, { object, bytes })
   const { resource, group } = served.info
   const { uid, resourceVersion } = object.metadata
   respondDeleted(rest, { metadata: { resourceVersion }, details: { name: info.name, ...(group ? { group } : {}), kind: resource, uid } })
@@ -143,7 +146,7 @@ export async function deleteCollection(rest: RestRequest, deps: RestDeps): Promi
   const deleted: Cell[] = []
   for (let at = 0; at < found.length; at += parallelDeletions) {
     const batch = found.slice(at, at + parallelDeletions)
-    const results = await Promise.all(batch.map((cell) => deleteOne(write, deps, objectOf<UnknownObject>(cell), options)))
+    const results = await Promise.all(batch.map((cell) => deleteOne(write, deps, cell, options)))
     deleted.push(...batch.filter((_, i) => results[i]))
   }
   // The response lists the objects as they were before the deletion.
@@ -151,8 +154,8 @@ export async function deleteCollection(rest: RestRequest, deps: RestDeps): Promi
 }
 
 /** Returns false if the object was already deleted. */
-async function deleteOne(write: WriteRequest, deps: RestDeps, object: UnknownObject, options: DeletionOptions): Promise<boolean> {
-  const { name = '', namespace = '' } = object.metadata
+async function deleteOne(write: WriteRequest, deps: RestDeps, { key }: Cell, options: DeletionOptions): Promise<boolean> {
+  const { name, namespace } = nameOfKey(key)
   try {
     await deps.objects.delete({ ...write, name, namespace }, options)
     return true
@@ -177,7 +180,7 @@ export async function actOnObject(rest: RestRequest, deps: RestDeps): Promise<bo
   if (body.metadata.name !== info.name) throw badRequest(`name in URL does not match name in ${kind.kind} object`)
   await validateAdmission()
   const updated = await deps.objects.update(write, (old) => {
-    const object = cloneJson(old)
+    const object = { ...old, metadata: { ...old.metadata }, spec: { ...(old.spec as object) }, status: cloneJson(old.status) }
     action(object, body, context)
     return object
   })
