@@ -6,10 +6,12 @@
  * admission and validation run again. A request is never retried once it may have changed the store.
  */
 import type { GroupVersionKind, UnknownObject } from '../../api/object.js'
+import { isAbsentFromCache } from './cache-demand.js'
 import { create } from './create.js'
-import { deleteOrMark } from './delete.js'
+import { type Deleted, deleteOrMark } from './delete.js'
 import type { DeletionOptions } from './deletion.js'
 import { readObject } from './persistence.js'
+import { objectKey } from './resource.js'
 import { guaranteedUpdate } from './update.js'
 import { admissionRequest, type ObjectStoreDeps, type Stored, type WriteRequest } from './write-context.js'
 import { WriteQueues } from './write-queues.js'
@@ -26,6 +28,11 @@ export class ObjectStore {
     return readObject(request, live)
   }
 
+  /** Returns true if the watch cache shows that an object does not exist. Only the store can confirm it. */
+  seemsAbsent({ served, namespace, name }: WriteRequest): boolean {
+    return isAbsentFromCache(served.stored, objectKey(served.info, namespace, name))
+  }
+
   /** Creates an object, which must be decoded, defaulted and in the storage version. This method modifies it. */
   create(request: WriteRequest, object: UnknownObject): Promise<Stored> {
     return create(this.#deps, request, object)
@@ -40,7 +47,7 @@ export class ObjectStore {
   }
 
   /** Deletes an object, or only marks it as terminating if it has a grace period or finalizers. */
-  delete(request: WriteRequest, options: DeletionOptions): Promise<{ object: UnknownObject; gone: boolean }> {
+  delete(request: WriteRequest, options: DeletionOptions): Promise<Deleted> {
     return deleteOrMark(this.#deps, request, options).finally(() => this.#deps.queues.leave(request))
   }
 
