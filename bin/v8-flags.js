@@ -1,5 +1,6 @@
 // Applies the profiles of v8-profiles.js to this process.
 const v8 = require('node:v8')
+const { collectWhenIdle } = require('./v8-idle-collector.js')
 const { defaults, isTuningOff, profiles, toFlags } = require('./v8-profiles.js')
 
 const largeHeapBytes = 64 * 2 ** 20
@@ -13,10 +14,12 @@ const firstSecondsMs = 2_000
  * @param {readonly string[]} words The command and its flags.
  * @param {readonly string[]} execArgv The flags with which Node.js started. The sizes among them have already taken effect.
  * @param {Pick<typeof v8, 'setFlagsFromString' | 'getHeapSpaceStatistics'>} engine
+ * @param {() => void} startCollector
  * @returns {<T>(act: () => T) => T}
  */
-function tuneV8([command = '', ...flags], execArgv, engine = v8) {
+function tuneV8([command = '', ...flags], execArgv, engine = v8, startCollector = collectWhenIdle) {
   if (isTuningOff()) return (act) => act()
+  startCollector()
   const set = (settings) => {
     for (const flag of toFlags(settings)) engine.setFlagsFromString(flag)
   }

@@ -16,9 +16,10 @@ function start(command: string, execArgv: string[] = []) {
     const [, name = '', value = ''] = /^--([^=]+)=(.*)$/.exec(flag) ?? []
     flags[name] = value
   }
-  const withDefaults = tuneV8(command.split(' '), execArgv, { setFlagsFromString, getHeapSpaceStatistics: () => [heap] })
+  const startCollector = vi.fn()
+  const withDefaults = tuneV8(command.split(' '), execArgv, { setFlagsFromString, getHeapSpaceStatistics: () => [heap] }, startCollector)
   const load = () => withDefaults(() => ({ ...flags }))
-  return { flags, heap, load, whileLoading: load() }
+  return { flags, heap, load, startCollector, whileLoading: load() }
 }
 
 it('loads code under the same flags in every process', () => {
@@ -68,6 +69,8 @@ it.each([
 
 it('sets no flag, now or later, if tuning is off', () => {
   vi.stubEnv('QUORATE_V8_TUNING', 'off')
-  expect(start('kubelet', elastic).flags).toEqual({})
+  const { flags, startCollector } = start('kubelet', elastic)
+  expect(flags).toEqual({})
+  expect(startCollector).not.toHaveBeenCalled()
   expect(vi.getTimerCount()).toBe(0)
 })
