@@ -30,6 +30,7 @@ import {
 } from '../../storage/store.js'
 import { type Cell, cellOfObject, decodeStored, encodeForStore, peekObject, type Layout, objectOf, withRevision } from './cell.js'
 import { CellMemory } from './cell-memory.js'
+import { CellSlabs } from './cell-slabs.js'
 import { CacheEvent, framesOf, initialFrames } from './events.js'
 import type { Filter } from './filter.js'
 import type { Freshness } from './freshness.js'
@@ -89,6 +90,7 @@ export class Cacher {
   readonly layout: Layout
   readonly #options: CacherOptions
   readonly #cells = new SortedCells()
+  readonly #slabs = new CellSlabs(memory, this.#cells)
   readonly #watchers = new Watchers()
   readonly #handlers = new Set<ChangeHandler>()
   readonly #abort = new AbortController()
@@ -267,7 +269,7 @@ export class Cacher {
 
   /** Returns a stored value as the cache holds it. */
   bytesOf(value: Uint8Array, revision: number): Uint8Array {
-    return withRevision(this.layout, value, revision, (size) => memory.allocate(size, this.#cells))
+    return withRevision(this.layout, value, revision, (size) => this.#slabs.allocate(size))
   }
 
   /**
@@ -480,11 +482,14 @@ export class Cacher {
 
   /** Drops the oldest events in one batch. */
   #trimRing(): void {
+    const bytesBefore = this.#ringBytes
     let gone = 0
     while (this.#ring.length - gone > ringEvents || this.#ringBytes > ringBytesMax / 2)
       this.#ringBytes -= (this.#ring[gone++] as CacheEvent).size
     this.#ringFrom = (this.#ring[gone - 1] as CacheEvent).revision
     this.#ring = this.#ring.slice(gone)
+    // A replaced or deleted cell is in use until its event leaves the ring.
+    this.#slabs.release(bytesBefore - this.#ringBytes, () => this.#cells.range('').concat(this.#ring.flatMap(({ old }) => old ?? [])))
   }
 
   #notify(key: string, object: UnknownObject | undefined, old: UnknownObject | undefined): void {

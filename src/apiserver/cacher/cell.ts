@@ -11,6 +11,7 @@ import type { KubeObject, UnknownObject } from '../../api/object.js'
 import type { ResourceInfo } from '../../api/kinds.js'
 import type { Row } from '../../api/tables/table.js'
 import type { Labels } from '../../api/selectors/label.js'
+import { isSlab } from './cell-slabs.js'
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
@@ -18,8 +19,8 @@ const decoder = new TextDecoder()
 export interface Cell {
   /** "namespace/name", or "name". */
   readonly key: string
-  /** The whole object as JSON. */
-  readonly bytes: Uint8Array
+  /** The whole object as JSON. cell-slabs.ts may replace it with an equal copy. */
+  bytes: Uint8Array
   readonly revision: number
   readonly labels: Labels
   /** Selectable fields beyond metadata.name and metadata.namespace, in the order of the layout's fieldNames. */
@@ -102,8 +103,10 @@ export function withRevision(
 
 /** Returns the JSON with a trailing newline. A buffer from `withRevision` already has one, so it is not copied. */
 export function asLine(json: Uint8Array): Uint8Array {
-  const whole = new Uint8Array(json.buffer, json.byteOffset)
-  if (whole.length === json.length + 1 && whole[json.length] === newline) return whole
+  const rest = new Uint8Array(json.buffer, json.byteOffset)
+  // In any other shared buffer, such as Node's pool, the next byte can still change.
+  const ownsNextByte = rest.length === json.length + 1 || isSlab(json.buffer)
+  if (ownsNextByte && rest[json.length] === newline) return rest.subarray(0, json.length + 1)
   const line = new Uint8Array(json.length + 1)
   line.set(json)
   line[json.length] = newline

@@ -7,7 +7,7 @@ import { permissiveSimulation } from '../../../api/simulation.js'
 import { socketUrl } from '../../../base/local-socket.js'
 import { makeDirectory, readIfPresent, writeFileAtomically } from '../../../base/node/files.js'
 import { startLockVariable } from '../../../component-base/etcd-start-turn.js'
-import { fewArenas } from '../../../component-base/small-memory.js'
+import { burstAllocator } from '../../../component-base/small-memory.js'
 import { type ProfileName, v8Flags } from '../../../component-base/v8-tuning.js'
 import { etcdFlags, type EtcdVersion, withCurrentProbes } from '../../../manifests/etcd.js'
 import { loadBalancerCidr } from '../../config/layout/components.js'
@@ -67,7 +67,7 @@ export function processSpec(context: LocalContext, cluster: ProcessCluster, name
 }
 
 function nodeCommand({ launcher }: LocalContext, name: string, profiles: readonly ProfileName[], args: readonly string[]): ProcessSpec {
-  return { name, command: launcher.node, args: [...v8Flags(...profiles), launcher.entry, ...args], env: fewArenas }
+  return { name, command: launcher.node, args: [...v8Flags(...profiles), launcher.entry, ...args], env: burstAllocator }
 }
 
 /**
