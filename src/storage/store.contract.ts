@@ -38,7 +38,7 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
       it('creates a key that must be absent, once', async () => {
         const key = `${fresh()}a`
         const first = await put(key, 'one', 'absent')
-        expect(first).toMatchObject({ createRevision: first.revision, version: 1 })
+        expect(await store.get(key)).toMatchObject({ revision: first.revision, createRevision: first.revision, version: 1 })
         const second = await store.commit({ key, expect: 'absent', value: bytes('two') })
         expect(second.ok).toBe(false)
         expect(!second.ok && text(second.current?.value)).toBe('one')
@@ -48,7 +48,7 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
         const key = `${fresh()}a`
         const first = await put(key, 'one')
         const second = await put(key, 'two', first.revision)
-        expect(second).toMatchObject({ createRevision: first.revision, version: 2 })
+        expect(await store.get(key)).toMatchObject({ revision: second.revision, createRevision: first.revision, version: 2 })
         expect(second.revision).toBeGreaterThan(first.revision)
         const stale = await store.commit({ key, expect: first.revision, value: bytes('three') })
         expect(stale).toMatchObject({ ok: false, current: { revision: second.revision, version: 2 } })
@@ -60,7 +60,8 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
         expect((await store.commit({ key, expect: first.revision + 1000 })).ok).toBe(false)
         expect((await store.commit({ key, expect: first.revision })).ok).toBe(true)
         expect(await store.get(key)).toBeUndefined()
-        expect(await put(key, 'again', 'absent')).toMatchObject({ version: 1 })
+        await put(key, 'again', 'absent')
+        expect(await store.get(key)).toMatchObject({ version: 1 })
       })
 
       it('fails to delete a key that does not exist', async () => {

@@ -95,7 +95,7 @@ export interface Change {
 }
 
 export type CommitResult =
-  | { readonly ok: true; readonly revision: number; readonly createRevision: number; readonly version: number }
+  | { readonly ok: true; readonly revision: number }
   /**
    * The key did not match `expect`. `current` is its entry, or undefined if it does not exist. Deleting a key that does not exist also has
    * this result, even with 'any'.

@@ -183,8 +183,7 @@ export class Engine implements Store {
       change.value === undefined ? { type: 'delete', key } : { type: 'put', key, value: change.value, lease: change.lease }
     const event = this.#applyOperations([operation])[0] as StoreEvent
     await this.#flushed()
-    if (event.type === 'delete') return { ok: true, revision: event.revision, createRevision: 0, version: 0 }
-    return { ok: true, revision: event.revision, createRevision: event.createRevision, version: event.version }
+    return { ok: true, revision: event.revision }
   }
 
   /** Applies the operations at one new, pending revision. */

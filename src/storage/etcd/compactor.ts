@@ -47,7 +47,7 @@ export function startCompactor({ store, clock, logger, intervalMs }: CompactorOp
       return
     }
     const target = knownRevision
-    knownVersion = result.version
+    knownVersion++
     knownRevision = result.revision
     if (target > 0) await store.compact(target)
   }

@@ -143,7 +143,7 @@ class EtcdStore implements Store {
     for (let resends = 0; ; ) {
       const since = this.#seen
       try {
-        const result = commitResult(change, await this.#transact(change, transactionOf(change, since)))
+        const result = commitResult(await this.#transact(change, transactionOf(change, since)))
         if (result.ok) return result
         const wasFenced = change.expect === 'absent' && !result.current
         if (wasFenced) continue
@@ -281,16 +281,15 @@ class EtcdStore implements Store {
   async #settleCreation({ key, value }: Change, since: number, error: StoreUnavailableError): Promise<CommitResult | undefined> {
     const ending = new AbortController()
     const cancel = this.#clock.timer(scaled(settleMs), () => ending.abort())
-    const created = (revision: number): CommitResult => ({ ok: true, revision, createRevision: revision, version: 1 })
     try {
       const current = await this.get(key)
-      if (current?.version === 1 && isSame(current.value, value)) return created(current.revision)
+      if (current?.version === 1 && isSame(current.value, value)) return { ok: true, revision: current.revision }
       await this.#touch(fenceKey)
       const until = this.#seen
       const batches = this.#lanes.watch(key, since + 1, ending.signal, { withProgress: true })
       for await (const { events, revision } of batches) {
         const made = events.find((event) => event.type === 'put' && event.key === key && isSame(event.value, value))
-        if (made) return created(made.revision)
+        if (made) return { ok: true, revision: made.revision }
         if (revision >= until) return undefined
       }
     } catch {
@@ -342,26 +341,15 @@ function transactionOf({ key: text, expect, value, lease }: Change, since: numbe
       : expect === 'any'
         ? [{ result: rpc.compareResult.greater, target: rpc.compareTarget.version, key, version: 0 }]
         : [{ result: rpc.compareResult.equal, target: rpc.compareTarget.mod, key, modRevision: expect === 'absent' ? 0 : expect }]
-  const success =
-    value === undefined
-      ? [{ deleteRange: { key } }]
-      : expect === 'absent'
-        ? [{ put: { key, value, ...(lease ? { lease } : {}) } }]
-        : // The new version is only known by reading it in the same transaction.
-          [{ put: { key, value, ...(lease ? { lease } : {}) } }, { range: { key, keysOnly: true } }]
+  const success = [value === undefined ? { deleteRange: { key } } : { put: { key, value, lease } }]
   return rpc.txnRequest.encode({ compare: [...compare, ...fence], success, failure: [{ range: { key } }] })
 }
 
-function commitResult(change: Change, { header, succeeded, responses }: ReturnType<typeof rpc.txnResponse.decode>): CommitResult {
+function commitResult({ header, succeeded, responses }: ReturnType<typeof rpc.txnResponse.decode>): CommitResult {
   const revision = header?.revision ?? 0
-  if (!succeeded) {
-    const kv = responses[0]?.range?.kvs[0]
-    return { ok: false, current: kv && entryOf(kv), revision }
-  }
-  if (change.value === undefined) return { ok: true, revision, createRevision: 0, version: 0 }
-  if (change.expect === 'absent') return { ok: true, revision, createRevision: revision, version: 1 }
-  const kv = responses[1]?.range?.kvs[0]
-  return { ok: true, revision, createRevision: kv?.createRevision ?? 0, version: kv?.version ?? 0 }
+  if (succeeded) return { ok: true, revision }
+  const kv = responses[0]?.range?.kvs[0]
+  return { ok: false, current: kv && entryOf(kv), revision }
 }
 
 function isSame(a: Uint8Array, b: Uint8Array | undefined): boolean {

@@ -78,7 +78,7 @@ describe.skipIf(etcdMissing)(`etcd that loses members${etcdMissing ? ` (${etcdMi
       for (let i = 0; i < 100; i++) create()
       await cluster.signal(leader, signal)
       for (let i = 0; i < 100; i++) create()
-      for (const result of await Promise.all(results)) expect(result).toMatchObject({ ok: true, version: 1 })
+      for (const result of await Promise.all(results)) expect(result).toMatchObject({ ok: true })
       expect((await store.range('/c/')).entries.filter(({ version }) => version !== 1)).toEqual([])
     },
     60_000,
@@ -108,7 +108,8 @@ describe.skipIf(etcdMissing)(`etcd that loses members${etcdMissing ? ` (${etcdMi
       const key = `/s/${written.length}`
       written.push(key)
       // An unconditional write is never resent, so it fails if its connection is dropped.
-      expect(await store.commit({ key, expect: 'any', value: value(key) })).toMatchObject({ ok: true, version: 1 })
+      expect(await store.commit({ key, expect: 'any', value: value(key) })).toMatchObject({ ok: true })
+      expect(await store.get(key)).toMatchObject({ version: 1 })
     }
 
     while (warn.mock.calls.length === 0) {

@@ -78,7 +78,8 @@ describe('a write whose response was lost', () => {
   it('succeeds once when the first copy never arrives', async () => {
     const { revision } = await store.commit({ key, expect: 'absent', value: bytes('old') })
     const { result } = await sendDelayed({ key, expect: revision, value: bytes('new') })
-    expect(await result).toMatchObject({ ok: true, version: 2 })
+    expect(await result).toMatchObject({ ok: true })
+    expect(await engine.get(key)).toMatchObject({ version: 2 })
   })
 
   it('reports a create as applied although another client has changed the key since', async () => {

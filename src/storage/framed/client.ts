@@ -42,8 +42,6 @@ interface ResponseHead {
   readonly more?: boolean
   readonly count?: number
   readonly ok?: 0 | 1
-  readonly c?: number
-  readonly ver?: number
   readonly w?: BatchHead[]
 }
 
@@ -93,7 +91,7 @@ class FramedClient implements Store {
   async commit({ key, expect, value, lease }: Change): Promise<CommitResult> {
     const { answer, payload } = await this.#request({ m: 'commit', k: key, x: expect, v: value && 1, lease }, value, true)
     const revision = answer.rev ?? 0
-    if (answer.ok === 1) return { ok: true, revision, createRevision: answer.c ?? 0, version: answer.ver ?? 0 }
+    if (answer.ok === 1) return { ok: true, revision }
     return { ok: false, current: answer.r ? new Values(payload).entry(answer.r as EntryHead) : undefined, revision }
   }
 

@@ -120,7 +120,7 @@ class Connection {
     switch (head.m) {
       case 'commit': {
         const result = await engine.commit({ key: k, expect: head.x ?? 'any', value: head.v && payload, lease })
-        if (result.ok) return this.#send({ i, ok: 1, rev: result.revision, c: result.createRevision, ver: result.version })
+        if (result.ok) return this.#send({ i, ok: 1, rev: result.revision })
         const { current, revision } = result
         return this.#send({ i, ok: 0, rev: revision, r: current && entryHead(current) }, current && [current.value])
       }
