@@ -8,6 +8,16 @@ const tuningVariable = 'QUORATE_V8_TUNING'
 const isNode20 = process.version.startsWith('v20.')
 
 /**
+ * V8 collects the young generation when its buffers reach four times this flag, whatever its own size. Node.js 24 raised that from 32 to
+ * 128 MiB, which glibc then keeps. Other versions do not have the flag, or have another default.
+ * @param {number} mebibytes
+ * @returns {Record<string, number>}
+ */
+function youngBuffers(mebibytes) {
+  return process.version.startsWith('v24.') ? { 'scavenger-max-new-space-capacity-mb': mebibytes / 4 } : {}
+}
+
+/**
  * `start` has the flags for Node's command line, because V8 reads heap sizes only once. The launcher sets the flags in `running`. It
  * adds those in `firstSeconds` for two seconds, and those in `largeHeap` when the heap has grown.
  */
@@ -21,12 +31,12 @@ const profiles = {
 
   // A local cluster's store. Its heap is small, but V8 counts the buffers of recent writes against its limit. With less room to grow, a
   // busy store would run a full collection about once a second.
-  store: { start: { 'max-semi-space-size': 4, 'heap-growing-percent': 150 } },
+  store: { start: { 'max-semi-space-size': 4, 'heap-growing-percent': 150 }, running: youngBuffers(16) },
 
   // A local cluster's control plane nodes and fleet, which hold its objects. They start small, but need no full collection to start.
   elastic: {
     start: { 'min-semi-space-size': 4, 'max-semi-space-size': 32, 'initial-old-space-size': 48, 'heap-growing-percent': 30 },
-    running: { 'semi-space-growth-factor': 1 },
+    running: { 'semi-space-growth-factor': 1, ...youngBuffers(16) },
     // Little of the code that is hot during the start runs again, so optimizing it would cost more than it saves.
     firstSeconds: isNode20 ? { 'interrupt-budget': 1_000_000 } : {},
     largeHeap: {
@@ -34,6 +44,7 @@ const profiles = {
       // the young generation, and waits longer between full collections.
       'semi-space-growth-factor': 2,
       'heap-growing-percent': 70,
+      ...youngBuffers(128),
     },
   },
 
@@ -67,6 +78,7 @@ const defaults = {
   'initial-old-space-size': 0,
   'max-inlined-bytecode-size-cumulative': 920,
   ...(isNode20 ? { 'interrupt-budget': 67_584 } : {}),
+  ...youngBuffers(128),
 }
 
 /** @returns {boolean} */
