@@ -43,6 +43,10 @@ export function sparseMessage<F extends AnyFields<F>>(fields: F): Message<Partia
   return compile(fields, true) as Message<Partial<DecodedFields<F>>, EncodableFields<F>>
 }
 
+/** Messages share a writer, because allocating and growing its buffer costs more than filling it. A large buffer is not kept. */
+let spareWriter: ProtoWriter | undefined
+const spareBytesMax = 64 * 2 ** 10
+
 function compile(fields: object, isSparse: boolean): Message<unknown> {
   const known = Object.entries(fields) as [string, Field<unknown>][]
   const defaulted = isSparse ? [] : known
@@ -69,9 +73,12 @@ function compile(fields: object, isSparse: boolean): Message<unknown> {
     return value
   }
   const encode = (value: Loose) => {
-    const writer = new ProtoWriter()
+    // A writer is put back only after a complete message, so an error leaves no bytes behind for the next one.
+    const writer = spareWriter ?? new ProtoWriter()
+    spareWriter = undefined
     write(writer, value)
-    return writer.finish()
+    if (writer.length <= spareBytesMax) spareWriter = writer
+    return writer.take()
   }
   return { encode, write, read, decode: (bytes) => read(new ProtoReader(bytes)) }
 }
@@ -111,6 +118,8 @@ export function bool(number: number): Field<boolean> {
 
 /** A 64-bit ID as a decimal string, because a JavaScript number would lose digits. '0' means unset. */
 export function id64(number: number, signedness: 'int64' | 'uint64' = 'int64'): Field<string> {
+  // Every response of etcd repeats the same IDs, and formatting a bigint is slow.
+  let last = { bits: 0n, text: '0' }
   return {
     number,
     wireType: wire.varint,
@@ -120,7 +129,11 @@ export function id64(number: number, signedness: 'int64' | 'uint64' = 'int64'): 
       writer.tag(number, wire.varint)
       writer.varint(BigInt(value))
     },
-    read: (reader) => String(signedness === 'int64' ? BigInt.asIntN(64, reader.varint64()) : reader.varint64()),
+    read(reader) {
+      const bits = reader.varint64()
+      if (bits !== last.bits) last = { bits, text: String(signedness === 'int64' ? BigInt.asIntN(64, bits) : bits) }
+      return last.text
+    },
   }
 }
 

@@ -212,11 +212,14 @@ export class ProtoReader {
 
   /** Reads an unsigned 64-bit varint. */
   varint64(): bigint {
-    let value = 0n
-    for (let shift = 0n; shift < 70n; shift += 7n) {
+    // Every operation on a bigint allocates, so the bits are collected in two numbers of 35 bits each.
+    let low = 0
+    let high = 0
+    for (let at = 0, scale = 1; at < varintBytesMax; at++, scale *= 0x80) {
       const byte = this.#byte()
-      value |= BigInt(byte & 0x7f) << shift
-      if (byte < 0x80) return BigInt.asUintN(64, value)
+      if (at < 5) low += (byte & 0x7f) * scale
+      else high += (byte & 0x7f) * (scale / 2 ** 35)
+      if (byte < 0x80) return BigInt.asUintN(64, (BigInt(high) << 35n) | BigInt(low))
     }
     throw new ProtoError('proto: integer overflow')
   }

@@ -3,7 +3,7 @@
  * are dropped, and the next member takes over. Reads are retried for a bounded time. A write that may have been applied is never retried.
  * A member that is only slow completes its calls in flight, while new calls and all streams move to a faster one.
  */
-import type { Clock } from '../../base/clock.js'
+import type { Cancel, Clock } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import { withoutBrackets } from '../../base/host-port.js'
 import { answersTcp } from '../../base/node/tcp-answer.js'
@@ -42,7 +42,9 @@ export interface CallOptions {
   /** The timeout of all attempts together. */
   readonly totalMs?: number
   /** Cancels the call. */
-  readonly signal?: AbortSignal
+  readonly signal?: AbortSignal | undefined
+  /** Receives a function that cancels the call, each time that an attempt starts. */
+  readonly onStart?: ((cancel: Cancel) => void) | undefined
 }
 
 /** An attempt that takes longer means that the member hangs or cannot reach the others. */
@@ -116,9 +118,9 @@ export class Endpoints {
       const channel = this.#channel()
       const leftMs = limitMs - (this.#clock.monotonic() - startedAtMs)
       const fullMs = scaled(options.timeoutMs ?? attemptMs)
-      const cancelProbe = this.#clock.timer(probeAfterMs, () => void this.#failOverIfUnreachable(channel))
+      const cancelProbe = this.#probeSoon(channel)
       try {
-        const attempt = { metadata: requireLeader, signal: options.signal }
+        const attempt = { metadata: requireLeader, signal: options.signal, onStart: options.onStart }
         throwObjection(this.#fence?.objectionToRequest(channel.url), { sent: false })
         const answer = await channel.unary(path, request, Math.min(fullMs, Math.max(leftMs, 1)), attempt)
         // The member can have changed its cluster since the last check, so each response is verified too.
@@ -136,7 +138,7 @@ export class Endpoints {
         if (this.#clock.monotonic() - startedAtMs >= limitMs) throw leftMs < fullMs && last ? last : error
         last = error
       } finally {
-        cancelProbe()
+        cancelProbe?.()
       }
       // Pause after trying every member once.
       if (attempt % this.#channels.length === 0) await this.#clock.sleep(pauseMs, options.signal)
@@ -204,9 +206,14 @@ export class Endpoints {
     return this.#leaderCheck
   }
 
+  /** A lone member is never probed, because no other could take over. */
+  #probeSoon(channel: Channel): Cancel | undefined {
+    return this.#channels.length > 1 ? this.#clock.timer(probeAfterMs, () => void this.#failOverIfUnreachable(channel)) : undefined
+  }
+
   /** Fails over if the member's host is unreachable, so that calls in flight do not have to time out. */
   async #failOverIfUnreachable(channel: Channel): Promise<void> {
-    if (this.#channels.length === 1 || this.#probing.has(channel)) return
+    if (this.#probing.has(channel)) return
     this.#probing.add(channel)
     const { hostname, port, protocol } = new URL(channel.url)
     const address = { host: withoutBrackets(hostname), port: Number(port) || (protocol === 'https:' ? 443 : 80) }

@@ -5,7 +5,7 @@
  * A write whose response was lost ends in success or in `unknownOutcome`, never in a failed comparison: the state that it failed
  * against may be its own. It is resent only when at most one of its copies can be applied.
  */
-import type { Clock } from '../../base/clock.js'
+import type { Cancel, Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import {
@@ -26,7 +26,7 @@ import { type ChannelTls, RpcError } from '../../base/node/grpc/channel.js'
 import { grpcCode } from '../../base/node/grpc/status.js'
 import { type CallOptions, Endpoints } from './endpoints.js'
 import type { Fence } from './fence/fence.js'
-import { afterKey, keyBytes, rangeEnd } from './keys.js'
+import { afterKey, keyBytes, keyText, rangeEnd } from './keys.js'
 import type { Message } from '../../base/proto-messages.js'
 import { scaled } from '../../base/timeout-scale.js'
 import { isRaisedForJson } from './raised-limit.js'
@@ -226,7 +226,7 @@ class EtcdStore implements Store {
   }
 
   async #range(request: Parameters<typeof rpc.rangeRequest.encode>[0], signal?: AbortSignal) {
-    const options = { repeatable: true, ...(signal ? { signal } : {}) }
+    const options = { repeatable: true, signal }
     const seen = this.#seen
     const answer = await this.#call(rpc.methods.range, rpc.rangeRequest.encode(request), rpc.rangeResponse, options, request.revision)
     const revision = answer.header?.revision ?? seen
@@ -263,15 +263,19 @@ class EtcdStore implements Store {
   }
 
   async #transact({ key, expect }: Change, request: Uint8Array) {
-    const call = (signal?: AbortSignal) =>
-      this.#call(rpc.methods.txn, request, rpc.txnResponse, { repeatable: false, timeoutMs: writeTimeoutMs, ...(signal ? { signal } : {}) })
+    const call = (onStart?: CallOptions['onStart']) =>
+      this.#call(rpc.methods.txn, request, rpc.txnResponse, { repeatable: false, timeoutMs: writeTimeoutMs, onStart })
     // An unconditional write could be applied twice, so it is never abandoned and resent.
     if (expect === 'any') return call()
-    const lost = new AbortController()
+    let cancelAttempt: Cancel | undefined
     const revision = expect === 'absent' ? 0 : expect
-    const write = { key, revision, term: this.#term, sentAtMs: this.#clock.monotonic(), giveUp: () => lost.abort() }
+    const write = { key, revision, term: this.#term, sentAtMs: this.#clock.monotonic(), giveUp: () => cancelAttempt?.() }
     this.#unanswered.add(write)
-    return call(lost.signal).finally(() => this.#unanswered.delete(write))
+    try {
+      return await call((cancel) => (cancelAttempt = cancel))
+    } finally {
+      this.#unanswered.delete(write)
+    }
   }
 
   /**
@@ -358,6 +362,6 @@ function isSame(a: Uint8Array, b: Uint8Array | undefined): boolean {
 
 function entryOf({ key, value, modRevision, createRevision, version, lease }: rpc.KeyValue): Entry {
   // Copy the value, because it is a slice of a larger response.
-  const entry = { key: Buffer.from(key).toString(), value: new Uint8Array(value), revision: modRevision, createRevision, version }
+  const entry = { key: keyText(key), value: new Uint8Array(value), revision: modRevision, createRevision, version }
   return lease === '0' ? entry : { ...entry, lease }
 }

@@ -3,6 +3,10 @@ export function keyBytes(text: string): Buffer {
   return Buffer.from(text)
 }
 
+export function keyText(bytes: Uint8Array): string {
+  return (Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes)).toString()
+}
+
 /** The first key after this one. */
 export function afterKey(text: string): Buffer {
   return Buffer.from(`${text}\0`)

@@ -5,7 +5,7 @@ import { type Batch, CompactedError, type Entry, FutureRevisionError, type Store
 import type { RpcError, Stream } from '../../base/node/grpc/channel.js'
 import { warning } from '../../base/warning.js'
 import type { Endpoints } from './endpoints.js'
-import { keyBytes, rangeEnd } from './keys.js'
+import { keyBytes, keyText, rangeEnd } from './keys.js'
 import * as rpc from './rpc.js'
 import type { Subscriber } from './subscriber.js'
 
@@ -258,7 +258,7 @@ function filterByPrefix(prefix: string, batch: Batch): Batch | undefined {
 }
 
 function eventOf({ type, kv }: ReturnType<typeof rpc.event.decode>): StoreEvent {
-  const key = Buffer.from(kv?.key ?? []).toString()
+  const key = kv ? keyText(kv.key) : ''
   const revision = kv?.modRevision ?? 0
   if (type === rpc.eventType.delete) return { type: 'delete', key, revision }
   const put = {

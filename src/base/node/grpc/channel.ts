@@ -45,6 +45,8 @@ export interface UnaryOptions {
   readonly metadata?: Readonly<Record<string, string>>
   /** Cancels the call. The outcome of the request is then unknown. */
   readonly signal?: AbortSignal | undefined
+  /** Receives a function that cancels the call in the same way. For a call that is rarely canceled, it is much cheaper than a signal. */
+  readonly onStart?: ((cancel: Cancel) => void) | undefined
 }
 
 export interface StreamHandlers {
@@ -76,7 +78,8 @@ export class Channel {
     this.url = options.url
   }
 
-  async unary(path: string, request: Uint8Array, timeoutMs: number, { metadata = {}, signal }: UnaryOptions = {}): Promise<Buffer> {
+  async unary(path: string, request: Uint8Array, timeoutMs: number, options: UnaryOptions = {}): Promise<Buffer> {
+    const { metadata = {}, signal, onStart } = options
     const session = await this.#connected()
     return new Promise((resolve, reject) => {
       let answer: Buffer | undefined
@@ -103,6 +106,7 @@ export class Channel {
         setImmediate(() => giveUp(new RpcError(grpcCode.deadlineExceeded, `no response within ${Math.round(timeoutMs)} ms`, true))),
       )
       stream.end(frameMessage(request))
+      onStart?.(onAbort)
     })
   }
 
