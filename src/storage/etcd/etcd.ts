@@ -5,7 +5,7 @@
  * A write whose response was lost ends in success or in `unknownOutcome`, never in a failed comparison: the state that it failed
  * against may be its own. It is resent only when at most one of its copies can be applied.
  */
-import type { Clock } from '../../base/clock.js'
+import type { Cancel, Clock } from '../../base/clock.js'
 import { QuorateError } from '../../base/errors.js'
 import type { Logger } from '../../base/logger.js'
 import {
@@ -26,7 +26,7 @@ import { type ChannelTls, RpcError } from '../../base/node/grpc/channel.js'
 import { grpcCode } from '../../base/node/grpc/status.js'
 import { type CallOptions, Endpoints } from './endpoints.js'
 import type { Fence } from './fence/fence.js'
-import { afterKey, keyBytes, rangeEnd } from './keys.js'
+import { afterKey, keyBytes, keyText, rangeEnd } from './keys.js'
 import type { Message } from '../../base/proto-messages.js'
 import { scaled } from '../../base/timeout-scale.js'
 import { isRaisedForJson } from './raised-limit.js'
@@ -143,7 +143,7 @@ class EtcdStore implements Store {
     for (let resends = 0; ; ) {
       const since = this.#seen
       try {
-        const result = commitResult(change, await this.#transact(change, transactionOf(change, since)))
+        const result = commitResult(await this.#transact(change, transactionOf(change, since)))
         if (result.ok) return result
         const wasFenced = change.expect === 'absent' && !result.current
         if (wasFenced) continue
@@ -226,7 +226,7 @@ class EtcdStore implements Store {
   }
 
   async #range(request: Parameters<typeof rpc.rangeRequest.encode>[0], signal?: AbortSignal) {
-    const options = { repeatable: true, ...(signal ? { signal } : {}) }
+    const options = { repeatable: true, signal }
     const seen = this.#seen
     const answer = await this.#call(rpc.methods.range, rpc.rangeRequest.encode(request), rpc.rangeResponse, options, request.revision)
     const revision = answer.header?.revision ?? seen
@@ -263,15 +263,19 @@ class EtcdStore implements Store {
   }
 
   async #transact({ key, expect }: Change, request: Uint8Array) {
-    const call = (signal?: AbortSignal) =>
-      this.#call(rpc.methods.txn, request, rpc.txnResponse, { repeatable: false, timeoutMs: writeTimeoutMs, ...(signal ? { signal } : {}) })
+    const call = (onStart?: CallOptions['onStart']) =>
+      this.#call(rpc.methods.txn, request, rpc.txnResponse, { repeatable: false, timeoutMs: writeTimeoutMs, onStart })
     // An unconditional write could be applied twice, so it is never abandoned and resent.
     if (expect === 'any') return call()
-    const lost = new AbortController()
+    let cancelAttempt: Cancel | undefined
     const revision = expect === 'absent' ? 0 : expect
-    const write = { key, revision, term: this.#term, sentAtMs: this.#clock.monotonic(), giveUp: () => lost.abort() }
+    const write = { key, revision, term: this.#term, sentAtMs: this.#clock.monotonic(), giveUp: () => cancelAttempt?.() }
     this.#unanswered.add(write)
-    return call(lost.signal).finally(() => this.#unanswered.delete(write))
+    try {
+      return await call((cancel) => (cancelAttempt = cancel))
+    } finally {
+      this.#unanswered.delete(write)
+    }
   }
 
   /**
@@ -281,16 +285,15 @@ class EtcdStore implements Store {
   async #settleCreation({ key, value }: Change, since: number, error: StoreUnavailableError): Promise<CommitResult | undefined> {
     const ending = new AbortController()
     const cancel = this.#clock.timer(scaled(settleMs), () => ending.abort())
-    const created = (revision: number): CommitResult => ({ ok: true, revision, createRevision: revision, version: 1 })
     try {
       const current = await this.get(key)
-      if (current?.version === 1 && isSame(current.value, value)) return created(current.revision)
+      if (current?.version === 1 && isSame(current.value, value)) return { ok: true, revision: current.revision }
       await this.#touch(fenceKey)
       const until = this.#seen
       const batches = this.#lanes.watch(key, since + 1, ending.signal, { withProgress: true })
       for await (const { events, revision } of batches) {
         const made = events.find((event) => event.type === 'put' && event.key === key && isSame(event.value, value))
-        if (made) return created(made.revision)
+        if (made) return { ok: true, revision: made.revision }
         if (revision >= until) return undefined
       }
     } catch {
@@ -342,26 +345,15 @@ function transactionOf({ key: text, expect, value, lease }: Change, since: numbe
       : expect === 'any'
         ? [{ result: rpc.compareResult.greater, target: rpc.compareTarget.version, key, version: 0 }]
         : [{ result: rpc.compareResult.equal, target: rpc.compareTarget.mod, key, modRevision: expect === 'absent' ? 0 : expect }]
-  const success =
-    value === undefined
-      ? [{ deleteRange: { key } }]
-      : expect === 'absent'
-        ? [{ put: { key, value, ...(lease ? { lease } : {}) } }]
-        : // The new version is only known by reading it in the same transaction.
-          [{ put: { key, value, ...(lease ? { lease } : {}) } }, { range: { key, keysOnly: true } }]
+  const success = [value === undefined ? { deleteRange: { key } } : { put: { key, value, lease } }]
   return rpc.txnRequest.encode({ compare: [...compare, ...fence], success, failure: [{ range: { key } }] })
 }
 
-function commitResult(change: Change, { header, succeeded, responses }: ReturnType<typeof rpc.txnResponse.decode>): CommitResult {
+function commitResult({ header, succeeded, responses }: ReturnType<typeof rpc.txnResponse.decode>): CommitResult {
   const revision = header?.revision ?? 0
-  if (!succeeded) {
-    const kv = responses[0]?.range?.kvs[0]
-    return { ok: false, current: kv && entryOf(kv), revision }
-  }
-  if (change.value === undefined) return { ok: true, revision, createRevision: 0, version: 0 }
-  if (change.expect === 'absent') return { ok: true, revision, createRevision: revision, version: 1 }
-  const kv = responses[1]?.range?.kvs[0]
-  return { ok: true, revision, createRevision: kv?.createRevision ?? 0, version: kv?.version ?? 0 }
+  if (succeeded) return { ok: true, revision }
+  const kv = responses[0]?.range?.kvs[0]
+  return { ok: false, current: kv && entryOf(kv), revision }
 }
 
 function isSame(a: Uint8Array, b: Uint8Array | undefined): boolean {
@@ -370,6 +362,6 @@ function isSame(a: Uint8Array, b: Uint8Array | undefined): boolean {
 
 function entryOf({ key, value, modRevision, createRevision, version, lease }: rpc.KeyValue): Entry {
   // Copy the value, because it is a slice of a larger response.
-  const entry = { key: Buffer.from(key).toString(), value: new Uint8Array(value), revision: modRevision, createRevision, version }
+  const entry = { key: keyText(key), value: new Uint8Array(value), revision: modRevision, createRevision, version }
   return lease === '0' ? entry : { ...entry, lease }
 }
