@@ -1,7 +1,6 @@
 /** Follows the requests of a test cluster, to know when it is quiet and to report its recent history. */
 import type { KubeObject } from '../../api/object.js'
 import type { Status } from '../../api/types/meta-v1.js'
-import { concat } from '../../apiserver/cacher/events.js'
 import { isFromKubernetes, testHelperUser, requestUserAgent } from '../../apiserver/control-plane-users.js'
 import { type FaultRule, faultRules } from '../../apiserver/faults/fault-rule.js'
 import type { SentResponse } from '../../apiserver/filter-chain.js'
@@ -77,7 +76,7 @@ function describe(response: SentResponse): string {
 
 /** Decodes a response in JSON or protobuf. Returns undefined for anything else. */
 export function bodyOf<T>(chunks: readonly Uint8Array[] | undefined): Partial<T> | undefined {
-  const bytes = concat(chunks ?? [])
+  const bytes = Buffer.concat(chunks ?? [])
   const isJson = bytes[0] === '{'.charCodeAt(0)
   try {
     return parseBody(bytes, isJson ? 'application/json' : 'application/vnd.kubernetes.protobuf', { kind: 'Status' }) as Partial<T>
