@@ -1,7 +1,5 @@
 /** Reads and writes the protobuf wire format, without any knowledge of schemas. */
 const encoder = new TextEncoder()
-/** Preserve a leading byte order mark, which files from Windows can have. */
-const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
 /** A shorter ASCII string has a one-byte length prefix. */
 const shortText = 64
 
@@ -161,19 +159,30 @@ export function assertWireType(field: number, type: number, wanted: number): voi
 const depthMax = 1_000
 const fieldNumberMax = 2 ** 29 - 1
 
-export class ProtoReader {
-  readonly #bytes: Uint8Array
-  readonly #depth: number
-  #at = 0
+function bufferOf(bytes: Uint8Array): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+}
 
-  constructor(bytes: Uint8Array, depth = 0) {
+export class ProtoReader {
+  /** Nested readers share these bytes, because creating a view costs more than reading most messages. */
+  readonly #bytes: Uint8Array
+  /** The same memory, for decoding strings without a view. */
+  readonly #buffer: Buffer
+  readonly #depth: number
+  readonly #end: number
+  #at: number
+
+  constructor(bytes: Uint8Array, depth = 0, start = 0, end = bytes.length, buffer = bufferOf(bytes)) {
     if (depth > depthMax) throw new ProtoError(`proto: exceeded max depth of ${depthMax}`)
     this.#bytes = bytes
+    this.#buffer = buffer
     this.#depth = depth
+    this.#at = start
+    this.#end = end
   }
 
   get done(): boolean {
-    return this.#at >= this.#bytes.length
+    return this.#at >= this.#end
   }
 
   /** The next field's number and wire type. */
@@ -186,7 +195,8 @@ export class ProtoReader {
 
   /** Reads a signed varint. It loses precision above 53 bits. */
   varint(): number {
-    return Number(this.int64())
+    const value = this.int64()
+    return typeof value === 'number' ? value : Number(value)
   }
 
   /** Reads a signed varint, as a bigint if a number would lose precision. */
@@ -198,7 +208,13 @@ export class ProtoReader {
       low |= (byte & 0x7f) << shift
       if (byte < 0x80) return low >>> 0
     }
-    let value = BigInt(low >>> 0)
+    // Times and sizes need more bits than the shift operator has, but no bigint.
+    for (let scale = 2 ** 28; shift < 49; shift += 7, scale *= 128) {
+      const byte = this.#byte()
+      low += (byte & 0x7f) * scale
+      if (byte < 0x80) return low
+    }
+    let value = BigInt(low)
     for (; shift < 70; shift += 7) {
       const byte = this.#byte()
       value |= BigInt(byte & 0x7f) << BigInt(shift)
@@ -225,7 +241,7 @@ export class ProtoReader {
   }
 
   double(): number {
-    if (this.#at + 8 > this.#bytes.length) throw new ProtoError('unexpected EOF')
+    if (this.#at + 8 > this.#end) throw new ProtoError('unexpected EOF')
     const value = new DataView(this.#bytes.buffer, this.#bytes.byteOffset).getFloat64(this.#at, true)
     this.#at += 8
     return value
@@ -233,35 +249,42 @@ export class ProtoReader {
 
   /** A view into the source. */
   bytes(): Uint8Array {
-    const length = this.varint()
-    const end = this.#at + length
-    if (length < 0 || end > this.#bytes.length) throw new ProtoError('unexpected EOF')
-    const view = this.#bytes.subarray(this.#at, end)
-    this.#at = end
-    return view
+    const start = this.#passBytes()
+    return this.#bytes.subarray(start, this.#at)
   }
 
+  /** Keeps a leading byte order mark, which files from Windows can have. */
   string(): string {
-    return decoder.decode(this.bytes())
+    const start = this.#passBytes()
+    return start === this.#at ? '' : this.#buffer.toString(undefined, start, this.#at)
   }
 
   /** A reader of the message that comes next. */
   nested(): ProtoReader {
-    return new ProtoReader(this.bytes(), this.#depth + 1)
+    const start = this.#passBytes()
+    return new ProtoReader(this.#bytes, this.#depth + 1, start, this.#at, this.#buffer)
   }
 
   skip(type: number): void {
     if (type === wire.varint) this.varint()
-    else if (type === wire.bytes) this.bytes()
+    else if (type === wire.bytes) this.#passBytes()
     else if (type === wire.fixed64) this.#at += 8
     else if (type === wire.fixed32) this.#at += 4
     else throw new ProtoError(`proto: illegal wireType ${type}`)
-    if (this.#at > this.#bytes.length) throw new ProtoError('unexpected EOF')
+    if (this.#at > this.#end) throw new ProtoError('unexpected EOF')
+  }
+
+  /** Moves past a length-prefixed value and returns the index at which its content starts. */
+  #passBytes(): number {
+    const length = this.varint()
+    const start = this.#at
+    if (length < 0 || start + length > this.#end) throw new ProtoError('unexpected EOF')
+    this.#at += length
+    return start
   }
 
   #byte(): number {
-    const byte = this.#bytes[this.#at++]
-    if (byte === undefined) throw new ProtoError('unexpected EOF')
-    return byte
+    if (this.#at >= this.#end) throw new ProtoError('unexpected EOF')
+    return this.#bytes[this.#at++] as number
   }
 }
