@@ -17,7 +17,6 @@ export const protobufType = 'application/vnd.kubernetes.protobuf'
 /** "k8s" and a zero byte come before every object. */
 const magic = Uint8Array.of(0x6b, 0x38, 0x73, 0)
 
-const encoder = new TextEncoder()
 const codecs = new WeakMap<StructSchema, MessageCodec>()
 const scalars = scalarCodecs((schema) => messageCodec(schema))
 
@@ -58,7 +57,12 @@ type Typed = TypeMeta & Readonly<Record<string, unknown>>
 
 /** Encodes an object in an envelope. Custom resources have no protobuf form. */
 export function encodeProtobuf(schema: StructSchema, object: Typed): Uint8Array {
-  return jsonToProtobuf(schema, object, encoder.encode(stringifyJson(object)))
+  return jsonToProtobuf(schema, object, jsonOf(object))
+}
+
+/** Buffer encodes a string faster than TextEncoder does. */
+function jsonOf(object: object): Uint8Array {
+  return Buffer.from(stringifyJson(object))
 }
 
 /** Like `encodeProtobuf`, for an object that is already serialized as JSON. */
@@ -72,7 +76,7 @@ export function jsonToProtobuf(schema: StructSchema, type: TypeMeta, json: Uint8
 
 /** Encodes an object without an envelope, as the Marshal method of its Go type does. */
 export function encodeBareProtobuf(schema: StructSchema, object: object): Uint8Array {
-  const json = encoder.encode(stringifyJson(object))
+  const json = jsonOf(object)
   const writer = writerFor(json)
   writeMessage(writer, schema, json)
   return new ProtoReader(writer.take()).bytes()
