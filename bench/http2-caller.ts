@@ -15,18 +15,20 @@ export interface ApiResponse {
 export class Caller {
   readonly #sessions: ClientHttp2Session[]
   readonly #authorization: RequestHeaders
+  readonly #connect: () => ClientHttp2Session
   #next = 0
 
   /** `credential` is a bearer token or a client certificate. */
   constructor(url: string, credential: string | KeyPair, sessions = 4) {
     const isToken = typeof credential === 'string'
     this.#authorization = isToken ? { authorization: `Bearer ${credential}` } : {}
-    this.#sessions = Array.from({ length: sessions }, () => {
+    this.#connect = () => {
       // The server of a benchmark signs its own certificate.
       const session = withClientGoWindows(connect(url, { rejectUnauthorized: false, ...(isToken ? {} : credential) }))
       // The streams of a session report its errors too.
       return session.on('error', () => undefined)
-    })
+    }
+    this.#sessions = Array.from({ length: sessions }, this.#connect)
   }
 
   request(method: string, path: string, body?: string, contentType = 'application/json'): Promise<ApiResponse> {
@@ -47,12 +49,18 @@ export class Caller {
 
   /** Sends a request and returns its stream, for a response that does not end. */
   open(method: string, path: string, headers: RequestHeaders, body?: string | Uint8Array): ClientHttp2Stream {
-    const session = this.#sessions[this.#next++ % this.#sessions.length] as ClientHttp2Session
     const length = body === undefined ? {} : { 'content-length': Buffer.byteLength(body) }
     const all = { ':method': method, ':path': path, ...this.#authorization, ...headers, ...length }
-    const stream = session.request(all, { endStream: body === undefined })
+    const stream = this.#nextSession().request(all, { endStream: body === undefined })
     if (body !== undefined) stream.end(body)
     return stream
+  }
+
+  /** kube-apiserver closes a connection that has been idle for 90 seconds. */
+  #nextSession(): ClientHttp2Session {
+    const at = this.#next++ % this.#sessions.length
+    const session = this.#sessions[at] as ClientHttp2Session
+    return session.closed || session.destroyed ? (this.#sessions[at] = this.#connect()) : session
   }
 
   close(): void {

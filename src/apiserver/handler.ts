@@ -44,6 +44,8 @@ export type Headers = Readonly<Record<string, string | readonly string[]>>
 export interface ByteSink {
   /** Returns false if the client is falling behind. The caller should then wait for `drained`. */
   write(chunk: Uint8Array): boolean
+  /** Like `write`, for many parts of a list. A sink has it if it can do better than to join them. */
+  writeBulk?(parts: readonly Uint8Array[]): boolean
   drained(): Promise<void>
   end(): void
   /** Calls `fn` once when the stream closes. */

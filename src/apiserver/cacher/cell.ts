@@ -38,6 +38,8 @@ export interface CellForms {
   row?: { readonly info: ResourceInfo; readonly row: Row }
   /** The object as a protobuf list item. */
   protobuf?: Uint8Array
+  /** The object's PartialObjectMetadata as protobuf. */
+  partialProtobuf?: Uint8Array
   /** The hash of the object's UID, for shard selectors. */
   uidHash?: bigint
 }

@@ -5,6 +5,9 @@ import { atRevision, type Cell, type Layout } from './cell.js'
 
 export type EventType = 'ADDED' | 'MODIFIED' | 'DELETED'
 
+/** One or more whole events, in one piece or in parts. */
+export type Frames = Uint8Array | readonly Uint8Array[]
+
 /** The wire format of watch events, such as JSON, Table or protobuf. */
 export interface Form {
   readonly name: string
@@ -116,10 +119,10 @@ export function* framesOf(events: readonly CacheEvent[], filter: Filter, first: 
 }
 
 /** The size of one write of initial events. It is also about what a stalled client keeps in memory. */
-const batchBytes = 128 * 1024
+const batchBytes = 192 * 1024
 
 /** Encodes a state as ADDED events, one batch at a time, followed by the bookmark if there is one. */
-export function* initialFrames(cells: readonly Cell[], bookmark: UnknownObject | undefined, first: Form): Generator<Uint8Array> {
+export function* initialFrames(cells: readonly Cell[], bookmark: UnknownObject | undefined, first: Form): Generator<Frames> {
   let form = first
   for (let at = 0; at < cells.length; ) {
     const parts: Uint8Array[] = []
@@ -130,7 +133,7 @@ export function* initialFrames(cells: readonly Cell[], bookmark: UnknownObject |
       }
       form = form.later ?? form
     }
-    yield Buffer.concat(parts)
+    yield parts
   }
   if (bookmark) yield form.bookmark(bookmark)
 }

@@ -5,7 +5,7 @@
 import { expired, internalError, StatusError } from '../../api/status.js'
 import { messageOf } from '../../base/errors.js'
 import type { ByteSink } from '../handler.js'
-import type { Form } from './events.js'
+import type { Form, Frames } from './events.js'
 import type { Filter } from './filter.js'
 
 /** Limits the encoded backlog. Below it, a blocked client shares the frames of its group instead of encoding its own. */
@@ -21,7 +21,7 @@ export interface WatcherOptions {
 }
 
 interface Waiting {
-  readonly frames: Uint8Array | Iterator<Uint8Array>
+  readonly frames: Uint8Array | Iterator<Frames>
   readonly sizeBytes: number
   next?: Waiting
 }
@@ -55,7 +55,7 @@ export class Watcher {
   }
 
   /** Takes frames from the iterator as the client reads. `sizeBytes` counts toward the backlog until the last one is written. */
-  writeLazily(frames: Iterator<Uint8Array>, sizeBytes = 0): void {
+  writeLazily(frames: Iterator<Frames>, sizeBytes = 0): void {
     if (this.#ended) return
     this.#enqueue({ frames, sizeBytes })
     this.#flush()
@@ -105,7 +105,7 @@ export class Watcher {
     try {
       while (this.#first && !this.#blocked) {
         const { frames } = this.#first
-        const frame: Uint8Array | undefined = ArrayBuffer.isView(frames) ? frames : frames.next().value
+        const frame: Frames | undefined = ArrayBuffer.isView(frames) ? frames : frames.next().value
         if (!frame || frame === frames) this.#dequeue(this.#first)
         if (frame) this.#send(frame)
       }
@@ -114,8 +114,10 @@ export class Watcher {
     }
   }
 
-  #send(bytes: Uint8Array): void {
-    if (this.#sink.write(bytes)) return
+  #send(frames: Frames): void {
+    const sink = this.#sink
+    const hasRoom = ArrayBuffer.isView(frames) ? sink.write(frames) : (sink.writeBulk?.(frames) ?? sink.write(Buffer.concat(frames)))
+    if (hasRoom) return
     this.#blocked = true
     this.#sink.drained().then(
       () => {

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { Pieces } from '../rest/pieces.js'
-import { borrowedPieces, coalesced } from './coalesced.js'
+import { borrowBuffer, coalesced, piecesIn, returnBuffer } from './coalesced.js'
 
-const copiesOf = (chunks) => Array.from(borrowedPieces(chunks), (piece) => Buffer.from(piece))
+const copiesOf = (chunks) => Array.from(piecesIn(borrowBuffer(2 ** 21), chunks), (piece) => Buffer.from(piece))
 
 it('writes a long response of text and bytes unchanged, in few pieces of bounded size', () => {
   const pieces = new Pieces()
@@ -14,22 +14,26 @@ it('writes a long response of text and bytes unchanged, in few pieces of bounded
     expected += text + bytes
   }
   const chunks = pieces.finish()
-  for (const written of [[...coalesced(chunks)], copiesOf(chunks), copiesOf(chunks), copiesOf(chunks)]) {
+  for (const written of [[...coalesced(chunks)], copiesOf(chunks)]) {
     expect(Buffer.concat(written).toString() === expected).toBe(true)
     expect(written.map(({ length }) => length <= 512 * 1024)).toEqual([true, true, true, true])
   }
 })
 
-it('sends a response through one buffer, and shares the pieces of a repeated one', () => {
-  const chunks = Array.from({ length: 20 }, (_, i) => Buffer.alloc(100_000, i))
-  expect(new Set(Array.from(borrowedPieces(chunks), ({ buffer }) => buffer)).size).toBe(1)
-  expect(new Set([...borrowedPieces(chunks), ...borrowedPieces(chunks)]).size).toBe(4)
+it('lends a buffer to one response at a time', () => {
+  const first = borrowBuffer(100_000)
+  expect(borrowBuffer(100_000) === first).toBe(false)
+  returnBuffer(first)
+  expect(borrowBuffer(200_000) === first).toBe(false)
+  expect(borrowBuffer(50_000) === first).toBe(true)
+  expect(borrowBuffer(50_000) === first).toBe(false)
 })
 
-it('never shares the pieces of a very long response, and makes them larger', () => {
-  const chunks = Array(2_048).fill(Buffer.alloc(2 ** 16))
-  for (const pieces of [[...borrowedPieces(chunks)], [...borrowedPieces(chunks)]]) {
-    expect(pieces).toHaveLength(128)
-    expect(new Set(pieces.map(({ buffer }) => buffer)).size).toBe(1)
-  }
+it.each([
+  [1_000, 1_000],
+  [2 ** 20, 2 ** 19],
+  [2 ** 27, 2 ** 20],
+  [2 ** 30, 2 ** 22],
+])('joins a response of %i bytes in pieces of %i', (responseBytes, pieceBytes) => {
+  expect(borrowBuffer(responseBytes).length).toBe(pieceBytes)
 })

@@ -1,15 +1,14 @@
 /** Compresses large responses and watches that start with a list, like upstream's APIResponseCompression and WatchListCompression. */
-import { Readable } from 'node:stream'
-import { createGzip } from 'node:zlib'
+import { nextTurn } from '../../base/next-turn.js'
 import { type ByteSink, type Headers, type Responder, sizeOf } from '../handler.js'
 import { isTrue } from '../request-info.js'
-import { coalesced } from './coalesced.js'
-import { gzipWatch } from './compress-watch.js'
+import { batchesOf } from './coalesced.js'
+import { gzipSink } from './gzip-sink.js'
 
 /** Below this size, compression costs more than it saves. */
 const bytesMin = 128 * 1024
-/** Each full buffer of output costs a round trip to the thread pool and a write. zlib's default is 16 KiB. */
-const outputBytes = 128 * 1024
+/** The input for one turn of the event loop, which takes about two milliseconds to compress. */
+const batchBytes = 1024 * 1024
 const bareGzip = /(?:^|,)\s*gzip\s*(?:,|$)/
 
 type Chunks = readonly Uint8Array[]
@@ -29,7 +28,7 @@ export function compressing(responder: Responder, method: string, acceptEncoding
       if (bytes <= bytesMin || headers['content-encoding'] !== undefined) return responder.respond(status, headers, chunks)
       const known = compressedBodies.get(chunks)
       if (known) responder.respond(status, gzipHeaders(headers), known)
-      else send(chunks, responder.stream(status, gzipHeaders(headers)))
+      else void send(chunks, responder.stream(status, gzipHeaders(headers)))
     },
   }
 }
@@ -43,7 +42,7 @@ export function compressingWatch(responder: Responder, query: URLSearchParams, a
     stream: (status, headers) =>
       status !== 200 || headers['content-encoding'] !== undefined || headers['content-length'] !== undefined
         ? responder.stream(status, headers)
-        : gzipWatch(responder.stream(status, gzipHeaders(headers))),
+        : gzipSink(responder.stream(status, gzipHeaders(headers))),
   }
 }
 
@@ -62,25 +61,32 @@ function varyOf({ vary }: Headers): string {
   return known.includes('Accept-Encoding') ? known : `${known}, Accept-Encoding`
 }
 
-function send(chunks: Chunks, sink: ByteSink): void {
-  const gzip = Readable.from(coalesced(chunks), { objectMode: false }).pipe(createGzip({ level: 1, chunkSize: outputBytes }))
-  if (compressedBodies.has(chunks)) remember(chunks, gzip)
-  else compressedBodies.set(chunks, undefined)
-  sink.onClose(() => gzip.destroy())
-  gzip.on('error', () => sink.end())
-  gzip.on('data', (chunk: Buffer) => {
-    if (sink.write(chunk)) return
-    gzip.pause()
-    sink.drained().then(
-      () => gzip.resume(),
-      () => gzip.destroy(),
-    )
-  })
-  gzip.once('end', () => sink.end())
+async function send(chunks: Chunks, output: ByteSink): Promise<void> {
+  const sink = gzipSink(compressedBodies.has(chunks) ? remembering(chunks, output) : output)
+  compressedBodies.set(chunks, undefined)
+  let isClosed = false
+  sink.onClose(() => (isClosed = true))
+  for (const batch of batchesOf(chunks, batchBytes)) {
+    const hasRoom = sink.writeBulk(batch)
+    // `drained` rejects if the client has disconnected.
+    await (hasRoom ? nextTurn() : sink.drained().catch(() => (isClosed = true)))
+    if (isClosed) return
+  }
+  sink.end()
 }
 
-function remember(chunks: Chunks, gzip: Readable): void {
-  const output: Buffer[] = []
-  gzip.on('data', (chunk: Buffer) => output.push(chunk))
-  gzip.once('end', () => compressedBodies.set(chunks, [Buffer.concat(output)]))
+function remembering(chunks: Chunks, sink: ByteSink): ByteSink {
+  const written: Uint8Array[] = []
+  return {
+    drained: () => sink.drained(),
+    onClose: (fn) => sink.onClose(fn),
+    write(chunk) {
+      written.push(chunk)
+      return sink.write(chunk)
+    },
+    end() {
+      compressedBodies.set(chunks, [Buffer.concat(written)])
+      sink.end()
+    },
+  }
 }

@@ -4,7 +4,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import type { WebSocketServer } from 'ws'
 import { type ByteSink, type Headers, type Responder, sizeOf } from '../handler.js'
-import { borrowedPieces } from './coalesced.js'
+import { borrowBuffer, piecesIn, returnBuffer } from './coalesced.js'
 import { messageSink } from './message-sink.js'
 import { drained, type Sink, write } from './sink.js'
 import type { UpgradeConnection } from './upgrade-connection.js'
@@ -24,8 +24,7 @@ export function streamResponder(stream: ServerHttp2Stream, id: string | string[]
       const head: OutgoingHttpHeaders = { ':status': status, 'audit-id': auditId(id), ...headers }
       head['content-length'] = length
       stream.respond(head)
-      if (chunks.length === 1) stream.end(chunks[0])
-      else writeAll(stream, chunks)
+      writeAll(stream, chunks)
     },
     stream(status, headers) {
       if (!isGone()) stream.respond({ ':status': status, 'audit-id': auditId(id), ...headers })
@@ -108,13 +107,17 @@ function plain(headers: Headers): Record<string, string | string[]> {
 /** Writes with backpressure, so that a large list is not held in memory twice. */
 function writeAll(sink: Sink, chunks: readonly Uint8Array[]): void {
   let left = sizeOf(chunks)
-  const pieces = borrowedPieces(chunks)
+  if (left === 0 || chunks.length === 1) return void sink.end(chunks[0])
+  const buffer = borrowBuffer(left)
+  const pieces = piecesIn(buffer, chunks)
   const next = (error?: Error | null): void => {
-    if (error || sink.destroyed) return
-    const piece = pieces.next().value
-    left -= piece?.length ?? 0
-    if (piece && left > 0) sink.write(piece, next)
-    else sink.end(piece)
+    // After a failed write, the buffer may still be in use.
+    if (error || (left > 0 && sink.destroyed)) return
+    if (left === 0) return returnBuffer(buffer)
+    const piece = pieces.next().value as Uint8Array
+    left -= piece.length
+    sink.write(piece, next)
+    if (left === 0) sink.end()
   }
   next()
 }

@@ -78,6 +78,8 @@ const partialHead = '{"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/v
 const encoder = new TextEncoder()
 const partialHeadBytes = encoder.encode(partialHead)
 const brace = encoder.encode('}')
+const bracket = encoder.encode('[')
+const comma = encoder.encode(',')
 
 /** Returns the JSON of an object's PartialObjectMetadata, for a resource that `keepsMetadata`. */
 export function partialParts(layout: Layout, cell: Cell): Uint8Array[] {
@@ -88,10 +90,10 @@ async function partialList({ served, cells, metadata, turns }: SplicedList): Pro
   const { layout } = served.stored.cacher
   const pieces = new Pieces()
   pieces.text(`{"kind":"PartialObjectMetadataList","apiVersion":"meta.k8s.io/v1","metadata":${JSON.stringify(metadata)},"items":`)
-  let separator = '['
+  let separator = bracket
   await inTurns(cells, turns, (cell) => {
-    pieces.text(separator)
-    separator = ','
+    pieces.add(separator)
+    separator = comma
     for (const part of partialParts(layout, cell)) pieces.add(part)
   })
   // Go serializes a nil slice as null.

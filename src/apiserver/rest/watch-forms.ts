@@ -68,7 +68,11 @@ function unparsedFrame(served: ServedResource, { as, encoding, version }: Accept
   const { layout } = served.stored.cacher
   if (encoding === 'json') return (type, cell) => jsonEvent(type, partialParts(layout, cell))
   const schema = kindSchema({ ...parseApiVersion(partialType.apiVersion), kind: partialType.kind }) as StructSchema
-  return (type, cell) => protobufEvent(type, [jsonToProtobuf(schema, partialType, Buffer.concat(partialParts(layout, cell)))])
+  return (type, cell, isInitial) => {
+    const object = cell.forms?.partialProtobuf ?? jsonToProtobuf(schema, partialType, Buffer.concat(partialParts(layout, cell)))
+    if (isInitial) (cell.forms ??= {}).partialProtobuf = object
+    return protobufEvent(type, [object])
+  }
 }
 
 const jsonFrame = (type: string, object: unknown): Uint8Array[] => [encoder.encode(`${stringifyJson({ type, object })}\n`)]

@@ -1,10 +1,10 @@
 import { constants, gunzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { gzipWatch } from './compress-watch.js'
+import { gzipSink } from './gzip-sink.js'
 
-test('compresses the initial events, and makes every event readable before the watch ends', async () => {
+test('compresses the initial events, and makes every event readable before the watch ends', () => {
   const sent: Uint8Array[] = []
-  const sink = gzipWatch({
+  const sink = gzipSink({
     write: (chunk) => sent.push(chunk) > 0,
     drained: async () => undefined,
     end: () => undefined,
@@ -16,8 +16,13 @@ test('compresses the initial events, and makes every event readable before the w
     sink.write(Buffer.from(text))
   }
   const readSoFar = (): string => gunzipSync(Buffer.concat(sent), { finishFlush: constants.Z_SYNC_FLUSH }).toString()
-  for (let i = 0; i < 3_000; i++) write(`{"type":"ADDED","object":{"metadata":{"name":"pod-${i}"}}}\n`)
-  await Promise.resolve()
+  const writeBulk = (texts: string[]): void => {
+    written += texts.join('')
+    sink.writeBulk(texts.map((text) => Buffer.from(text)))
+  }
+  writeBulk(['a short ', 'batch'])
+  writeBulk(Array.from({ length: 10_000 }, (_, i) => `{"type":"ADDED","object":{"metadata":{"name":"pod-${i}"}}}\n`))
+  writeBulk(['before', 'larger than the buffer'.repeat(20_000), 'after'])
   expect(readSoFar()).toBe(written)
   expect(Buffer.concat(sent).length).toBeLessThan(written.length / 5)
   write('{"type":"BOOKMARK","object":{"metadata":{"annotations":{"k8s.io/initial-events-end":"true"}}}}\n')
