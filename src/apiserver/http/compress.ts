@@ -1,6 +1,6 @@
 /** Compresses large responses and watches that start with a list, like upstream's APIResponseCompression and WatchListCompression. */
 import { Readable } from 'node:stream'
-import { createGzip } from 'node:zlib'
+import { createGzip, gzipSync } from 'node:zlib'
 import { type ByteSink, type Headers, type Responder, sizeOf } from '../handler.js'
 import { isTrue } from '../request-info.js'
 import { coalesced } from './coalesced.js'
@@ -8,6 +8,9 @@ import { gzipWatch } from './compress-watch.js'
 
 /** Below this size, compression costs more than it saves. */
 const bytesMin = 128 * 1024
+/** Up to this size, compression blocks other requests for about 2 ms, and a stream through the thread pool would cost up to half more. */
+const blockingBytesMax = 512 * 1024
+const level = 1
 /** Each full buffer of output costs a round trip to the thread pool and a write. zlib's default is 16 KiB. */
 const outputBytes = 128 * 1024
 const bareGzip = /(?:^|,)\s*gzip\s*(?:,|$)/
@@ -29,6 +32,7 @@ export function compressing(responder: Responder, method: string, acceptEncoding
       if (bytes <= bytesMin || headers['content-encoding'] !== undefined) return responder.respond(status, headers, chunks)
       const known = compressedBodies.get(chunks)
       if (known) responder.respond(status, gzipHeaders(headers), known)
+      else if (bytes <= blockingBytesMax) responder.respond(status, gzipHeaders(headers), compress(chunks))
       else send(chunks, responder.stream(status, gzipHeaders(headers)))
     },
   }
@@ -62,10 +66,22 @@ function varyOf({ vary }: Headers): string {
   return known.includes('Accept-Encoding') ? known : `${known}, Accept-Encoding`
 }
 
+/** Returns true if the body has been sent before. */
+function noteSent(chunks: Chunks): boolean {
+  if (compressedBodies.has(chunks)) return true
+  compressedBodies.set(chunks, undefined)
+  return false
+}
+
+function compress(chunks: Chunks): Chunks {
+  const compressed = [gzipSync(Buffer.concat(chunks), { level })]
+  if (noteSent(chunks)) compressedBodies.set(chunks, compressed)
+  return compressed
+}
+
 function send(chunks: Chunks, sink: ByteSink): void {
-  const gzip = Readable.from(coalesced(chunks), { objectMode: false }).pipe(createGzip({ level: 1, chunkSize: outputBytes }))
-  if (compressedBodies.has(chunks)) remember(chunks, gzip)
-  else compressedBodies.set(chunks, undefined)
+  const gzip = Readable.from(coalesced(chunks), { objectMode: false }).pipe(createGzip({ level, chunkSize: outputBytes }))
+  if (noteSent(chunks)) remember(chunks, gzip)
   sink.onClose(() => gzip.destroy())
   gzip.on('error', () => sink.end())
   gzip.on('data', (chunk: Buffer) => {
