@@ -6,6 +6,7 @@ import type { ApiRequest } from './handler.js'
 import type { RequestInfo } from './request-info.js'
 
 const labels = ['component', 'dry_run', 'group', 'resource', 'scope', 'subresource', 'verb', 'version']
+const resourceIndex = labels.indexOf('resource')
 const withoutDryRun = (values: LabelValues): string[] => values.filter((_, i) => labels[i] !== 'dry_run')
 const sliBuckets = latencyBuckets.filter((seconds) => seconds >= 0.05)
 /** Response size buckets, from 1 kB to 1 GB. */
@@ -23,6 +24,8 @@ const verbs: ReadonlyMap<string, string> = new Map([
 
 /** The metric series for one set of label values. */
 interface Series {
+  readonly status: number
+  readonly values: LabelValues
   readonly count: () => void
   readonly seconds: (value: number) => void
   /** Is undefined for dry runs, which the SLI leaves out. */
@@ -66,7 +69,8 @@ export class RequestMetrics {
   readonly #sliDurations: Histogram
   readonly #terminations: Counter
   readonly #sizes: Histogram
-  readonly #series = new Map<string, Series>()
+  /** A resource has few series. Searching them costs less than building and hashing a key from all labels. */
+  readonly #seriesByResource = new Map<string, Series[]>()
 
   constructor(metrics: Metrics, clock: Clock) {
     this.#clock = clock
@@ -108,7 +112,7 @@ export class RequestMetrics {
 
   /** Deletes the series of the resources that are no longer served. */
   retain(isServed: (resource: GroupVersionResource) => boolean): void {
-    this.#series.clear()
+    this.#seriesByResource.clear()
     for (const family of [this.#total, this.#durations, this.#sliDurations, this.#terminations, this.#sizes])
       family.forget((values) => {
         const label = (name: string): string => values[family.labels.indexOf(name)] ?? ''
@@ -116,20 +120,25 @@ export class RequestMetrics {
       })
   }
 
-  #seriesOf(status: number, values: readonly string[]): Series {
-    const key = status + values.join('/')
-    let series = this.#series.get(key)
-    if (!series) {
-      series = {
-        count: this.#total.of([String(status), ...values]),
-        seconds: this.#durations.of(values),
-        sliSeconds: values[labels.indexOf('dry_run')] ? undefined : this.#sliDurations.of(withoutDryRun(values)),
-        bytes: this.#sizes.of(withoutDryRun(values)),
-      }
-      this.#series.set(key, series)
+  #seriesOf(status: number, values: LabelValues): Series {
+    const resource = values[resourceIndex] ?? ''
+    const known = this.#seriesByResource.get(resource) ?? []
+    for (const series of known) if (series.status === status && sameValues(series.values, values)) return series
+    const series: Series = {
+      status,
+      values,
+      count: this.#total.of([String(status), ...values]),
+      seconds: this.#durations.of(values),
+      sliSeconds: values[labels.indexOf('dry_run')] ? undefined : this.#sliDurations.of(withoutDryRun(values)),
+      bytes: this.#sizes.of(withoutDryRun(values)),
     }
+    this.#seriesByResource.set(resource, [...known, series])
     return series
   }
+}
+
+function sameValues(a: LabelValues, b: LabelValues): boolean {
+  return a.every((value, i) => value === b[i])
 }
 
 /** Never uses a client-chosen string as a label value, because unauthenticated requests are counted too. */
