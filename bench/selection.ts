@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** The benchmarks that guard a release. `lab` is first, because its hosts would use the code caches that the others leave. */
-const defaults = ['lab', 'up', 'up-stacked', 'idle', 'envtest', 'one-process', 'api-server', 'scale', 'large-writes']
+const defaults = ['lab', 'up', 'up-stacked', 'idle', 'envtest', 'one-process', 'api-server', 'scale', 'large-writes', 'burst']
 
 /** The benchmarks that also measure the previous release. */
 export const releaseComparisons: readonly string[] = ['lab', 'up', 'up-stacked', 'idle', 'envtest', 'api-server', 'scale', 'waits']

@@ -18,9 +18,9 @@ const rows: readonly Row[] = [
   { title: "First simulated app, with Quorate's single-process store", benchmark: 'up', figure: 'first app Available', peer: kwok },
   { title: 'Idle memory of that cluster', benchmark: 'idle', figure: 'idle memory', peer: kwok },
   {
-    title: 'Pod creations by 64 clients, with that store versus etcd',
+    title: 'CPU time for each object of a request (geometric mean of all kinds), with that store versus etcd',
     benchmark: 'api-server',
-    figure: 'creates by 64 clients',
+    figure: 'geometric mean',
     peer: 'kube-apiserver',
   },
   { title: 'First real pod, on one compact node', benchmark: 'kind', figure: 'first pod answers', peer: kind },

@@ -29,7 +29,8 @@ function withHeaders(headers: Record<string, string>, more: Partial<Credentials>
 
 const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
 const rsaPem = privateKey.export({ type: 'pkcs1', format: 'pem' }) as string
-const ecPem = generateKeyPairSync('ec', { namedCurve: 'prime256v1' }).privateKey.export({ type: 'pkcs8', format: 'pem' }) as string
+const ecPemOf = (namedCurve) => generateKeyPairSync('ec', { namedCurve }).privateKey.export({ type: 'pkcs8', format: 'pem' }) as string
+const ecPem = ecPemOf('prime256v1')
 
 function serviceAccounts(pem = rsaPem) {
   const access = new FakeAccess()
@@ -128,9 +129,11 @@ describe('service-account tokens', () => {
   it.each([
     ['RS256', rsaPem],
     ['ES256', ecPem],
+    ['ES384', ecPemOf('secp384r1')],
+    ['ES512', ecPemOf('secp521r1')],
   ])('are issued and recognized (%s)', async (_, pem) => {
     const { tokens, issue, spec } = serviceAccounts(pem)
-    const { token, expirationTimestamp, id } = await issue.issue({ ...spec, pod: { name: 'p', uid: 'pod-1' } })
+    const { token, expirationTimestamp, id } = issue.issue({ ...spec, pod: { name: 'p', uid: 'pod-1' } })
     expect(expirationTimestamp).toBe('2026-01-01T00:10:00Z')
     const answer = await tokens.authenticateToken(token, audiences)
     expect(answer).toEqual({
@@ -150,14 +153,14 @@ describe('service-account tokens', () => {
 
   it('are checked synchronously once the signature is verified', async () => {
     const { tokens, issue, spec } = serviceAccounts()
-    const { token } = await issue.issue(spec)
+    const { token } = issue.issue(spec)
     await tokens.authenticateToken(token, audiences)
     expect(tokens.authenticateToken(token, audiences)).not.toBeInstanceOf(Promise)
   })
 
   it('are rejected if expired, for another audience, forged, or bound to deleted objects', async () => {
     const { access, clock, tokens, issue, spec } = serviceAccounts()
-    const { token } = await issue.issue({ ...spec, pod: { name: 'p', uid: 'pod-1' } })
+    const { token } = issue.issue({ ...spec, pod: { name: 'p', uid: 'pod-1' } })
     await tokens.authenticateToken(token, audiences)
     expect(() => tokens.authenticateToken(token, ['other'])).toThrow(StatusError)
     await expect(Promise.resolve().then(() => tokens.authenticateToken(`${token.slice(0, -8)}AAAAAAAA`, audiences))).rejects.toThrow(
@@ -173,7 +176,7 @@ describe('service-account tokens', () => {
 
   it('are rejected with a reason for TokenReview', async () => {
     const { access, clock, tokens, issue, spec } = serviceAccounts()
-    const { token } = await issue.issue({ ...spec, pod: { name: 'p', uid: 'pod-1' } })
+    const { token } = issue.issue({ ...spec, pod: { name: 'p', uid: 'pod-1' } })
     const why = async (text: string, asked = audiences) => {
       const error = await Promise.resolve()
         .then(() => tokens.authenticateToken(text, asked))
@@ -198,13 +201,13 @@ describe('service-account tokens', () => {
     const { access, tokens, issue, spec } = serviceAccounts()
     access.lag(resources.serviceAccounts)
     const created = await access.client.resource(resources.serviceAccounts).create({ metadata: { name: 'new', namespace: 'ns' } })
-    const { token } = await issue.issue({ ...spec, account: { name: 'new', uid: created.metadata.uid ?? '' } })
+    const { token } = issue.issue({ ...spec, account: { name: 'new', uid: created.metadata.uid ?? '' } })
     expect(await tokens.authenticateToken(token, audiences)).toMatchObject({ user: { name: 'system:serviceaccount:ns:new' } })
   })
 
   it('are extended to a year if a pod requests 3607 s, while the response reports 3607 s', async () => {
     const { clock, tokens, issue, spec, uses } = serviceAccounts()
-    const { token, expirationTimestamp } = await issue.issue({ ...spec, expirationSeconds: 3607, pod: { name: 'p', uid: 'pod-1' } })
+    const { token, expirationTimestamp } = issue.issue({ ...spec, expirationSeconds: 3607, pod: { name: 'p', uid: 'pod-1' } })
     expect(expirationTimestamp).toBe('2026-01-01T01:00:07Z')
     await tokens.authenticateToken(token, audiences)
     await clock.advance(30 * 24 * 3600_000)
@@ -244,7 +247,7 @@ describe('service-account tokens', () => {
       ownAudiences: audiences,
       extendExpiration: true,
     })
-    const { token } = await foreign.issue(spec)
+    const { token } = foreign.issue(spec)
     expect(tokens.authenticateToken(token, audiences)).toBeUndefined()
   })
 
@@ -253,7 +256,7 @@ describe('service-account tokens', () => {
     const documents = openIdDocuments(issuer, `${issuer}/openid/v1/jwks`, parseVerificationKeys(rsaPem))
     const read = async (path: string) => JSON.parse((await documents.get(path)?.())?.body ?? '') as Record<string, unknown>
     expect(await read('/.well-known/openid-configuration')).toMatchObject({ issuer, jwks_uri: `${issuer}/openid/v1/jwks` })
-    const { token } = await issue.issue(spec)
+    const { token } = issue.issue(spec)
     const keys = createLocalJWKSet((await read('/openid/v1/jwks')) as unknown as JSONWebKeySet)
     const { payload } = await jwtVerify(token, keys, { issuer, currentDate: new Date('2026-01-01T00:00:01Z') })
     expect(payload.sub).toBe('system:serviceaccount:ns:app')

@@ -36,9 +36,12 @@ async function intermediateCa(validDays: number): Promise<KeyPair> {
 
 /** Returns the identity that the server sees when client and server trust only this CA. */
 async function seenAs(authority: KeyPair, usage: 'client' | 'server', issuer = authority): Promise<string | undefined> {
+  return identityOf(await createLeaf(issuer, { commonName: 'jane', usages: [usage], nowMs: clock.now() }), authority)
+}
+
+async function identityOf(client: KeyPair, authority: KeyPair): Promise<string | undefined> {
   const nowMs = clock.now()
   const serving = await createLeaf(authority, { commonName: 'server', usages: ['server'], ipAddresses: ['127.0.0.1'], nowMs })
-  const client = await createLeaf(issuer, { commonName: 'jane', usages: [usage], nowMs })
   const listening = await listen({
     host: '127.0.0.1',
     port: 0,
@@ -63,6 +66,14 @@ test('client and server trust an intermediate CA in a CA file, as Go does', asyn
   expect(await seenAs(authority, 'client')).toBe('jane')
   expect(await seenAs(authority, 'server')).toBe('x509: certificate specifies an incompatible key usage')
   expect(await seenAs(authority, 'client', await intermediateCa(30))).toBe('x509: certificate signed by unknown authority')
+})
+
+test('a certificate that one server has accepted does not pass with another CA', async () => {
+  const [authority, other] = [await intermediateCa(30), await intermediateCa(30)]
+  const client = await createLeaf(authority, { commonName: 'jane', usages: ['client'], nowMs: clock.now() })
+  expect(await identityOf(client, authority)).toBe('jane')
+  expect(await identityOf(client, other)).toBe('x509: certificate signed by unknown authority')
+  expect(await identityOf(client, authority)).toBe('jane')
 })
 
 test('an expired intermediate CA is not trusted', async () => {

@@ -74,7 +74,7 @@ export class ClientCertificates {
   #read(socket: TLSSocket): Presented | null {
     try {
       const sent = takePeerChain(socket)
-      return sent.length > 0 && socket.isSessionReused() ? [...sent, ...this.#intermediates.values()] : sent
+      return sent.length > 0 && this.#intermediates.size > 0 && socket.isSessionReused() ? [...sent, ...this.#intermediates.values()] : sent
     } catch {
       return null
     }

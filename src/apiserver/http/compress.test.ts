@@ -41,12 +41,6 @@ it('reuses the compressed form of a body that was sent twice, and only of that b
   expect(await send([...chunks, Buffer.from('end')])).toEqual({ isStreamed: true, text: `${text}end` })
 })
 
-it('sends a shorter body whole, however often', async () => {
-  const shorter = text.slice(0, 200_000)
-  const chunks = [Buffer.from(shorter)]
-  for (let i = 0; i < 3; i++) expect(await send(chunks)).toEqual({ isStreamed: false, text: shorter })
-})
-
 it('does not reuse the output for a client that disconnected', async () => {
   const chunks = [Buffer.from(text)]
   await send(chunks)

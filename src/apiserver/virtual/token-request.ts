@@ -54,7 +54,7 @@ export function tokenRequest({ access, issuer, clock, audiences }: TokenRequestD
       await validateAdmission()
       const bound = asked.boundObjectRef ? await bindings(asked.boundObjectRef, account) : {}
       // Tokens are not stored, so a dry run issues one too.
-      const { token, expirationTimestamp, id } = await issuer.issue({
+      const { token, expirationTimestamp, id } = issuer.issue({
         namespace,
         account: { name, uid },
         audiences: spec.audiences,

@@ -17,7 +17,7 @@ const runWith = (columns: Figure['columns']): Run => ({
   machine: { cores: 4, cpu: 'a CPU', memoryGiB: 8, system: 'Linux x64' },
   node: '24.1.0',
   settings: { ROUNDS: 3 },
-  figures: { 'creates by 64 clients': { unit: '/s', columns } },
+  figures: { 'geometric mean': { unit: '/s', columns } },
 })
 const run = runWith({ Quorate: [3000, 1000, 1200], Release: [800], Upstream: [400, 500, 300] })
 const valid: Attempt = { run, status: 0, isCommitted: true, env: {} }

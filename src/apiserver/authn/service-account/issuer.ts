@@ -1,4 +1,4 @@
-import { SignJWT } from 'jose'
+import { sign } from 'node:crypto'
 import type { Clock } from '../../../base/clock.js'
 import { timestamp } from '../../../base/clock.js'
 import type { Random } from '../../../base/random.js'
@@ -20,7 +20,7 @@ export interface TokenSpec {
 }
 
 export interface TokenIssuer {
-  issue(spec: TokenSpec): Promise<{ readonly token: string; readonly expirationTimestamp: string; readonly id: string }>
+  issue(spec: TokenSpec): { readonly token: string; readonly expirationTimestamp: string; readonly id: string }
 }
 
 export interface TokenIssuerOptions {
@@ -38,11 +38,21 @@ export interface TokenIssuerOptions {
   readonly expirationSecondsMax?: number
 }
 
+/** The digest of each algorithm. ML-DSA has none. */
+const digests: Partial<Record<SigningKey['algorithm'], string>> = { RS256: 'sha256', ES256: 'sha256', ES384: 'sha384', ES512: 'sha512' }
+
+/** Returns a JWT in the compact form of RFC 7515. jose signs through Web Crypto, which is a quarter of the cost of a TokenRequest. */
+function signedToken({ algorithm, id, privateKey }: SigningKey, claims: object): string {
+  const signed = [{ alg: algorithm, kid: id }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.')
+  const signature = sign(digests[algorithm], Buffer.from(signed), { key: privateKey, dsaEncoding: 'ieee-p1363' })
+  return `${signed}.${signature.toString('base64url')}`
+}
+
 /** Signs bound service-account tokens (KEP-1205). */
 export function tokenIssuer(options: TokenIssuerOptions): TokenIssuer {
   const { issuer, key, clock, random } = options
   return {
-    async issue(spec) {
+    issue(spec) {
       const now = Math.floor(clock.now() / 1000)
       const issuedAt = options.verifierClock ? Math.floor(options.verifierClock.now() / 1000) : now
       const asked = Math.min(spec.expirationSeconds, options.expirationSecondsMax ?? Number.POSITIVE_INFINITY)
@@ -52,7 +62,7 @@ export function tokenIssuer(options: TokenIssuerOptions): TokenIssuer {
         asked === podTokenSeconds &&
         spec.audiences.every((audience) => options.ownAudiences.includes(audience))
       const id = random.uuid()
-      const token = await new SignJWT({
+      const token = signedToken(key, {
         ...(issuedAt === now ? {} : { [clockOffsetClaim]: issuedAt - now }),
         'kubernetes.io': {
           namespace: spec.namespace,
@@ -62,16 +72,14 @@ export function tokenIssuer(options: TokenIssuerOptions): TokenIssuer {
           serviceaccount: spec.account,
           ...(extend ? { warnafter: issuedAt + asked } : {}),
         },
+        aud: spec.audiences,
+        exp: issuedAt + (extend ? extendedSeconds : asked),
+        iat: issuedAt,
+        nbf: issuedAt,
+        iss: issuer,
+        jti: id,
+        sub: userName(spec.namespace, spec.account.name),
       })
-        .setProtectedHeader({ alg: key.algorithm, kid: key.id })
-        .setAudience([...spec.audiences])
-        .setExpirationTime(issuedAt + (extend ? extendedSeconds : asked))
-        .setIssuedAt(issuedAt)
-        .setNotBefore(issuedAt)
-        .setIssuer(issuer)
-        .setJti(id)
-        .setSubject(userName(spec.namespace, spec.account.name))
-        .sign(key.privateKey)
       return { token, id, expirationTimestamp: timestamp((now + asked) * 1000) }
     },
   }
