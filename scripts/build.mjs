@@ -1,10 +1,11 @@
 // Bundles the package: dist/quorate.cjs (the command; CommonJS so that V8's code cache applies) and the SDK (dist/index.js and index.cjs).
-// It also builds the dashboard's page into dist/dashboard.
+// It also builds the dashboard's page into dist/dashboard, and the OpenAPI documents of the built-in resources into dist/openapi.
 // With --types also dist/types, the library's declarations: only a package that is published or installed needs them.
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
 import { buildIdOf } from './build-id.mjs'
 import { writeDeclarations } from './declarations.mjs'
@@ -59,6 +60,19 @@ function buildDashboard(directory) {
     },
   )
   if (status !== 0) process.exit(status ?? 1)
+}
+
+/**
+ * The bundling options give the documents the version and build ID of the bundles, which their names depend on.
+ * @param {string} directory
+ * @returns {Promise<void>}
+ */
+async function buildOpenApi(directory) {
+  const entryPoints = [`${root}src/api/openapi/prebuilt.ts`]
+  const { outputFiles } = await build({ ...bundling, entryPoints, format: 'esm', sourcemap: false, write: false })
+  const { prebuiltDocuments } = await import(`data:text/javascript;base64,${Buffer.from(outputFiles[0].contents).toString('base64')}`)
+  mkdirSync(directory)
+  for (const [name, bytes] of prebuiltDocuments()) writeFileSync(`${directory}/${name}.gz`, gzipSync(bytes))
 }
 
 /**
@@ -119,6 +133,7 @@ async function buildInto(out) {
     supported: { 'dynamic-import': false },
   })
   writeFileSync(`${out}/THIRD-PARTY-NOTICES.txt`, noticesOf([command.metafile, sdk.metafile]))
+  await buildOpenApi(`${out}/openapi`)
   buildDashboard(`${out}/dashboard`)
   if (process.argv.includes('--types')) writeDeclarations(`${out}/types`)
 }

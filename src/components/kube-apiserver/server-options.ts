@@ -1,6 +1,5 @@
 /** Translates the flags of `quorate kube-apiserver` into ApiServerOptions. */
 import { hostname } from 'node:os'
-import { gunzipSync, gzipSync } from 'node:zlib'
 import type { Metrics } from '../../base/metrics.js'
 import type { ServerAccess } from '../../apiserver/access.js'
 import type { ApiServerOptions } from '../../apiserver/server.js'
@@ -20,6 +19,7 @@ import { disabledPodSubresources } from './pod-subresources.js'
 import { checkTokenSigningKey } from '../token-signing-key.js'
 import { routeKwokAddress } from './kwok-route.js'
 import { nodePortRange } from './node-port-range.js'
+import { openApiCompression } from './openapi-compression.js'
 import { reportedVersion } from './reported-version.js'
 import { runtimeConfig } from './runtime-config.js'
 import type { HostedDeps } from '../../client/hosted.js'
@@ -127,7 +127,7 @@ export function serverOptions(
     metrics,
     isEnabled,
     ...(audit ? { audit } : {}),
-    compression: { gzip: (bytes) => gzipSync(bytes), gunzip: (bytes) => gunzipSync(bytes) },
+    compression: openApiCompression(),
     ...callers(flags, deps),
     fallbackApis(access) {
       if (!flags.bool('enable-resource-metrics')) return []
