@@ -36,7 +36,8 @@ async function measure(cluster: UpCluster): Promise<void> {
   check('growth', after / before, 'times', 'at most', growthMax)
   record('before the burst', [before], 'MiB', 'Memory')
   record('right after the burst', [peak], 'MiB', 'Memory')
-  record('after the idle time', [after], 'MiB', 'Memory', `at most ${growthMax} times the first`)
+  record('after the idle time', [after], 'MiB', 'Memory')
+  record('growth', [after / before], 'times', 'Memory', `at most ${growthMax}`)
 }
 
 async function main(): Promise<void> {

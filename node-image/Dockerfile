@@ -33,6 +33,7 @@ COPY package.json /opt/quorate-lab/quorate/
 COPY bin/ /opt/quorate-lab/quorate/bin/
 COPY dist/quorate*.cjs dist/THIRD-PARTY-NOTICES.txt /opt/quorate-lab/quorate/dist/
 COPY dist/dashboard/ /opt/quorate-lab/quorate/dist/dashboard/
+COPY dist/openapi/ /opt/quorate-lab/quorate/dist/openapi/
 RUN sh /tmp/node-image/install-quorate.sh && rm -r /tmp/node-image
 LABEL dev.quorate.node-variant=${QUORATE_NODE_VARIANT}
 LABEL dev.quorate.node-image=1

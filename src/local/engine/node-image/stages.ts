@@ -85,7 +85,7 @@ function dockerfileAfter({ reference }: Stage, instructions: string): ContextFil
 
 /** Returns the files that the command needs. A lab uses etcd, so it does not need lmdb, whose binary is for this machine. */
 function packageFiles(root: string): ContextFile[] {
-  const built = filesUnder(root, 'dist', /^(quorate.*\.cjs|THIRD-PARTY-NOTICES\.txt|dashboard)$/)
+  const built = filesUnder(root, 'dist', /^(quorate.*\.cjs|THIRD-PARTY-NOTICES\.txt|dashboard|openapi)$/)
   return [
     ...['package.json', ...filesUnder(root, 'bin')].map((path) => textFile(root, path)),
     ...built.map((path) => ({ path, content: readFileSync(join(root, path)) })),
