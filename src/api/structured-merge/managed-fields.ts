@@ -64,14 +64,18 @@ export function afterUpdate(
   comparisons: Comparisons,
   writer: Writer,
 ): readonly ManagedFieldsEntry[] {
-  const changed = comparisons(writer.apiVersion)?.changed
+  const { changed, removed } = comparisons(writer.apiVersion) ?? {}
   const kept: ManagedFieldsEntry[] = []
   let own: FieldTree | undefined
   let isSame = changed === undefined
   for (const entry of entries) {
+    if (changed && isWriter(entry, writer)) {
+      // The writer keeps the changed fields, so a set that already has them stays the same value.
+      own = isLeaf(fieldsOf(entry)) ? undefined : without(fieldsOf(entry), removed)
+      continue
+    }
     const fields = remaining(entry, comparisons)
-    if (changed && isWriter(entry, writer)) own = fields
-    else if (fields) kept.push(fields === entry.fieldsV1 ? entry : { ...entry, fieldsV1: fields })
+    if (fields) kept.push(fields === entry.fieldsV1 ? entry : { ...entry, fieldsV1: fields })
     if (!fields || fields !== entry.fieldsV1) isSame = false
   }
   if (isSame) return entries

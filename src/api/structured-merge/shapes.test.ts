@@ -32,3 +32,8 @@ it('a shape that is too large to cache is still complete', () => {
   const names = Array.from({ length: 10_000 }, (_, i) => `f:${i}`)
   expect(Object.keys(fieldsOf(...names))).toEqual(['.', ...names.sort()])
 })
+
+it('the contents leave out the container itself', () => {
+  expect(Shape.empty().and('f:b', leaf).and('f:a', leaf).contents()).toEqual({ 'f:a': {}, 'f:b': {} })
+  expect(Shape.empty().contents()).toBeUndefined()
+})

@@ -1,8 +1,8 @@
 /**
  * Decides when writes can rely on a resource's watch cache, which otherwise starts only with the first read.
  *
- * Without the cache, every update and every apply reads its object from the store. That costs about three times as much as following
- * the store's events.
+ * Without the cache, every update and every apply reads its object from the store. That costs about three times as much as receiving
+ * the event of a write.
  */
 import type { StoredResource } from './resource.js'
 
@@ -18,13 +18,15 @@ interface Demand {
   reads: number
   /** The revisions of this server's latest creates by key, oldest first. The cache may not have them yet. */
   readonly unseen: Map<string, number>
+  /** The revision of the latest create that is not in `unseen`. */
+  forgottenUpTo: number
 }
 
 const demands = new WeakMap<StoredResource, Demand>()
 
 function demandOf(stored: StoredResource): Demand {
   let demand = demands.get(stored)
-  if (!demand) demands.set(stored, (demand = { reads: 0, unseen: new Map() }))
+  if (!demand) demands.set(stored, (demand = { reads: 0, unseen: new Map(), forgottenUpTo: 0 }))
   return demand
 }
 
@@ -45,11 +47,13 @@ export function noteCacheMiss(stored: StoredResource): void {
 /** Remembers a create until the cache has its event. */
 export function noteCreated(stored: StoredResource, key: string, revision: number): void {
   const { cacher } = stored
-  const { unseen } = demandOf(stored)
+  const demand = demandOf(stored)
+  const { unseen } = demand
   for (const [oldKey, oldRevision] of unseen) {
     const isAwaited = cacher.started && oldRevision > cacher.revision
     if (isAwaited && unseen.size < unseenMax) break
     unseen.delete(oldKey)
+    demand.forgottenUpTo = Math.max(demand.forgottenUpTo, oldRevision)
   }
   unseen.set(key, revision)
 }
@@ -58,5 +62,6 @@ export function noteCreated(stored: StoredResource, key: string, revision: numbe
 export function isAbsentFromCache(stored: StoredResource, key: string): boolean {
   const { cacher } = stored
   if (cacher.revision === 0 || cacher.get(key)) return false
-  return (demandOf(stored).unseen.get(key) ?? 0) <= cacher.revision
+  const { unseen, forgottenUpTo } = demandOf(stored)
+  return cacher.revision >= Math.max(unseen.get(key) ?? 0, forgottenUpTo)
 }

@@ -117,8 +117,9 @@ function* entriesAfter(
 
 /** Sorts the field set of each entry, unless it is the one that `old` was stored with. */
 export function setEntries({ metadata }: UnknownObject, entries: readonly ManagedFieldsEntry[] | undefined, old?: UnknownObject): void {
-  const stored = new Set(old?.metadata.managedFields)
-  if (entries && entries.length > 0) metadata.managedFields = entries.map((entry) => (stored.has(entry) ? entry : withOrderedFields(entry)))
+  const stored = new Set(old?.metadata.managedFields?.map(fieldsOf))
+  if (entries && entries.length > 0)
+    metadata.managedFields = entries.map((entry) => (stored.has(fieldsOf(entry)) ? entry : withOrderedFields(entry)))
   else delete metadata.managedFields
 }
 

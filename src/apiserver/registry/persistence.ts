@@ -74,14 +74,21 @@ export function assertNotAbandoned({ isAbandoned }: WriteRequest): void {
   if (isAbandoned()) throw timeout('the request was canceled or timed out before its write was stored')
 }
 
-export async function commit(request: WriteRequest, change: Change, progress: Progress): Promise<CommitResult> {
+/** Returns the store's own promise. Any delay would let the event reach the watch cache before `written` does, which costs a parse. */
+export function commit(request: WriteRequest, change: Change, progress: Progress): Promise<CommitResult> {
   // A deletion that has marked its object also removes it.
   if (!progress.marked) assertNotAbandoned(request)
   progress.mayHaveWritten = true
-  const result = await request.served.stored.store.commit(change)
-  progress.mayHaveWritten = result.ok || progress.marked !== undefined
-  if (!result.ok) progress.conflict = result
-  return result
+  const committed = request.served.stored.store.commit(change)
+  committed.then(
+    (result) => {
+      progress.mayHaveWritten = result.ok || progress.marked !== undefined
+      if (!result.ok) progress.conflict = result
+    },
+    // The caller handles the error.
+    () => undefined,
+  )
+  return committed
 }
 
 /** An object that may have been written keeps its allocations (cluster IPs, node ports). The repair loop frees unused ones. */

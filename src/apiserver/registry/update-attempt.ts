@@ -79,13 +79,13 @@ function checkPreconditions(attempt: Attempt): void {
 function mutate(attempt: Attempt): void | Promise<void> {
   const { deps, request, object, old } = attempt
   const { served, subresource, form } = request
-  const systemFieldsFlag = isAsRead(object, old) ? {} : { hasDifferentSystemFields: true as const }
+  const systemFieldsFlag = isAsRead(object, old) ? undefined : { hasDifferentSystemFields: true as const }
   keepSystemMetadata(object, old)
   // An empty list must compare equal to an omitted one in the stored object.
   clearEmptyLists(served, object)
   // An action's own body has already passed admission in `admitAction`.
   const isAdmitted = request.isAdmitted || served.stored.strategy.actions?.[subresource] !== undefined
-  if (!isAdmitted) attempt.admission = { ...admissionRequest(request, 'UPDATE', object, old), ...form?.sent(), ...systemFieldsFlag }
+  if (!isAdmitted) attempt.admission = Object.assign(admissionRequest(request, 'UPDATE', object, old), form?.sent(), systemFieldsFlag)
   dropDuplicateOwners(object.metadata, request.warnings)
   return attempt.admission && deps.admission.mutate(attempt.admission)
 }

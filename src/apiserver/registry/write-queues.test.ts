@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import type { ConfigMap } from '../../api/types/core-v1.js'
 import { realClock } from '../../base/real-clock.js'
 import { resources } from '../../client/resources.js'
@@ -9,6 +9,7 @@ import { openMemoryStore } from '../../storage/memory/memory.js'
 import type { WebhookCaller } from '../admission/webhooks/caller.js'
 import { FaultyStore } from '../testdata/faulty-store.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
+import type { Version } from './persistence.js'
 import { type QueuedWrite, WriteQueues } from './write-queues.js'
 
 const clock = realClock()
@@ -168,4 +169,43 @@ it('starts twice as many waiting writes each time that a turn times out', async 
     counts.push(started)
   }
   expect([counts, queues.isBusy(first)]).toEqual([[0, 1, 3, 7, 8], false])
+})
+
+describe('the result of a write', () => {
+  const served = { info: { namespaced: true }, stored: { prefix: '/registry/configmaps/' } }
+  const newWrite = (of: object = served) => ({ served: of, ...metadata }) as unknown as QueuedWrite
+  const newVersion = () => ({ isLive: true }) as Version
+
+  /** Queues the writes, and gives the first of them its turn after all have arrived. */
+  function queued(writes: readonly QueuedWrite[]) {
+    const queues = new WriteQueues(new VirtualClock())
+    const opener = newWrite()
+    void queues.takeTurn(opener)
+    const turns = writes.map((write) => queues.takeTurn(write))
+    queues.leave(opener)
+    return { queues, turns }
+  }
+
+  it('passes through no-ops, but not to a write that arrived after it was read', async () => {
+    const [writer, noOp, last, late] = [newWrite(), newWrite(), newWrite(), newWrite()]
+    const { queues, turns } = queued([writer, noOp, last])
+    turns.push(queues.takeTurn(late))
+    const version = newVersion()
+    for (const write of [writer, noOp, last]) queues.leave(write, version)
+    expect(await Promise.all(turns)).toEqual([undefined, version, version, undefined])
+  })
+
+  it('does not pass to a write under another revision of the CRD', async () => {
+    const writer = newWrite()
+    const { queues, turns } = queued([writer, newWrite({ ...served, stored: { ...served.stored } })])
+    queues.leave(writer, newVersion())
+    expect(await turns[1]).toBeUndefined()
+  })
+
+  it('does not pass to every fifth write, so that other API servers can win', async () => {
+    const writes = range(11).map(() => newWrite())
+    const { queues, turns } = queued(writes)
+    for (const write of writes) queues.leave(write, newVersion())
+    expect((await Promise.all(turns)).flatMap((version, at) => (version ? [] : [at]))).toEqual([0, 5, 10])
+  })
 })
