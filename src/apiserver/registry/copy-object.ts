@@ -12,5 +12,5 @@ export function copyObject<T extends UnknownObject | JsonValue>(object: T): T {
   // The empty list keeps the position of the field.
   const copy = cloneJson({ ...value, metadata: { ...value.metadata, managedFields: [] as JsonValue[] } })
   copy.metadata.managedFields = value.metadata.managedFields.map((entry) => (isObject(entry) ? { ...entry } : entry))
-  return copy as T
+  return copy as JsonValue as T
 }

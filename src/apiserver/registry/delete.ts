@@ -4,8 +4,9 @@ import { sameJson } from '../../api/same-json.js'
 import { forbidden, notFound } from '../../api/status.js'
 import { encodeForStore, withRevision } from '../cacher/cell.js'
 import { assertPreconditions, copyForDeletion, type DeletionOptions, markDeletion, withDeletionRevision } from './deletion.js'
-import { commit, failCleanup, type Progress, readBack, type Version, written } from './persistence.js'
+import { commit, failCleanup, type Progress, readBack, written } from './persistence.js'
 import { objectKey } from './resource.js'
+import type { Snapshot } from './snapshot.js'
 import { asSeenByWrite, asStored } from './storage-form.js'
 import { admissionRequest, type ObjectStoreDeps, type Stored, strategyContext, type WriteRequest } from './write-context.js'
 import { confirm, readAfterConflict, readForFirstAttempt } from './retries.js'
@@ -24,14 +25,14 @@ export async function deleteOrMark(deps: ObjectStoreDeps, request: WriteRequest,
     try {
       outcome = await tryDelete(deps, request, base.object, progress.marked ? { ...options, preconditions: undefined } : options, progress)
     } catch (error) {
-      const fresh: Version | undefined = await confirm(request, base, progress)
+      const fresh: Snapshot | undefined = await confirm(request, base, progress)
       if (fresh === base) throw error
       base = fresh
       continue
     }
     if (outcome === 'conflict') base = await readAfterConflict(deps, request, progress, tries)
     else {
-      const fresh: Version | undefined = await confirm(request, base, progress)
+      const fresh: Snapshot | undefined = await confirm(request, base, progress)
       if (fresh === base) return outcome
       base = fresh
     }

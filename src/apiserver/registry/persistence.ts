@@ -7,6 +7,7 @@ import { decodeStored, encodeForStore, peekObject, withRevision } from '../cache
 import { noteCreated } from './cache-demand.js'
 import type { Pacer } from './pacer.js'
 import { objectKey, type RoundTrip } from './resource.js'
+import type { Snapshot } from './snapshot.js'
 import type { Stored, WriteRequest } from './write-context.js'
 
 /** Tracks what one update or delete request has done to the store. */
@@ -27,15 +28,6 @@ interface Write {
   readonly created?: true
 }
 
-/** One version of an object, which is shared and must not be modified. */
-export interface Version {
-  readonly object: UnknownObject
-  /** The object as JSON, including its resourceVersion. */
-  readonly bytes: Uint8Array
-  /** True if the store had this version at some moment of the request. A version from the watch cache can be older. */
-  readonly isLive: boolean
-}
-
 type Target = Pick<WriteRequest, 'served' | 'namespace' | 'name'> & { readonly pacer?: Pacer }
 
 /** Reads an object from the watch cache, or from the store if it is not cached or `live` is set. */
@@ -45,7 +37,7 @@ export async function readObject(target: Target, live = false): Promise<UnknownO
 }
 
 /** Returns the watch cache's version of an object. A stale one surfaces as a conflict on commit. */
-export function readCached({ served, namespace, name, pacer }: Target): Version | undefined {
+export function readCached({ served, namespace, name, pacer }: Target): Snapshot | undefined {
   const cell = served.stored.cacher.get(objectKey(served.info, namespace, name))
   if (!cell) return undefined
   pacer?.measure(cell.bytes)
@@ -53,15 +45,15 @@ export function readCached({ served, namespace, name, pacer }: Target): Version 
 }
 
 /** Reads an object from the store. Returns `known` itself if that is still the stored version. */
-export async function readLive(target: Target, known?: Version): Promise<Version | undefined> {
+export async function readLive(target: Target, known?: Snapshot): Promise<Snapshot | undefined> {
   const { served, namespace, name } = target
   const entry = await served.stored.store.get(served.stored.prefix + objectKey(served.info, namespace, name))
   if (known && entry?.revision === Number(known.object.metadata.resourceVersion)) return known
-  return entry && versionOf(target, entry)
+  return entry && snapshotOf(target, entry)
 }
 
 /** Decodes an entry that the store has just returned. */
-export function versionOf({ served: { stored }, pacer }: Target, { value, revision }: Entry): Version {
+export function snapshotOf({ served: { stored }, pacer }: Target, { value, revision }: Entry): Snapshot {
   pacer?.measure(value)
   const object = decodeStored(value, revision)
   const normalized = stored.normalize?.(object, value)

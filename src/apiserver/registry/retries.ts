@@ -1,6 +1,7 @@
 /** The steps between the attempts of an update or a deletion. As upstream, a write is retried until its request ends. */
 import { noteCacheMiss } from './cache-demand.js'
-import { assertNotAbandoned, type Progress, readCached, readLive, type Version, versionOf } from './persistence.js'
+import { assertNotAbandoned, type Progress, readCached, readLive, snapshotOf } from './persistence.js'
+import type { Snapshot } from './snapshot.js'
 import type { ObjectStoreDeps, WriteRequest } from './write-context.js'
 
 /** A write that has lost this often pauses between attempts. A webhook that changes the object can make it lose every time. */
@@ -8,7 +9,7 @@ const promptTriesMax = 50
 const pauseMs = 20
 
 /** Returns the object for the first attempt, after the writes that are already queued for it. */
-export function readForFirstAttempt(deps: ObjectStoreDeps, request: WriteRequest): Version | Promise<Version | undefined> {
+export function readForFirstAttempt(deps: ObjectStoreDeps, request: WriteRequest): Snapshot | Promise<Snapshot | undefined> {
   if (deps.queues.isBusy(request)) return readInTurn(deps, request, undefined)
   const cached = readCached(request)
   if (cached) return cached
@@ -22,7 +23,7 @@ export async function readAfterConflict(
   request: WriteRequest,
   { conflict }: Progress,
   tries: number,
-): Promise<Version | undefined> {
+): Promise<Snapshot | undefined> {
   const isPausing = tries > promptTriesMax
   if (isPausing) await deps.clock.sleep(pauseMs)
   // The response to a commit does not pass through the conversion webhook.
@@ -34,7 +35,7 @@ async function readInTurn(
   { queues }: ObjectStoreDeps,
   request: WriteRequest,
   conflict: Progress['conflict'],
-): Promise<Version | undefined> {
+): Promise<Snapshot | undefined> {
   // A write with a resourceVersion has only one chance, which waiting would lower.
   const waiting = request.isConditional ? undefined : queues.takeTurn(request)
   const passed = waiting && (await waiting)
@@ -44,13 +45,13 @@ async function readInTurn(
     return passed
   }
   if (waiting || !conflict) return readLive(request)
-  return conflict.current && versionOf(request, conflict.current)
+  return conflict.current && snapshotOf(request, conflict.current)
 }
 
 /**
- * Checks the version that an attempt was decided on, and returns it unless it was stale. Otherwise the attempt's error, dry run or no-op
+ * Checks the snapshot that an attempt was decided on, and returns it unless it was stale. Otherwise the attempt's error, dry run or no-op
  * does not stand, and the result is the object for the next attempt.
  */
-export function confirm(request: WriteRequest, base: Version, { mayHaveWritten }: Progress): Version | Promise<Version | undefined> {
+export function confirm(request: WriteRequest, base: Snapshot, { mayHaveWritten }: Progress): Snapshot | Promise<Snapshot | undefined> {
   return base.isLive || mayHaveWritten ? base : readLive(request, base)
 }

@@ -1,8 +1,9 @@
 /** Repeats an update after a conflict, or after it was decided on a stale object. */
 import type { UnknownObject } from '../../api/object.js'
 import { notFound } from '../../api/status.js'
-import type { Progress, Version } from './persistence.js'
+import type { Progress } from './persistence.js'
 import { confirm, readAfterConflict, readForFirstAttempt } from './retries.js'
+import type { Snapshot } from './snapshot.js'
 import { tryUpdate } from './update-attempt.js'
 import type { ObjectStoreDeps, Stored, WriteRequest } from './write-context.js'
 
@@ -24,7 +25,7 @@ export async function guaranteedUpdate(
     try {
       outcome = await tryUpdate({ deps, request, object: await change(old), old, progress })
     } catch (error) {
-      const fresh: Version | undefined = await confirm(request, base, progress)
+      const fresh: Snapshot | undefined = await confirm(request, base, progress)
       if (fresh === base) throw error
       base = fresh
       continue
@@ -38,7 +39,7 @@ export async function guaranteedUpdate(
       if (outcome.bytes) deps.queues.leave(request, { object: outcome.object, bytes: outcome.bytes, isLive: true })
       return outcome
     }
-    const fresh: Version | undefined = await confirm(request, base, progress)
+    const fresh: Snapshot | undefined = await confirm(request, base, progress)
     if (fresh === base) {
       if (base.isLive) deps.queues.leave(request, base)
       return outcome.object === old ? { ...outcome, bytes: base.bytes } : outcome

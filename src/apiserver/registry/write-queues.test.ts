@@ -9,7 +9,7 @@ import { openMemoryStore } from '../../storage/memory/memory.js'
 import type { WebhookCaller } from '../admission/webhooks/caller.js'
 import { FaultyStore } from '../testdata/faulty-store.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
-import type { Version } from './persistence.js'
+import type { Snapshot } from './snapshot.js'
 import { type QueuedWrite, WriteQueues } from './write-queues.js'
 
 const clock = realClock()
@@ -174,14 +174,14 @@ it('starts twice as many waiting writes each time that a turn times out', async 
 describe('the result of a write', () => {
   const served = { info: { namespaced: true }, stored: { prefix: '/registry/configmaps/' } }
   const newWrite = (of: object = served) => ({ served: of, ...metadata }) as unknown as QueuedWrite
-  const newVersion = () => ({ isLive: true }) as Version
+  const newSnapshot = () => ({ isLive: true }) as Snapshot
 
   /** Queues the writes, and gives the first of them its turn after all have arrived. */
   function queued(writes: readonly QueuedWrite[]) {
     const queues = new WriteQueues(new VirtualClock())
     const opener = newWrite()
     void queues.takeTurn(opener)
-    const turns = writes.map((write) => queues.takeTurn(write))
+    const turns = writes.map((write) => Promise.resolve(queues.takeTurn(write)))
     queues.leave(opener)
     return { queues, turns }
   }
@@ -189,23 +189,23 @@ describe('the result of a write', () => {
   it('passes through no-ops, but not to a write that arrived after it was read', async () => {
     const [writer, noOp, last, late] = [newWrite(), newWrite(), newWrite(), newWrite()]
     const { queues, turns } = queued([writer, noOp, last])
-    turns.push(queues.takeTurn(late))
-    const version = newVersion()
-    for (const write of [writer, noOp, last]) queues.leave(write, version)
-    expect(await Promise.all(turns)).toEqual([undefined, version, version, undefined])
+    turns.push(Promise.resolve(queues.takeTurn(late)))
+    const snapshot = newSnapshot()
+    for (const write of [writer, noOp, last]) queues.leave(write, snapshot)
+    expect(await Promise.all(turns)).toEqual([undefined, snapshot, snapshot, undefined])
   })
 
   it('does not pass to a write under another revision of the CRD', async () => {
     const writer = newWrite()
     const { queues, turns } = queued([writer, newWrite({ ...served, stored: { ...served.stored } })])
-    queues.leave(writer, newVersion())
+    queues.leave(writer, newSnapshot())
     expect(await turns[1]).toBeUndefined()
   })
 
   it('does not pass to every fifth write, so that other API servers can win', async () => {
     const writes = range(11).map(() => newWrite())
     const { queues, turns } = queued(writes)
-    for (const write of writes) queues.leave(write, newVersion())
-    expect((await Promise.all(turns)).flatMap((version, at) => (version ? [] : [at]))).toEqual([0, 5, 10])
+    for (const write of writes) queues.leave(write, newSnapshot())
+    expect((await Promise.all(turns)).flatMap((snapshot, at) => (snapshot ? [] : [at]))).toEqual([0, 5, 10])
   })
 })

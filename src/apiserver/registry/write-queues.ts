@@ -8,12 +8,12 @@
  */
 import type { Cancel, Clock } from '../../base/clock.js'
 import type { Waits } from '../request-metrics.js'
-import type { Version } from './persistence.js'
+import type { Snapshot } from './snapshot.js'
 import { objectKey, type ServedResource } from './resource.js'
 
 /** A write loses its turn if one attempt takes this long, such as for a slow webhook. */
 const attemptMsMax = 500
-/** After this many new versions in a row, the next write reads from the store. The delay lets other API servers win a race. */
+/** After this many new snapshots in a row, the next write reads from the store. The delay lets other API servers win a race. */
 const streakMax = 4
 
 /** The parts of a write request that a queue needs. */
@@ -28,7 +28,7 @@ interface Waiter {
   readonly request: QueuedWrite
   /** Numbers the waiters of a queue in the order of their arrival. */
   readonly ticket: number
-  readonly resume: (version?: Version) => void
+  readonly resume: (snapshot?: Snapshot) => void
 }
 
 interface Queue {
@@ -41,9 +41,9 @@ interface Queue {
   lastTicket: number
   /** The last ticket when the holder's turn began. */
   ticketAtTurn: number
-  /** The version that the holder received, and the last waiter that had arrived before the store confirmed it. */
-  passed?: { readonly version: Version; readonly ticket: number } | undefined
-  /** The number of new versions that were passed on since a write last read from the store. */
+  /** The snapshot that the holder received, and the last waiter that had arrived before the store confirmed it. */
+  passed?: { readonly snapshot: Snapshot; readonly ticket: number } | undefined
+  /** The number of new snapshots that were passed on since a write last read from the store. */
   streak: number
 }
 
@@ -67,7 +67,7 @@ export class WriteQueues {
    * Returns undefined if the request may make an attempt now. Otherwise the promise resolves when it may, with the previous write's result
    * if that can replace a read. The request keeps its turn for additional attempts until it calls `leave`.
    */
-  takeTurn(request: QueuedWrite): Promise<Version | undefined> | undefined {
+  takeTurn(request: QueuedWrite): Promise<Snapshot | undefined> | undefined {
     const key = keyOf(request)
     const queue = this.#queues.get(key) ?? { holder: request, waiters: [], timeouts: 0, lastTicket: 0, ticketAtTurn: 0, streak: 0 }
     if (queue.holder !== request) return new Promise((resume) => queue.waiters.push({ request, ticket: ++queue.lastTicket, resume }))
@@ -77,25 +77,25 @@ export class WriteQueues {
     return undefined
   }
 
-  /** Passes the turn on, if the request has it. `version` is the stored object as the request last read or wrote it. */
-  leave(request: QueuedWrite, version?: Version): void {
+  /** Passes the turn on, if the request has it. `snapshot` is the stored object as the request last read or wrote it. */
+  leave(request: QueuedWrite, snapshot?: Snapshot): void {
     if (this.#queues.size === 0) return
     const key = keyOf(request)
     const queue = this.#queues.get(key)
     if (queue?.holder !== request) return
     queue.timeouts = 0
-    this.#passTurn(key, queue, version)
+    this.#passTurn(key, queue, snapshot)
   }
 
-  #passTurn(key: string, queue: Queue, version?: Version): void {
+  #passTurn(key: string, queue: Queue, snapshot?: Snapshot): void {
     const next = queue.waiters.shift()
     if (next) {
-      queue.passed = passedTo(next, queue, version)
+      queue.passed = passedTo(next, queue, snapshot)
       if (!queue.passed) queue.streak = 0
       queue.holder = next.request
       queue.ticketAtTurn = queue.lastTicket
       this.#limitAttempt(key, queue)
-      next.resume(queue.passed?.version)
+      next.resume(queue.passed?.snapshot)
     } else {
       queue.cancelTimer?.()
       this.#queues.delete(key)
@@ -114,13 +114,13 @@ export class WriteQueues {
 }
 
 /** Returns undefined if the next write must read from the store. */
-function passedTo(next: Waiter, queue: Queue, version: Version | undefined): Queue['passed'] {
+function passedTo(next: Waiter, queue: Queue, snapshot: Snapshot | undefined): Queue['passed'] {
   // Each revision of a CRD, and each version with a conversion webhook, decodes the stored object in its own way.
-  if (!version || next.request.served.stored !== queue.holder.served.stored) return undefined
-  const isNew = version !== queue.passed?.version
+  if (!snapshot || next.request.served.stored !== queue.holder.served.stored) return undefined
+  const isNew = snapshot !== queue.passed?.snapshot
   if (isNew && ++queue.streak > streakMax) return undefined
-  const passed = isNew ? { version, ticket: queue.ticketAtTurn } : queue.passed
-  // A request that arrived later may follow a write through another API server, which this version lacks.
+  const passed = isNew ? { snapshot, ticket: queue.ticketAtTurn } : queue.passed
+  // A request that arrived later may follow a write through another API server, which this snapshot lacks.
   return passed && next.ticket <= passed.ticket ? passed : undefined
 }
 
