@@ -1,11 +1,10 @@
 /** The calls that the write-ahead log makes on a file. Tests replace them with a disk that loses its power. */
-import { closeSync, fdatasync, fdatasyncSync, fstatSync, ftruncateSync, openSync, write, writeSync } from 'node:fs'
+import { closeSync, fdatasync, fdatasyncSync, fstatSync, ftruncateSync, openSync, writeSync } from 'node:fs'
 import { promisify } from 'node:util'
 
 export interface DiskFile {
   /** Writes the bytes that start at `from` to the position `at`. Returns how many were written, which can be fewer. */
   write(bytes: Buffer, from: number, at: number): number
-  writeByThread(bytes: Buffer, from: number, at: number): Promise<number>
   /** Makes the contents and the size durable. */
   sync(): void
   syncByThread(): Promise<void>
@@ -14,7 +13,6 @@ export interface DiskFile {
   close(): void
 }
 
-const writeByThread = promisify(write)
 const syncByThread = promisify(fdatasync)
 
 /** Opens an existing file. */
@@ -22,7 +20,6 @@ export function openDiskFile(path: string): DiskFile {
   const descriptor = openSync(path, 'r+')
   return {
     write: (bytes, from, at) => writeSync(descriptor, bytes, from, bytes.length - from, at),
-    writeByThread: async (bytes, from, at) => (await writeByThread(descriptor, bytes, from, bytes.length - from, at)).bytesWritten,
     sync: () => fdatasyncSync(descriptor),
     syncByThread: () => syncByThread(descriptor),
     size: () => fstatSync(descriptor).size,

@@ -101,14 +101,14 @@ export class WriteAheadLog {
     const { at, disk } = file
     file.at += entry.length
     file.last = this.#sequence
+    // The write only copies into the page cache, which costs less than a trip through the thread pool.
+    writeWhole(disk, entry, at)
     if (!this.#syncs) {
-      writeWhole(disk, entry, at)
       this.#durable = this.#sequence
       return undefined
     }
     const startedAtMs = this.#clock.monotonic()
-    if (!lone || this.#usualSyncMs > quickSyncMs) return appendByThread(disk, entry, at).then(() => this.#synced(startedAtMs))
-    writeWhole(disk, entry, at)
+    if (!lone || this.#usualSyncMs > quickSyncMs) return disk.syncByThread().then(() => this.#synced(startedAtMs))
     disk.sync()
     this.#synced(startedAtMs)
     return undefined
@@ -138,11 +138,6 @@ interface LogFile {
   /** The sequence number of the file's last entry. */
   last: number
   isAllocated: boolean
-}
-
-async function appendByThread(disk: DiskFile, entry: Buffer, at: number): Promise<void> {
-  for (let written = 0; written < entry.length; ) written += await disk.writeByThread(entry, written, at + written)
-  await disk.syncByThread()
 }
 
 function writeWhole(disk: DiskFile, bytes: Buffer, at: number): void {

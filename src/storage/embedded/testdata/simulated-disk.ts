@@ -25,11 +25,6 @@ export class SimulatedFile implements DiskFile {
     return bytes.copy(this.cached, at, from, from + length)
   }
 
-  async writeByThread(bytes: Buffer, from: number, at: number): Promise<number> {
-    await Promise.resolve()
-    return this.write(bytes, from, at)
-  }
-
   sync(): void {
     this.durable = Buffer.from(this.cached)
     this.syncs++
