@@ -164,11 +164,11 @@ export function storeContract(name: string, open: () => Promise<Opened>): void {
         await events.end()
       })
 
-      it('reports progress on request', async () => {
+      it.each(['all watches', 'its prefix'])('reports progress on a request for %s', async (scope) => {
         const prefix = fresh()
         const events = collect(store, prefix, (await store.revision()) + 1)
         const { revision } = await put(fresh(), 'elsewhere')
-        await events.progressTo(revision, store)
+        await events.progressTo(revision, store, scope === 'its prefix' ? prefix : undefined)
         await events.end()
       })
 
@@ -268,10 +268,10 @@ function collect(store: Store, prefix: string, from: number) {
       while (events.length < count) await Promise.race([changed(), reading])
       return events
     },
-    async progressTo(revision: number, asked: Store): Promise<void> {
+    async progressTo(revision: number, asked: Store, only?: string): Promise<void> {
       while (progress < revision) {
         const next = changed()
-        await asked.requestProgress()
+        await asked.requestProgress(only)
         await Promise.race([next, reading])
       }
     },

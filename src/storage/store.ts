@@ -32,8 +32,11 @@ export interface Store {
   readonly isRaisedForJson?: (() => Promise<boolean>) | undefined
   /** Returns the current revision, using a linearizable read. */
   revision(): Promise<number>
-  /** Requests a progress batch on every open watch, like etcd's WatchProgressRequest. It does not wait for the batches. */
-  requestProgress(): Promise<void>
+  /**
+   * Requests a progress batch on every open watch, like etcd's WatchProgressRequest. It does not wait for the batches. With `prefix`, only
+   * the watches of exactly that prefix need to get one.
+   */
+  requestProgress(prefix?: string): Promise<void>
   /** Discards the history before `revision`. */
   compact(revision: number): Promise<void>
   /** Creates a lease that expires after `ttlSeconds` and is not renewed. Keys committed with the lease are deleted when it expires. */

@@ -58,7 +58,7 @@ export function encryptedStore(store: Store, { transformerOf, pathOf }: Encrypti
     },
     watch,
     revision: () => store.revision(),
-    requestProgress: () => store.requestProgress(),
+    requestProgress: (prefix) => store.requestProgress(prefix),
     compact: (revision) => store.compact(revision),
     grantLease: (ttlSeconds) => store.grantLease(ttlSeconds),
     revokeLease: (id) => store.revokeLease(id),

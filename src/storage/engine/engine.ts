@@ -289,9 +289,9 @@ export class Engine implements Store {
     return this.#durable
   }
 
-  async requestProgress(): Promise<void> {
+  async requestProgress(prefix?: string): Promise<void> {
     this.#assertOpen()
-    this.#hub.progress()
+    this.#hub.progress(prefix && keyBytesOf(prefix))
   }
 
   /** Resolves when the compacted revision is durable. A long history is then removed in the background, as in etcd. */

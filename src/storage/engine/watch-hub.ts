@@ -64,10 +64,11 @@ export class WatchHub {
     return groups
   }
 
-  /** Sends every subscription an empty batch at the visible revision. */
-  progress(): void {
+  /** Sends an empty batch at the visible revision to the subscriptions whose range begins at `start`, or to all. */
+  progress(start?: string): void {
     const revision = this.#history.visibleRevision()
-    for (const { subscriptions } of this.#groups.values()) for (const each of subscriptions) each.offerProgress(revision)
+    for (const { selection, subscriptions } of this.#groups.values())
+      if (start === undefined || selection.start === start) for (const each of subscriptions) each.offerProgress(revision)
   }
 
   /** Subscribes to the selected keys, starting at revision `from`. Throws CompactedError if that revision has been compacted. */

@@ -171,8 +171,8 @@ class EtcdStore implements Store {
     return header?.revision ?? 0
   }
 
-  async requestProgress(): Promise<void> {
-    this.#lanes.requestProgress()
+  async requestProgress(prefix?: string): Promise<void> {
+    this.#lanes.requestProgress(prefix)
   }
 
   async compact(revision: number): Promise<void> {

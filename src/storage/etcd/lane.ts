@@ -117,19 +117,22 @@ export class Lane {
     return all
   }
 
-  /** Reports progress to the subscribers once the lane reaches `revision`. Returns false if it has not reached it yet. */
-  progressTo(revision: number): boolean {
+  /**
+   * Reports progress to the subscribers of `prefix`, or to all. If the lane has not reached `revision` yet, it returns false, and reports
+   * to all subscribers when it does.
+   */
+  progressTo(revision: number, prefix?: string): boolean {
     if (this.position < revision) {
       this.#wanted = Math.max(this.#wanted, revision)
       return false
     }
-    this.#notifyProgress()
+    this.#notifyProgress(prefix)
     return true
   }
 
-  #notifyProgress(): void {
+  #notifyProgress(prefix?: string): void {
     const batch: Batch = { revision: this.position, events: [] }
-    for (const same of this.#subscribers.values())
+    for (const same of prefix === undefined ? this.#subscribers.values() : [this.#subscribers.get(prefix) ?? []])
       for (const subscriber of same) if (subscriber.next <= this.position) subscriber.offer(batch)
   }
 

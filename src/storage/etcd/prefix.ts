@@ -26,7 +26,7 @@ export function underPrefix(store: Store, { from, to }: { from: string; to: stri
     limitsSize: store.limitsSize,
     isRaisedForJson: store.isRaisedForJson,
     revision: () => store.revision(),
-    requestProgress: () => store.requestProgress(),
+    requestProgress: (prefix) => store.requestProgress(prefix && toStoredKey(prefix)),
     compact: (revision) => store.compact(revision),
     grantLease: (ttlSeconds) => store.grantLease(ttlSeconds),
     revokeLease: (id) => store.revokeLease(id),

@@ -73,10 +73,10 @@ export class WatchLanes {
     }
   }
 
-  requestProgress(): void {
+  requestProgress(prefix?: string): void {
     const target = this.#options.seen()
     let behind = false
-    for (const lane of this.#lanes) if (!lane.progressTo(target)) behind = true
+    for (const lane of this.#lanes) if (!lane.progressTo(target, prefix)) behind = true
     if (behind && this.#marking) this.#markAgain = true
     if (!behind || this.#cancelMark || this.#marking) return
     this.#cancelMark = this.#options.clock.timer(graceMs, () => {

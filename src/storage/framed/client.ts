@@ -138,8 +138,8 @@ class FramedClient implements Store {
     return (await this.#request({ m: 'revision' })).answer.r as number
   }
 
-  async requestProgress(): Promise<void> {
-    await this.#request({ m: 'progress' })
+  async requestProgress(prefix?: string): Promise<void> {
+    await this.#request({ m: 'progress', k: prefix })
   }
 
   async compact(revision: number): Promise<void> {

@@ -136,7 +136,7 @@ class Connection {
       case 'revision':
         return this.#send({ i, r: await engine.revision() })
       case 'progress':
-        await engine.requestProgress()
+        await engine.requestProgress(head.k)
         return this.#send({ i })
       case 'compact':
         await engine.compact(n)
