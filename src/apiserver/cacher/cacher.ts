@@ -201,7 +201,7 @@ export class Cacher {
     const revision = await this.#options.freshness.revision()
     if (this.#isVerified && this.#revision >= revision) return
     this.#retryNow?.abort()
-    await this.#options.store.requestProgress()
+    await this.#options.store.requestProgress(this.#options.prefix)
     if (!this.#isVerified || this.#revision < revision) await this.#waitFor(revision, scaled(reachTimeoutMs))
   }
 

@@ -61,7 +61,7 @@ export function convertingStore(options: ConvertingStoreOptions): Store {
       return entry !== undefined && !isOf(entry.value, stored)
     },
     revision: () => store.revision(),
-    requestProgress: () => store.requestProgress(),
+    requestProgress: (prefix) => store.requestProgress(prefix),
     compact: (revision) => store.compact(revision),
     grantLease: (ttlSeconds) => store.grantLease(ttlSeconds),
     revokeLease: (id) => store.revokeLease(id),
