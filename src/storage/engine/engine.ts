@@ -7,6 +7,7 @@
  */
 import { assert, messageOf } from '../../base/errors.js'
 import type { Clock } from '../../base/clock.js'
+import { TransientMap } from '../../base/transient-map.js'
 import {
   type Batch,
   type Change,
@@ -80,7 +81,7 @@ export class Engine implements Store {
     waiting: [],
   }
   /** Records that have a revision but are not durable yet. */
-  readonly #unsettled = new Map<number, RevisionRecord>()
+  readonly #unsettled = new TransientMap<number, RevisionRecord>()
   #writing = false
   #deferred = false
   #failure: StoreUnavailableError | undefined
@@ -448,7 +449,7 @@ export class Engine implements Store {
     const last = records[records.length - 1]
     if (!last) return
     this.#durable = last.revision
-    for (const { revision } of records) this.#unsettled.delete(revision)
+    for (const { revision } of records) this.#unsettled.take(revision)
     this.#hub.publish(records)
   }
 
