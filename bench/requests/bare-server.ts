@@ -22,11 +22,15 @@ export function serveBare([url = '', ...files]: readonly string[]): void {
     return stored
   }
   const server = createSecureServer({ cert, key, ca, requestCert: true, rejectUnauthorized: false })
-  server.on('stream', async (stream, request) => {
+  server.on('stream', (stream, request) => {
     const path = request[':path'] as string
-    const { headers, body } = responses.get(path) ?? (await fetchOnce(path, request))
-    stream.respond(headers)
-    stream.end(body)
+    const send = ({ headers, body }: Stored): void => {
+      stream.respond(headers)
+      stream.end(body)
+    }
+    const known = responses.get(path)
+    if (known) send(known)
+    else void fetchOnce(path, request).then(send)
   })
   server.listen(0, '127.0.0.1', () => process.send?.((server.address() as AddressInfo).port))
 }

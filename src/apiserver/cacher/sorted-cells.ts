@@ -5,7 +5,7 @@ import { type KeyRange, OrderedSlots, type Slot } from './ordered-slots.js'
 
 /** Testing this many cells is faster than keeping an index up to date. */
 const scannedMax = 128
-/** Every index slows down writes, and clients can select by any label. Further labels are therefore found by a scan. */
+/** Every index slows down writes, and clients can select by any label. Additional labels are therefore found by a scan. */
 const labelIndexesMax = 8
 
 /** Cells by key, in key order, and by the labels and fields that lists have selected. */

@@ -4,7 +4,6 @@ import { internalError, timeout } from '../../api/status.js'
 import { messageOf } from '../../base/errors.js'
 import { type Change, type CommitResult, type Entry, StoreUnavailableError } from '../../storage/store.js'
 import { decodeStored, encodeForStore, peekObject, withRevision } from '../cacher/cell.js'
-import { noteCreated } from './cache-demand.js'
 import type { Pacer } from './pacer.js'
 import { objectKey, type RoundTrip } from './resource.js'
 import type { Snapshot } from './snapshot.js'
@@ -106,8 +105,6 @@ export function written({ served }: WriteRequest, { object, old, value, created 
   const { namespace = '', name = '' } = object.metadata
   const { cacher } = served.stored
   const bytes = cacher.bytesOf(value, revision)
-  const key = objectKey(served.info, namespace, name)
-  cacher.adopt(key, revision, { object, old, bytes })
-  if (created) noteCreated(served.stored, key, revision)
+  cacher.adopt(objectKey(served.info, namespace, name), revision, { object, old, bytes })
   return { object, revision, written: true, created, bytes }
 }

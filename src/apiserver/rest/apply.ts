@@ -4,7 +4,7 @@ import { isUnsetOrEmpty, noteEmptied } from '../../api/codec/emptied.js'
 import { withNarrowInts } from '../../api/codec/narrow-ints.js'
 import { sameJson } from '../../api/same-json.js'
 import { kindCodec } from '../../api/scheme.js'
-import { badRequest, conflict, hasReason, StatusError, unexplained } from '../../api/status.js'
+import { badRequest, conflict, hasReason, unexplained } from '../../api/status.js'
 import type { Stored, WriteRequest } from '../registry/write-context.js'
 import { applyConfiguration, type ApplyRequest, describeConfiguration, withoutEntries } from '../registry/server-side-apply.js'
 import { copyObject } from '../registry/copy-object.js'
@@ -67,20 +67,8 @@ export function assertKind({ apiVersion, kind }: JsonObject, wanted: { apiVersio
 }
 
 async function applyOrCreate(rest: RestRequest, deps: RestDeps, application: Application): Promise<Stored> {
-  const { info, warnings } = rest
   const write: WriteRequest = { ...writeRequest(rest), isApply: true }
-  const mayCreate = info.subresource === ''
-  if (mayCreate && deps.objects.seemsAbsent(write)) {
-    const warnedBefore = warnings.length
-    try {
-      return await createApplied(rest, deps, application, write)
-    } catch (error) {
-      // The cache may be stale, so the error stands only if the object does not exist. A request that may have written is not repeated.
-      const isRejection = error instanceof StatusError
-      if (!isRejection || (error.reason !== 'AlreadyExists' && !(await deps.objects.read(write, true)))) throw error
-      warnings.length = warnedBefore
-    }
-  }
+  const mayCreate = rest.info.subresource === ''
   for (let tries = 1; ; tries++) {
     try {
       return await deps.objects.update(write, (old) => appliedTo(rest, application, old))

@@ -19,7 +19,7 @@ export function respondPage(responder: Responder, value: unknown): void {
 
 /** Sends stored JSON with a trailing newline, so that the output of `kubectl get --raw` ends its line. */
 export function respondStored(
-  { responder, warnings }: Pick<RestRequest, 'responder' | 'warnings'>,
+  { responder, warnings }: { readonly responder: Responder; readonly warnings: readonly string[] },
   status: number,
   json: Uint8Array,
 ): void {
