@@ -8,15 +8,13 @@ import { command } from './processes.js'
 import { releaseCommand } from './release.js'
 import { isLoss } from './report.js'
 import { serveBare } from './requests/bare-server.js'
-import { bareRole, firstOpenApiRead, kinds, measureRound, type Round } from './requests/round.js'
+import { bareRole, measureRound, type Round, rowNames } from './requests/round.js'
 import { geometricMean, judge, roundsOf, type Sides } from './requests/verdict.js'
 import { missedStatus } from './results/format.js'
 import { record } from './results/record.js'
 import { selection, setting } from './settings.js'
 
 type Side = keyof Sides
-
-const names = [firstOpenApiRead, ...kinds.map(({ name }) => name)]
 
 /** A side has no commands if this machine cannot run it. */
 function commandsOfSides(): Record<Side, CommandOf | undefined> {
@@ -47,7 +45,7 @@ async function measureSides(): Promise<Sides> {
 }
 
 function recordCosts(side: Side, rounds: readonly Round[]): void {
-  for (const name of names) record(name, roundsOf(rounds, 'large', name), 'µs', side)
+  for (const name of rowNames) record(name, roundsOf(rounds, 'large', name), 'µs', side)
   const means = rounds.map(({ large }) => geometricMean([...large.values()].map(({ cpuUs }) => cpuUs)))
   record('geometric mean', means, 'µs', side)
   const memory = rounds.map(({ memoryMiB }) => memoryMiB)
@@ -57,8 +55,8 @@ function recordCosts(side: Side, rounds: readonly Round[]): void {
 async function main(): Promise<void> {
   const sides = await measureSides()
   for (const [side, rounds] of Object.entries(sides)) if (rounds.length > 0) recordCosts(side as Side, rounds)
-  judge(sides, names)
-  for (const name of names) {
+  judge(sides, rowNames)
+  for (const name of rowNames) {
     if (!isLoss(roundsOf(sides.Quorate, 'large', name), roundsOf(sides.Release, 'large', name), 'µs')) continue
     console.log(`FAILED: "${name}" is worse than in the release, beyond the spread of the rounds.`)
     process.exitCode ??= missedStatus

@@ -51,12 +51,14 @@ const informerKinds: RequestKinds = {
     name: 'informer: the initial events of pods',
     objects: 10_000,
     objectsPerCall: (size) => size,
+    hasFirstCall: true,
     prepare: (scene) => () => syncInformer(scene.controller, `${pods}?`, scene.size),
   },
   'informer-metadata': {
-    name: 'informer: the same with metadata only',
+    name: "informer: the initial events of pods' metadata",
     objects: 10_000,
     objectsPerCall: (size) => size,
+    hasFirstCall: true,
     prepare: (scene) => () => syncInformer(scene.controller, `${pods}?`, scene.size, metadataOnly),
   },
   'informer-custom': {

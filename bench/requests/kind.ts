@@ -37,6 +37,8 @@ export interface RequestKind {
   readonly width?: number
   /** Is true if each call repeats the same reads, which a bare Node.js server can therefore answer too. */
   readonly isReplayable?: boolean
+  /** Is true if a server can keep work from the first call for the later ones. */
+  readonly hasFirstCall?: boolean
   /** Does the work that is not measured. */
   prepare(scene: Scene): Call | Promise<Call>
 }

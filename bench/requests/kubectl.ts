@@ -94,6 +94,7 @@ export const kubectlKinds: RequestKinds = {
     name: 'kubectl: a table of pods, in pages',
     objects: 10_000,
     objectsPerCall: (size) => size,
+    hasFirstCall: true,
     prepare: (scene) => pagedList(scene, pods, 'pod-0', table),
   },
   'json-pages': {
@@ -106,6 +107,7 @@ export const kubectlKinds: RequestKinds = {
     name: 'kubectl: a table of custom resources, in pages',
     objects: 10_000,
     objectsPerCall: (size) => size,
+    hasFirstCall: true,
     prepare: (scene) => pagedList(scene, thingsIn('bench'), 'thing-0', table),
   },
   'by-label': {

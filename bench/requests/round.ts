@@ -12,10 +12,15 @@ import { kubeletKinds, prometheusKinds } from './kubelet.js'
 import { type Cost, costOf, measureKind, type Target } from './pass.js'
 import { grow, install, type Server, withServer } from './scene.js'
 
-export const kinds = selection('KINDS', { ...kubectlKinds, ...helmKinds, ...controllerKinds, ...kubeletKinds, ...prometheusKinds })
-export const largeSize = setting('PODS', 5_000)
-export const smallSize = largeSize / 10
-export const firstOpenApiRead = 'kubectl: the first read of all OpenAPI v3 documents'
+const kinds = selection('KINDS', { ...kubectlKinds, ...helmKinds, ...controllerKinds, ...kubeletKinds, ...prometheusKinds })
+const largeSize = setting('PODS', 5_000)
+const smallSize = largeSize / 10
+const firstOpenApiRead = 'kubectl: the first read of all OpenAPI v3 documents'
+
+/** Each of these kinds also gets a row for its first call with the large collections, when the server has not yet encoded those objects. */
+const firstCalls = kinds.filter((kind) => kind.hasFirstCall).map((kind) => ({ ...kind, name: `${kind.name}, first time`, objects: 1 }))
+
+export const rowNames = [firstOpenApiRead, ...[...firstCalls, ...kinds].map(({ name }) => name)]
 
 /** The first argument with which the benchmark's program runs the bare server. */
 export const bareRole = 'bare-server'
@@ -61,11 +66,12 @@ export function measureRound(commandOf: CommandOf, { withBareServer = false } = 
     await install(clients)
     await grow(clients, 0, smallSize)
     const firstRead = await costOf(pids, 1, () => readAllOpenApi(clients.kubectl))
-    const passOn = async (size: number): Promise<Costs> => new Map([[firstOpenApiRead, firstRead], ...(await pass(server, kinds, size))])
-    const cold = await passOn(smallSize)
-    const small = await passOn(smallSize)
+    const cold = await pass(server, kinds, smallSize)
+    const small = await pass(server, kinds, smallSize)
     await grow(clients, smallSize, largeSize)
-    const large = await passOn(largeSize)
+    const measuredOnce = (await pass(server, firstCalls, largeSize)).set(firstOpenApiRead, firstRead)
+    const large = await pass(server, kinds, largeSize)
+    for (const costs of [cold, small, large]) for (const [name, cost] of measuredOnce) costs.set(name, cost)
     const memoryMiB = total(pids, rssMiB)
     return { cold, small, large, memoryMiB, bare: withBareServer ? await barePass(server) : new Map() }
   })

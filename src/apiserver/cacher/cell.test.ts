@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { atRevision, cellOf, layoutOf } from './cell.js'
+import { atRevision, cellOf, encodeForStore, layoutOf, peekContent } from './cell.js'
 
 const layout = layoutOf('Pod', 'v1')
 
@@ -14,5 +14,21 @@ it.each([
     apiVersion: 'v1',
     metadata: { ...metadata, resourceVersion: '100' },
     spec: {},
+  })
+})
+
+it.each([
+  ['in the middle', { name: 'a', managedFields: [{ fieldsV1: { 'f:x]': {} } }], uid: 'ü' }, { name: 'a', uid: 'ü' }],
+  ['at the end', { name: 'a', managedFields: [] }, { name: 'a' }],
+  ['only in a label and an annotation', { labels: { a: '', managedFields: '[' }, annotations: { a: ',"managedFields":[' } }, undefined],
+])('parses the content of an object with managedFields %s', (_, metadata, expected) => {
+  const spec = { template: { name: 'b', managedFields: [{}] } }
+  const podLayout = layoutOf('Pod', 'v1')
+  const cell = cellOf(podLayout, 'a', encodeForStore({ kind: 'Pod', apiVersion: 'v1', metadata, spec }), 7)
+  expect(peekContent(podLayout, cell)).toEqual({
+    kind: 'Pod',
+    apiVersion: 'v1',
+    metadata: { resourceVersion: '7', ...(expected ?? metadata) },
+    spec,
   })
 })

@@ -150,11 +150,27 @@ export function peekObject(cell: Cell): UnknownObject {
 }
 
 /** Returns the bytes of the object's metadata, without copying. */
-export function metadataBytes({ head }: Layout, cell: Cell): Uint8Array {
-  const start = head.length + metadataStart.length - 1
+export function metadataBytes(layout: Layout, cell: Cell): Uint8Array {
+  return cell.bytes.subarray(metadataAt(layout), metadataEnd(layout, cell))
+}
+
+const metadataAt = ({ head }: Layout): number => head.length + metadataStart.length - 1
+
+function metadataEnd(layout: Layout, cell: Cell): number {
   const forms = (cell.forms ??= {})
-  forms.metadataEnd ??= endOfValue(cell.bytes, start)
-  return cell.bytes.subarray(start, forms.metadataEnd)
+  return (forms.metadataEnd ??= endOfValue(cell.bytes, metadataAt(layout)))
+}
+
+/** Labels and annotations have no lists, and strings escape their quotes, so its first occurrence in metadata is the field itself. */
+const managedFieldsStart = Buffer.from(',"managedFields":[')
+
+/** Like `peekObject`, but the result may lack managedFields, which take longer to parse than the rest of a pod. */
+export function peekContent(layout: Layout, cell: Cell): UnknownObject {
+  const json = Buffer.from(cell.bytes.buffer, cell.bytes.byteOffset, cell.bytes.length)
+  const from = cell.parsed?.deref() ? -1 : json.subarray(0, metadataEnd(layout, cell)).indexOf(managedFieldsStart)
+  if (from < 0) return peekObject(cell)
+  const to = endOfValue(cell.bytes, from + managedFieldsStart.length - 1)
+  return parseJson(json.toString('utf8', 0, from) + json.toString('utf8', to)) as UnknownObject
 }
 
 /** Returns the cell's JSON with another resourceVersion, for a DELETED event. */

@@ -15,7 +15,7 @@ import { respondStored } from './respond.js'
 import { type Accepted, type NegotiationOptions, assertShown, negotiate } from './negotiation.js'
 import { listMetadata, type Page } from './page.js'
 import { protobufCells } from './protobuf-cells.js'
-import { splicedList, tableInfo, versionAnnotations } from './spliced-lists.js'
+import { type Spliced, splicedList, tableInfo, versionAnnotations } from './spliced-lists.js'
 import type { Turns } from './turns.js'
 import { withWarnings } from './warnings.js'
 
@@ -28,8 +28,18 @@ interface Rendering {
   readonly warnings: readonly string[]
 }
 
-export function renderObject(rendering: Rendering & { readonly cell: Cell }): void {
-  if (!sendStored(rendering, 200, rendering.cell)) send(rendering, 200, rendered(rendering, objectOf<UnknownObject>(rendering.cell)))
+export async function renderObject(rendering: Rendering & { readonly cell: Cell }, turns: Turns): Promise<void> {
+  const { served, accepted, cell } = rendering
+  if (sendStored(rendering, 200, cell)) return
+  const metadata = { resourceVersion: String(cell.revision) }
+  const table =
+    accepted.as === 'Table' && (await splicedList({ served, cells: [cell], metadata, accepted, table: tableOptions(rendering), turns }))
+  if (table) sendSpliced(rendering, table)
+  else send(rendering, 200, rendered(rendering, objectOf<UnknownObject>(cell)))
+}
+
+function sendSpliced({ responder, warnings }: Rendering, { contentType, chunks }: Spliced): void {
+  responder.respond(200, withWarnings({ ...jsonHeaders, 'content-type': contentType }, warnings), chunks)
 }
 
 /** Sends an object from its stored JSON, without parsing it. Returns false if the format or the version needs the parsed object. */
@@ -93,7 +103,7 @@ export function virtualResponder({ request, responder, warnings }: RestRequest):
 
 /** Renders a list. Lists with the same `key` must have the same objects. */
 export async function renderList(rendering: Rendering & { readonly page: Page; readonly key?: string }, turns: Turns): Promise<void> {
-  const { served, accepted, page, responder, warnings, key } = rendering
+  const { served, accepted, page, key } = rendering
   assertShown(accepted, true)
   // As upstream, a Table has no shardInfo.
   const metadata = listMetadata(
@@ -102,10 +112,7 @@ export async function renderList(rendering: Rendering & { readonly page: Page; r
   )
   const table = accepted.as === 'Table' ? tableOptions(rendering) : undefined
   const spliced = await splicedList({ served, cells: page.cells, metadata, accepted, key, ...(table ? { table } : {}), turns })
-  if (spliced) {
-    const { contentType, chunks } = spliced
-    return responder.respond(200, withWarnings({ ...jsonHeaders, 'content-type': contentType }, warnings), chunks)
-  }
+  if (spliced) return sendSpliced(rendering, spliced)
   const stored = page.cells.map((cell) => objectOf<UnknownObject>(cell))
   if (table) return send(rendering, 200, tableForm(served, stored, metadata, { ...table, isList: true }))
   if (accepted.as === 'object') {

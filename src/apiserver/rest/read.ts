@@ -57,7 +57,7 @@ export async function getObject(rest: RestRequest, deps: RestDeps): Promise<void
   else await cacher.reach(asked)
   const cell = cacher.get(objectKey(served.info, info.namespace, info.name))
   if (!cell) throw notFound(served.info, info.name)
-  renderObject({ served, cell, accepted, request, responder, nowMs: deps.clock.now(), warnings })
+  return renderObject({ served, cell, accepted, request, responder, nowMs: deps.clock.now(), warnings }, deps)
 }
 
 /** Parses the selectors. Syntax errors are reported before other option errors, and unsupported fields after them. */

@@ -4,9 +4,10 @@
  */
 import { listFrame, protobufType } from '../../api/codec/protobuf.js'
 import { stringifyJson } from '../../api/codec/exact-json.js'
+import type { ResourceInfo } from '../../api/kinds.js'
 import { apiVersionOf } from '../../api/object.js'
 import { cellsAt, type Row, type TableLayout, tableLayout, type TableOptions } from '../../api/tables/table.js'
-import { type Cell, type Layout, peekObject, metadataBytes } from '../cacher/cell.js'
+import { type Cell, type Layout, metadataBytes, peekContent, peekObject } from '../cacher/cell.js'
 import type { ServedResource } from '../registry/resource.js'
 import type { Accepted } from './negotiation.js'
 import { Pieces } from './pieces.js'
@@ -39,7 +40,7 @@ export async function splicedList(list: SplicedList): Promise<Spliced | undefine
   if (accepted.encoding !== 'json' || accepted.version || !keepsMetadata(served)) return undefined
   if (!table) return partialList(list)
   if (list.cells.length === 0) return undefined
-  const layout = tableLayout(tableInfo(served))
+  const layout = encodedLayoutOf(tableInfo(served))
   return layout.isPlain && (table.includeObject !== 'Object' || !served.conversion) ? tableList(list, table, layout) : undefined
 }
 
@@ -101,19 +102,34 @@ async function partialList({ served, cells, metadata, turns }: SplicedList): Pro
   return { contentType: 'application/json', chunks: pieces.finish() }
 }
 
+interface EncodedLayout extends TableLayout {
+  /** The JSON between a Table's metadata and its first row. */
+  readonly columnBytes: Uint8Array
+}
+
+const encodedLayouts = new WeakMap<ResourceInfo, EncodedLayout>()
+
+function encodedLayoutOf(info: ResourceInfo): EncodedLayout {
+  let encoded = encodedLayouts.get(info)
+  if (encoded) return encoded
+  const layout = tableLayout(info)
+  encoded = { ...layout, columnBytes: encoder.encode(`,"columnDefinitions":${stringifyJson(layout.columnDefinitions)},"rows":[`) }
+  encodedLayouts.set(info, encoded)
+  return encoded
+}
+
 async function tableList(
   { served, cells, metadata, turns }: SplicedList,
   { includeObject, nowMs }: TableOptions,
-  layout: TableLayout,
+  layout: EncodedLayout,
 ): Promise<Spliced> {
   const { layout: bytesLayout } = served.stored.cacher
-  const info = tableInfo(served)
   const pieces = new Pieces()
-  const head = stringifyJson({ kind: 'Table', apiVersion: 'meta.k8s.io/v1', metadata, columnDefinitions: layout.columnDefinitions })
-  pieces.text(`${head.slice(0, -1)},"rows":[`)
+  pieces.text(`{"kind":"Table","apiVersion":"meta.k8s.io/v1","metadata":${JSON.stringify(metadata)}`)
+  pieces.add(layout.columnBytes)
   let separator = ''
   await inTurns(cells, turns, (cell) => {
-    const row = rowOf(cell, info, layout)
+    const row = rowOf(cell, served, layout)
     const object = includeObject === 'Metadata' ? partialHead : includeObject === 'None' ? 'null' : ''
     pieces.text(`${separator}${stringifyJson({ ...row, cells: cellsAt(row, nowMs) }).slice(0, -1)},"object":${object}`)
     separator = ','
@@ -127,8 +143,12 @@ async function tableList(
   return { contentType: 'application/json', chunks: pieces.finish() }
 }
 
-function rowOf(cell: Cell, info: ServedResource['info'], layout: TableLayout): Row {
+function rowOf(cell: Cell, served: ServedResource, layout: TableLayout): Row {
+  const info = tableInfo(served)
   const forms = (cell.forms ??= {})
-  if (forms.row?.info !== info) forms.row = { info, row: layout.row(peekObject(cell)) }
+  if (forms.row?.info === info) return forms.row.row
+  // A CRD's columns can show any field.
+  const object = info.typeId === 'custom' ? peekObject(cell) : peekContent(served.stored.cacher.layout, cell)
+  forms.row = { info, row: layout.row(object) }
   return forms.row.row
 }
