@@ -13,7 +13,7 @@ import { type Cost, costOf, measureKind, type Target } from './pass.js'
 import { grow, install, type Server, withServer } from './scene.js'
 
 const kinds = selection('KINDS', { ...kubectlKinds, ...helmKinds, ...controllerKinds, ...kubeletKinds, ...prometheusKinds })
-const largeSize = setting('PODS', 5_000)
+const largeSize = setting('PODS', 3_000)
 const smallSize = largeSize / 10
 const firstOpenApiRead = 'kubectl: the first read of all OpenAPI v3 documents'
 
