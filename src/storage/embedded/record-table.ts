@@ -28,7 +28,7 @@ const mapBytesMax = 64 * 2 ** 30
  * Removing a record reads it through the memory map, and its pages then count as resident memory until the file is unmapped. The file is
  * therefore reopened after this many bytes have been removed.
  */
-const reopenAtBytes = 64 * 2 ** 20
+const reopenAtBytes = 8 * 2 ** 20
 
 interface Databases {
   readonly root: RootDatabase
