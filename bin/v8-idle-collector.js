@@ -1,7 +1,7 @@
 // Returns the memory of a burst once the process is idle. V8 starts a full collection only when its own heap grows, so an idle process
 // would keep the buffers of deleted objects and an enlarged young generation indefinitely.
 
-/** The first reading follows the start, and gives the size of the process before any burst. */
+/** The first reading of the process's size follows its start, and comes before most bursts. */
 const firstCheckMs = 3_000
 const checkMs = 10_000
 /** A process is idle after using less than this share of a CPU for that many checks. */
@@ -45,6 +45,7 @@ function collectWhenIdle(meter = process, collect = collectAllGarbage) {
   const check = () => {
     const usedMs = cpuMs() - checkedCpuMs
     checkedCpuMs += usedMs
+    smallestBytes = Math.min(smallestBytes, meter.memoryUsage.rss())
     if (usedMs > checkMs * idleCpuShare) {
       quietChecks = 0
       dueChecks = idleChecks
