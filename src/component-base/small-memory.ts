@@ -12,9 +12,9 @@ export const smallAllocator = { ...fewArenas, MALLOC_TRIM_THRESHOLD_: '131072' }
 
 /**
  * glibc returns a freed block to the system only if it has a mapping of its own or ends the heap. It raises the size from which it maps a
- * block to as much as 32 MiB, unless that size is set. At 1 MiB, the watch cache's slabs are mapped, while requests reuse the heap.
+ * block to as much as 32 MiB, unless that size is set. At 32 KiB, large buffers and the watch cache's slabs do not grow the heap.
  */
-export const burstAllocator = { ...fewArenas, MALLOC_MMAP_THRESHOLD_: String(2 ** 20), MALLOC_TRIM_THRESHOLD_: String(2 ** 21) } as const
+export const burstAllocator = { ...fewArenas, MALLOC_MMAP_THRESHOLD_: String(2 ** 15), MALLOC_TRIM_THRESHOLD_: String(2 ** 21) } as const
 
 /** Returns the environment of a service on a host. */
 export function smallEnvironment(): Record<string, string> {
