@@ -31,7 +31,7 @@ interface Rendering {
 export async function renderObject(rendering: Rendering & { readonly cell: Cell }, turns: Turns): Promise<void> {
   const { served, accepted, cell } = rendering
   if (sendStored(rendering, 200, cell)) return
-  const metadata = { resourceVersion: String(cell.revision) }
+  const metadata = listMetadata({ cells: [cell], revision: cell.revision }, false)
   const table =
     accepted.as === 'Table' && (await splicedList({ served, cells: [cell], metadata, accepted, table: tableOptions(rendering), turns }))
   if (table) sendSpliced(rendering, table)

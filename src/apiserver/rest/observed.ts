@@ -19,7 +19,7 @@ export async function readObserved(rest: RestRequest, deps: RestDeps, observed: 
     if (!object) throw notFound({ group: served.info.group, resource: served.info.singular }, name)
     return cellOfObject(served.stored.cacher.layout, name, encodeForStore(object), noRevision, object)
   }
-  if (!isList) return renderObject({ ...rendering, cell: await cellFrom(info.name) })
+  if (!isList) return renderObject({ ...rendering, cell: await cellFrom(info.name) }, deps)
   const { matches = () => true } = filterOf(served, rest, selectorsOf(rest.request.query))
   const cells = await Promise.all([...observed.keys()].sort().map(cellFrom))
   return renderList({ ...rendering, page: { cells: cells.filter(matches), revision: noRevision } }, deps)
