@@ -130,6 +130,7 @@ export const kubectlKinds: RequestKinds = {
   'pod-events': {
     name: 'kubectl: the events of a pod',
     objects: 100,
+    hasFirstCall: true,
     prepare:
       ({ kubectl, size }) =>
       (i) => {

@@ -17,7 +17,7 @@ const largeSize = setting('PODS', 3_000)
 const smallSize = largeSize / 10
 const firstOpenApiRead = 'kubectl: the first read of all OpenAPI v3 documents'
 
-/** Each of these kinds also gets a row for its first call with the large collections, when the server has not yet encoded those objects. */
+/** Each of these kinds also gets a row for its first call with the large collections, when the server has no index or encoding yet. */
 const firstCalls = kinds.filter((kind) => kind.hasFirstCall).map((kind) => ({ ...kind, name: `${kind.name}, first time`, objects: 1 }))
 
 export const rowNames = [firstOpenApiRead, ...[...firstCalls, ...kinds].map(({ name }) => name)]
