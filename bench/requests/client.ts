@@ -1,4 +1,5 @@
 /** Sends requests with the headers of client-go, and fails on any response that a real client would treat as an error. */
+import { finished, pipeline } from 'node:stream'
 import { createGunzip, gunzipSync } from 'node:zlib'
 import { encodeProtobuf, protobufType } from '../../src/api/codec/protobuf.js'
 import { parseApiVersion } from '../../src/api/object.js'
@@ -42,6 +43,12 @@ export interface Identity {
   readonly accept: string
 }
 
+export interface Watcher {
+  /** Receives the bytes without their compression. */
+  onData(chunk: Buffer): void
+  onEnd(): void
+}
+
 export class Client {
   readonly caller: Caller
   readonly #headers: RequestHeaders
@@ -67,16 +74,16 @@ export class Client {
     return JSON.parse(contentOf(await this.get(path, json)).toString()) as T
   }
 
-  /** Resolves when the watch is established, with a function that ends it. `onData` receives its bytes without their compression. */
-  watch(path: string, onData: (chunk: Buffer) => void, accept = this.identity.accept): Promise<() => void> {
+  /** Resolves when the watch is established, with a function that ends it. */
+  watch(path: string, { onData, onEnd }: Watcher, accept = this.identity.accept): Promise<() => void> {
     return new Promise((resolve, reject) => {
       const stream = this.caller.open('GET', path, { ...this.#headers, accept })
-      stream.once('error', reject)
+      stream.on('error', reject)
       stream.once('response', (headers) => {
         if (headers[':status'] !== 200) return reject(new Error(`GET ${path} returned ${headers[':status']}`))
-        // A watch that its client ends has no gzip trailer, which is not an error.
-        const content = headers['content-encoding'] === 'gzip' ? stream.pipe(createGunzip().on('error', reject)) : stream
-        content.on('data', onData)
+        // The pipeline passes any error on to `content`.
+        const content = headers['content-encoding'] === 'gzip' ? pipeline(stream, createGunzip(), () => undefined) : stream
+        finished(content.on('data', onData), { writable: false }, onEnd)
         resolve(() => stream.destroy())
       })
     })

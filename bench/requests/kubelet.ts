@@ -7,6 +7,9 @@ import { event, nodeOf, nodeStatusPatch, podStatusPatch, podsPerNode } from './o
 import { assertObjects, pods, syncInformer, touch, watchChanges } from './reading.js'
 import { serviceAccountToken } from './scene.js'
 
+/** kube-apiserver waits up to 100 ms before it starts a watch. One at a time, its idle CPU use would be most of the cost. */
+const starting = 16
+
 /** Differs in every patch of every pass, so that no patch is a no-op. */
 let version = 0
 
@@ -15,6 +18,7 @@ export const kubeletKinds: RequestKinds = {
     name: 'kubelet: the initial events of its pods',
     objects: 2_500,
     objectsPerCall: () => podsPerNode,
+    width: starting,
     prepare: (scene) => () => syncInformer(scene.kubelet, '/api/v1/pods?fieldSelector=spec.nodeName%3Dnode-0&', podsPerNode),
   },
   'node-watchers': {
@@ -67,6 +71,7 @@ export const kubeletKinds: RequestKinds = {
   'volume-watch': {
     name: 'kubelet: start to watch a ConfigMap',
     objects: 400,
+    width: starting,
     prepare: (scene) => () => syncInformer(scene.kubelet, `${namespace}/configmaps?fieldSelector=metadata.name%3Dsettings&`, 1),
   },
   'token-request': {

@@ -61,23 +61,41 @@ export interface CountingWatch {
   close(): void
 }
 
+/** A server may end a watch, as kube-apiserver does if it finds the client too slow. It then starts over, and so does the count. */
 async function countingWatch(client: Client, path: string, accept?: string): Promise<CountingWatch> {
   let count = 0
   let tail: Buffer = Buffer.alloc(0)
   let waiting: { count: number; resolve(): void } | undefined
+  let isClosed = false
+  let stop: (() => void) | undefined
   const onData = (chunk: Buffer): void => {
     const bytes = Buffer.concat([tail, chunk])
     count += countMarkers(bytes)
     tail = bytes.subarray(1 - marker.length)
     if (waiting && count >= waiting.count) waiting.resolve()
   }
-  const close = await client.watch(path, onData, accept)
-  const received = (wanted: number): Promise<void> =>
-    new Promise((resolve) => {
-      waiting = { count: wanted, resolve }
-      if (count >= wanted) resolve()
-    })
-  return { received, close }
+  const onEnd = (): void => {
+    if (isClosed) return
+    console.error(`The server ended ${path} after ${count} objects. The watch starts again.`)
+    start().catch(console.error)
+  }
+  const start = async (): Promise<void> => {
+    count = 0
+    stop = await client.watch(path, { onData, onEnd }, accept)
+    if (isClosed) stop()
+  }
+  await start()
+  return {
+    received: (wanted) =>
+      new Promise((resolve) => {
+        waiting = { count: wanted, resolve }
+        if (count >= wanted) resolve()
+      }),
+    close() {
+      isClosed = true
+      stop?.()
+    },
+  }
 }
 
 /** The query with which an informer gets its first objects and all later changes in one request. */

@@ -82,6 +82,7 @@ it.each<[string, Partial<Attempt>]>([
   ['PODS is set', { env: { PODS: '10' } }],
   ['UPSTREAM is set', { env: { UPSTREAM: 'none' } }],
   ['SIDE is set', { env: { SIDE: 'quorate' } }],
+  ['KINDS is set', { env: { KINDS: 'metrics' } }],
   ['SCENARIO is set', { env: { SCENARIO: 'killed' } }],
   ['FAULT_SECONDS is set', { env: { FAULT_SECONDS: '60' } }],
   ['Node.js 24, not 20.20.2', { run: { ...run, node: '20.20.2' } }],
@@ -89,8 +90,10 @@ it.each<[string, Partial<Attempt>]>([
   ['"Upstream" was not measured', { run: runWith({ Quorate: [1], Release: [1] }) }],
   ['not a number', { run: runWith({ Quorate: [Number.NaN], Release: [1], Upstream: [1] }) }],
 ])('changes nothing, and gives the reason: %s', (reason, change) => {
+  publish(copy, 'api-server', valid)
+  const before = contents(copy)
   expect(publish(copy, 'api-server', { ...valid, ...change })).toEqual([expect.stringContaining(reason)])
-  expect(contents(copy)).toEqual(contents(root))
+  expect(contents(copy)).toEqual(before)
 })
 
 it('changes nothing if the run lacks a figure of the README', () => {
