@@ -54,15 +54,18 @@ it.each([
   expect(listsOfStore(range)).toBe(0)
 })
 
-it('reads the same pages from the store when the cache has dropped the events since then', async () => {
-  const first = await send('GET', `${path}?limit=2`)
-  const fromCache = await pagesAfter(first, 'limit=2')
+it.each([
+  ['limit=2', 2],
+  ['limit=1&fieldSelector=metadata.name!%3Dd', 3],
+])('reads the same pages of %s from the store when the cache has dropped the events', async (query, reads) => {
+  const first = await send('GET', `${path}?${query}`)
+  const fromCache = await pagesAfter(first, query)
   await changeEveryWay()
   for (let i = 0; i < 20; i++) await send('PATCH', `${path}/f`, { data: { large: String(i).padEnd(1_000_000) } })
   await send('GET', `${path}/f`)
   const range = vi.spyOn(store, 'range')
-  expect(await pagesAfter(first, 'limit=2')).toEqual(fromCache)
-  expect(listsOfStore(range)).toBe(2)
+  expect(await pagesAfter(first, query)).toEqual(fromCache)
+  expect(listsOfStore(range)).toBe(reads)
 })
 
 it('expires a page when the store compacts its revision, although the cache still has it', async () => {
