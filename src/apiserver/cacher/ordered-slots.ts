@@ -1,3 +1,4 @@
+import { lowerBound } from '../../base/lower-bound.js'
 import type { Cell } from './cell.js'
 
 /** Holds the current cell of one key. An update replaces the cell and leaves the slot where it is, so it needs no search. */
@@ -98,15 +99,4 @@ export class OrderedSlots {
     }
     return [low, lowerBound(blocks[low] ?? [], key)]
   }
-}
-
-function lowerBound(slots: readonly Slot[], key: string): number {
-  let low = 0
-  let high = slots.length
-  while (low < high) {
-    const middle = (low + high) >> 1
-    if ((slots[middle] as Slot).key < key) low = middle + 1
-    else high = middle
-  }
-  return low
 }

@@ -1,3 +1,4 @@
+import { lowerBound } from '../../base/lower-bound.js'
 import type { LeaseId, StoreEvent } from '../store.js'
 import type { KeyRange } from './key-bytes.js'
 
@@ -191,17 +192,6 @@ export class KeyIndex {
     }
     return Math.max(0, low - 1)
   }
-}
-
-function lowerBound(items: readonly KeyItem[], key: string): number {
-  let low = 0
-  let high = items.length
-  while (low < high) {
-    const middle = (low + high) >> 1
-    if ((items[middle] as KeyItem).key < key) low = middle + 1
-    else high = middle
-  }
-  return low
 }
 
 /** Returns the revision of the key's value as of `at`, or 0 if the key did not exist then. */
