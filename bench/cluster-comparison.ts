@@ -1,10 +1,11 @@
 /** Compares a cluster of `quorate up` with the upstream control plane, whose nodes kwok simulates. */
-import { type ClientHttp2Session, connect } from 'node:http2'
+import type { ClientHttp2Session } from 'node:http2'
 import { sourceDirectory } from '../test/support/kubernetes/binaries.js'
 import { adminToken, type CommandOf, ControlPlane } from '../test/support/kubernetes/control-plane.js'
 import { Cluster, withCluster } from './cluster.js'
 import { upstreamCommands } from './commands.js'
 import { compareBuilds } from './comparison.js'
+import { connectWithClientGoWindows } from './http2-windows.js'
 import { clock, command } from './processes.js'
 import type { Figures, Rows } from './report.js'
 import { UpCluster } from './up-cluster.js'
@@ -33,7 +34,7 @@ class UpstreamCluster extends Cluster {
   }
 
   protected connect(): ClientHttp2Session {
-    return connect(this.#plane.urls[0] as string, { rejectUnauthorized: false })
+    return connectWithClientGoWindows(this.#plane.urls[0] as string, { rejectUnauthorized: false })
   }
 
   /** Also throws if a component had exited, because its log explains a failed round and a round without it is not valid. */

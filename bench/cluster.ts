@@ -1,6 +1,5 @@
 /** The base class of the clusters that benchmarks measure. It has the API client, so that every cluster gets the same requests. */
 import type { ClientHttp2Session } from 'node:http2'
-import { withClientGoWindows } from './http2-windows.js'
 
 export abstract class Cluster {
   /** Additional headers of every request. */
@@ -44,7 +43,7 @@ export abstract class Cluster {
   #connected(): ClientHttp2Session {
     if (this.#session && !this.#session.destroyed && !this.#session.closed) return this.#session
     // The streams of a session report its errors too.
-    this.#session = withClientGoWindows(this.connect()).on('error', () => undefined)
+    this.#session = this.connect().on('error', () => undefined)
     return this.#session
   }
 }

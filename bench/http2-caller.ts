@@ -1,7 +1,7 @@
 /** A minimal HTTP/2 API client, so that the benchmark's own overhead does not hide the server's cost. */
-import { type ClientHttp2Session, type ClientHttp2Stream, connect, type IncomingHttpHeaders } from 'node:http2'
+import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2'
 import type { KeyPair } from '../src/pki/certificates.js'
-import { withClientGoWindows } from './http2-windows.js'
+import { connectWithClientGoWindows } from './http2-windows.js'
 
 export type RequestHeaders = Readonly<Record<string, string>>
 
@@ -24,7 +24,7 @@ export class Caller {
     this.#authorization = isToken ? { authorization: `Bearer ${credential}` } : {}
     this.#connect = () => {
       // The server of a benchmark signs its own certificate.
-      const session = withClientGoWindows(connect(url, { rejectUnauthorized: false, ...(isToken ? {} : credential) }))
+      const session = connectWithClientGoWindows(url, { rejectUnauthorized: false, ...(isToken ? {} : credential) })
       // The streams of a session report its errors too.
       return session.on('error', () => undefined)
     }

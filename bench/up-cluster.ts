@@ -1,12 +1,13 @@
 /** A cluster of `quorate up` for a benchmark. Requests go through its load balancer. */
 import { execFile } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { connect, type ClientHttp2Session } from 'node:http2'
+import type { ClientHttp2Session } from 'node:http2'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { parse } from 'yaml'
 import { Cluster } from './cluster.js'
+import { connectWithClientGoWindows } from './http2-windows.js'
 import { clock, command } from './processes.js'
 
 const exec = promisify(execFile)
@@ -62,7 +63,7 @@ export class UpCluster extends Cluster {
     const config = parse(readFileSync(this.#env['KUBECONFIG'] as string, 'utf8')) as Kubeconfig
     const decode = (text: string | undefined) => Buffer.from(text ?? '', 'base64')
     const user = config.users[0]?.user
-    return connect(config.clusters[0]?.cluster.server ?? '', {
+    return connectWithClientGoWindows(config.clusters[0]?.cluster.server ?? '', {
       ca: decode(config.clusters[0]?.cluster['certificate-authority-data']),
       cert: decode(user?.['client-certificate-data']),
       key: decode(user?.['client-key-data']),

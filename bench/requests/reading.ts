@@ -61,41 +61,31 @@ export interface CountingWatch {
   close(): void
 }
 
-/** A server may end a watch, as kube-apiserver does if it finds the client too slow. It then starts over, and so does the count. */
 async function countingWatch(client: Client, path: string, accept?: string): Promise<CountingWatch> {
   let count = 0
   let tail: Buffer = Buffer.alloc(0)
-  let waiting: { count: number; resolve(): void } | undefined
-  let isClosed = false
-  let stop: (() => void) | undefined
+  let hasEnded = false
+  let settle = (): void => undefined
   const onData = (chunk: Buffer): void => {
     const bytes = Buffer.concat([tail, chunk])
     count += countMarkers(bytes)
     tail = bytes.subarray(1 - marker.length)
-    if (waiting && count >= waiting.count) waiting.resolve()
+    settle()
   }
   const onEnd = (): void => {
-    if (isClosed) return
-    console.error(`The server ended ${path} after ${count} objects. The watch starts again.`)
-    start().catch(console.error)
+    hasEnded = true
+    settle()
   }
-  const start = async (): Promise<void> => {
-    count = 0
-    stop = await client.watch(path, { onData, onEnd }, accept)
-    if (isClosed) stop()
-  }
-  await start()
-  return {
-    received: (wanted) =>
-      new Promise((resolve) => {
-        waiting = { count: wanted, resolve }
+  const close = await client.watch(path, { onData, onEnd }, accept)
+  const received = (wanted: number): Promise<void> =>
+    new Promise((resolve, reject) => {
+      settle = () => {
         if (count >= wanted) resolve()
-      }),
-    close() {
-      isClosed = true
-      stop?.()
-    },
-  }
+        else if (hasEnded) reject(new Error(`GET ${path} ended after ${count} of ${wanted} objects`))
+      }
+      settle()
+    })
+  return { received, close }
 }
 
 /** The query with which an informer gets its first objects and all later changes in one request. */
