@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { asLine, layoutOf, withRevision } from './cell.js'
 import { CellMemory } from './cell-memory.js'
 import { CellSlabs, isSlab } from './cell-slabs.js'
@@ -45,4 +45,37 @@ it('leaves full slabs alone', () => {
 it('copies a line out of a buffer that others write to', () => {
   const pool = Buffer.from('{}\n...')
   expect(asLine(pool.subarray(0, 2)).buffer).not.toBe(pool.buffer)
+})
+
+const mebibyte = 2 ** 20
+
+it.each([
+  [4 * mebibyte - 1, 100, false],
+  [4 * mebibyte, 100, true],
+  [4 * mebibyte, mebibyte, true],
+  [4 * mebibyte, mebibyte + 1, false],
+])('decides in a cache of %i bytes whether a cell of %i goes in a slab', (bytes, size, expected) => {
+  expect(isSlab(new CellSlabs(new CellMemory(), { bytes }).allocate(size).buffer)).toBe(expected)
+})
+
+it('fills a slab to its last byte', () => {
+  const slabs = new CellSlabs(new CellMemory(), { bytes: 4 * mebibyte })
+  const cells = [mebibyte, mebibyte, 1].map((size) => ({ bytes: slabs.allocate(size) }))
+  expect([buffersOf(cells.slice(0, 2)), buffersOf(cells)]).toEqual([1, 2])
+})
+
+it.each([
+  [4 * mebibyte, 2 * mebibyte],
+  [40 * mebibyte, 10 * mebibyte],
+])('searches a cache of %i bytes each time that %i have been released, if it has a slab', (bytes, released) => {
+  const slabs = new CellSlabs(new CellMemory(), { bytes })
+  const cellsInUse = vi.fn(() => [])
+  slabs.release(released, cellsInUse)
+  slabs.allocate(1)
+  for (const searches of [0, 1]) {
+    slabs.release(released - 1, cellsInUse)
+    expect(cellsInUse).toHaveBeenCalledTimes(searches)
+    slabs.release(1, cellsInUse)
+    expect(cellsInUse).toHaveBeenCalledTimes(searches + 1)
+  }
 })

@@ -55,9 +55,9 @@ it.each([
 })
 
 it.each([
-  ['limit=2', 2],
-  ['limit=1&fieldSelector=metadata.name!%3Dd', 3],
-])('reads the same pages of %s from the store when the cache has dropped the events', async (query, reads) => {
+  ['limit=2', 2, 2],
+  ['limit=1&fieldSelector=metadata.name!%3Dd', 3, 500],
+])('reads the same pages of %s from the store when the cache has dropped the events', async (query, reads, limit) => {
   const first = await send('GET', `${path}?${query}`)
   const fromCache = await pagesAfter(first, query)
   await changeEveryWay()
@@ -66,6 +66,7 @@ it.each([
   const range = vi.spyOn(store, 'range')
   expect(await pagesAfter(first, query)).toEqual(fromCache)
   expect(listsOfStore(range)).toBe(reads)
+  expect(range.mock.lastCall[1].limit).toBe(limit)
 })
 
 it('expires a page when the store compacts its revision, although the cache still has it', async () => {
@@ -78,6 +79,7 @@ it('expires a page when the store compacts its revision, although the cache stil
   expect(names).toEqual(['cc', 'e', 'f', 'g'])
   expect(await send('GET', `${path}?resourceVersionMatch=Exact&resourceVersion=${first.metadata.resourceVersion}`)).toMatchObject({
     code: 410,
+    message: 'The resourceVersion for the provided list is too old.',
   })
 })
 
@@ -90,4 +92,21 @@ it('lists an exact revision that is newer than the cache from the store, and rej
     items: { length: 5 },
   })
   expect(await exact(Number(metadata.resourceVersion) + 1_000)).toMatchObject({ code: 504 })
+})
+
+it('reports a failure of the store as one, and not as a revision that is too new', async () => {
+  const first = await send('GET', `${path}?limit=2`)
+  vi.spyOn(store, 'get').mockRejectedValue(new Error('the disk is broken'))
+  expect(await send('GET', `${path}?limit=2&continue=${first.metadata.continue}`)).toMatchObject({ code: 500 })
+})
+
+it('reads the store in several steps if a selector rejects all objects of the first', async () => {
+  for (let i = 0; i < 500; i++) await send('POST', path, { metadata: { name: `a${i}` } })
+  await send('GET', path)
+  const { metadata } = await send('POST', '/api/v1/namespaces/default/secrets', { metadata: { name: 'other' } })
+  const { items } = await send(
+    'GET',
+    `${path}?limit=2&labelSelector=old&resourceVersionMatch=Exact&resourceVersion=${metadata.resourceVersion}`,
+  )
+  expect(items.map((item) => item.metadata.name)).toEqual(['b', 'c'])
 })
