@@ -40,3 +40,15 @@ it.each([
   expect(batches.at(-1)).toEqual({ revision: 1 + length, events: [] })
   await store.close()
 })
+
+it('reports progress only to the watches of the prefix in a request', async () => {
+  const store = openMemoryStore({ clock: new VirtualClock() })
+  const options = { from: (await store.revision()) + 1, signal: new AbortController().signal }
+  const [asked, other] = ['/a/', '/b/'].map((prefix) => store.watch(prefix, options)[Symbol.asyncIterator]().next())
+  const first = await store.commit({ key: '/c/1', expect: 'absent', value: new Uint8Array(1) })
+  await store.requestProgress('/a/')
+  expect([first.ok, (await asked).value]).toEqual([true, { revision: first.revision, events: [] }])
+  const second = await store.commit({ key: '/b/1', expect: 'absent', value: new Uint8Array(1) })
+  expect((await other).value).toMatchObject({ revision: second.revision, events: { length: 1 } })
+  await store.close()
+})

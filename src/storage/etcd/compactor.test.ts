@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { silentLogger } from '../../base/logger.js'
 import { VirtualClock } from '../../base/virtual-clock.js'
 import { openMemoryStore } from '../memory/memory.js'
@@ -27,5 +27,16 @@ it('compacts revisions after one interval, once for all servers', async () => {
   expect(compactions.length).toBeLessThanOrEqual(4)
   expect(new Set(compactions).size).toBe(compactions.length)
   for (const server of servers) server.stop()
+  await store.close()
+})
+
+it('compacts in every interval if it is the only server', async () => {
+  const clock = new VirtualClock()
+  const store = openMemoryStore({ clock })
+  const compact = vi.spyOn(store, 'compact')
+  const compactor = startCompactor({ store, clock, logger: silentLogger, intervalMs: 1_000 })
+  await clock.advance(4_500)
+  expect(compact).toHaveBeenCalledTimes(4)
+  compactor.stop()
   await store.close()
 })

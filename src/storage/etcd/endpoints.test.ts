@@ -10,7 +10,7 @@ import { openMemoryStore } from '../memory/memory.js'
 import { Endpoints } from './endpoints.js'
 import { headerResponse, methods, rangeRequest } from './rpc.js'
 
-it("keeps the other calls to the only member when one call's time is up", async () => {
+it("keeps the other calls to the only member when one call's time is up or it is canceled", async () => {
   const clock = realClock()
   const engine = openMemoryStore({ clock })
   const port = await freePort()
@@ -32,6 +32,8 @@ it("keeps the other calls to the only member when one call's time is up", async 
   const patient = write()
   await vi.waitUntil(() => slow.mock.calls.length > 0, { timeout: 15_000 })
   await expect(endpoints.call(methods.txn, new Uint8Array(), { repeatable: false, timeoutMs: 10 })).rejects.toThrow('no response within')
+  const canceled = endpoints.call(methods.txn, new Uint8Array(), { repeatable: false, timeoutMs: 60_000, onStart: setImmediate })
+  await expect(canceled).rejects.toMatchObject({ code: grpcCode.cancelled })
   // This read is sent after a dropped connection would have closed.
   await endpoints.call(methods.range, rangeRequest.encode({ key: Buffer.from('health') }), { repeatable: true })
   resume()
