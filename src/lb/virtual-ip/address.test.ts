@@ -22,6 +22,19 @@ describe('the network interface of a virtual IP', () => {
     expect(await linkFor('10.8.0.5', host)).toMatchObject({ device: 'tun0', mac: '' })
   })
 
+  it('can be replaced by one with another name', async () => {
+    const commands: string[] = []
+    const run = (program: string, argv: readonly string[]) => {
+      commands.push(argv.join(' '))
+      return host.run(program, argv)
+    }
+    const gone = { device: 'eth0', mac: 'former', subnet: parseCidr('10.0.0.0/24') as Cidr }
+    const address = linkAddress('10.0.0.5', gone, { run, read: () => '0' }, {})
+    await address.findLink()
+    await address.hold(4)
+    expect([address.mac, commands.at(-1)]).toEqual(['own', 'address replace 10.0.0.5/32 dev eth1 valid_lft 4 preferred_lft 4'])
+  })
+
   it('is required', async () => {
     for (const found of [linkFor('10.0.1.5', host), linkFor('name', host), linkFor('10.0.0.5', printing(''))])
       await expect(found).rejects.toMatchObject({ code: 'LinkUnknown' })

@@ -23,6 +23,8 @@ export interface LinkAddress {
   heard(): Promise<string | undefined>
   /** Returns the MAC address that responds to an ARP request for the address, or 'unknown' if this host cannot send the request. */
   findOccupant(): Promise<string | undefined>
+  /** Looks for the interface again, because one with another name can replace it. Throws QuorateError LinkUnknown if there is none. */
+  findLink(): Promise<void>
 }
 
 interface LinkEntry {
@@ -64,15 +66,16 @@ export async function linkFor(address: string, host: Pick<ArpHost, 'run'>): Prom
 
 export function linkAddress(
   address: string,
-  { device, mac, subnet }: Link,
+  link: Link,
   host: ArpHost,
   { clock, random }: Pick<ComponentDeps, 'clock' | 'random'>,
 ): LinkAddress {
   const ip = (...argv: string[]) => host.run('ip', argv)
-  const plain = [`${address}/32`, 'dev', device]
-  const withPeer = [address, 'peer', `${dummyPeer}/32`, 'dev', device]
+  let { device, mac, subnet } = link
+  const plain = () => [`${address}/32`, 'dev', device]
+  const withPeer = () => [address, 'peer', `${dummyPeer}/32`, 'dev', device]
   const assignments = async () => {
-    const links = parseLinks(await ip('-j', 'address', 'show', 'to', ...plain))
+    const links = parseLinks(await ip('-j', 'address', 'show', 'to', ...plain()))
     return links.flatMap(({ addr_info = [] }) => addr_info).filter(({ local }) => local === address)
   }
   const forget = (neighbor: string) => ip('neighbor', 'flush', 'to', `${neighbor}/32`, 'dev', device)
@@ -88,7 +91,12 @@ export function linkAddress(
   let hasPeer: boolean | undefined
   let vacantAtMs = Number.NEGATIVE_INFINITY
   return {
-    mac,
+    get mac() {
+      return mac
+    },
+    async findLink() {
+      ;({ device, mac, subnet } = await linkFor(address, host))
+    },
     async listen() {
       // This host's own packets may wait in a pending entry. They would never leave it, and TCP does not resend a packet that still waits.
       await forget(address)
@@ -97,13 +105,13 @@ export function linkAddress(
     isAssigned: async () => (await assignments()).length > 0,
     async hold(lifetimeSeconds) {
       const lifetime = ['valid_lft', String(lifetimeSeconds), 'preferred_lft', String(lifetimeSeconds)]
-      await ip('address', 'replace', ...plain, ...lifetime)
+      await ip('address', 'replace', ...plain(), ...lifetime)
       // The setting can change at any time, for example when kube-proxy starts.
       hasPeer = choosesSenderByTarget(host, device)
-      if (hasPeer) await ip('address', 'replace', ...withPeer, ...lifetime)
+      if (hasPeer) await ip('address', 'replace', ...withPeer(), ...lifetime)
     },
     async drop() {
-      for (const { address: peer } of await assignments()) await ip('address', 'del', ...(peer === dummyPeer ? withPeer : plain))
+      for (const { address: peer } of await assignments()) await ip('address', 'del', ...(peer === dummyPeer ? withPeer() : plain()))
       // The kernel never tries to resolve the entry that `listen` adds.
       await forget(address)
     },

@@ -45,3 +45,13 @@ it('a node that cannot assign the address waits for the duration of the Lease be
   expect(node.timesOf('hold 8')).toEqual([0, 3_000, 6_000])
   expect(node.errors).toHaveLength(3)
 })
+
+it('a node looks for its interface again after a failure, and only then', async () => {
+  node.failing = 'hold 8'
+  const running = node.start()
+  await node.advanceTo(4_000)
+  node.failing = undefined
+  await node.advanceTo(20_000)
+  expect([node.timesOf('find link'), node.isAssigned]).toEqual([[3_000, 6_000], true])
+  await running.stop()
+})

@@ -65,8 +65,11 @@ export function holdVirtualIp(options: VirtualIpOptions): VirtualIp {
 async function alternateRoles(node: ElectionNode): Promise<void> {
   const { address, clock, logger, signal, times } = node
   let lastTerm: LastTerm = { hasSuccessor: false, wasOverruled: false }
+  let hasFailed = false
   while (!signal.aborted)
     try {
+      if (hasFailed) await address.findLink()
+      hasFailed = false
       // Clients keep their connections if this process crashes and restarts before the address expires.
       const inherited = await address.isAssigned()
       const takeover: Takeover | undefined = inherited ? undefined : await new Standby(node, lastTerm).untilNeeded()
@@ -83,6 +86,7 @@ async function alternateRoles(node: ElectionNode): Promise<void> {
       logger.info('Released the virtual IP', { reason })
     } catch (error) {
       if (signal.aborted) return
+      hasFailed = true
       logger.error('Failed to update the virtual IP on this host', { error: messageOf(error) })
       // A node that cannot assign the address must leave the Lease alone for long enough that another node takes over.
       await clock.sleep(times.leaseDurationMs, signal).catch(() => undefined)

@@ -90,6 +90,7 @@ export class ScriptedNode {
   #address(): LinkAddress {
     return {
       mac: 'm',
+      findLink: async () => this.#record('find link'),
       isAssigned: async () => this.isAssigned,
       hold: async (seconds) => {
         this.#record(`hold ${seconds}`)

@@ -109,6 +109,7 @@ export class SimulatedLink {
   addressOf(host: SimulatedHost): LinkAddress {
     return {
       mac: host.name,
+      findLink: async () => undefined,
       isAssigned: async () => this.holders().includes(host),
       hold: async (seconds) => void (host.expiresAtMs = this.#clock.monotonic() + seconds * 1000),
       drop: async () => void (host.expiresAtMs = 0),
