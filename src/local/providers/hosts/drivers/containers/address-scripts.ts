@@ -13,6 +13,8 @@ const disguise = `subnet=\${IP%.*}.0/24
   disguised=${internalPrefix}.\${subnet#*.*.}
   prefix=\${IP%.*.*}
   nft --file - << END || true
+table netdev quorate-lab-subnet
+delete table netdev quorate-lab-subnet
 table netdev quorate-lab-subnet {
   chain outgoing {
     type filter hook egress device "$interface" priority 0;
@@ -35,7 +37,7 @@ node_ip=$engine_ip
 if [ -z "$HAS_LAB_SUBNET" ]; then
   ip address add "$IP/24" dev "$interface"
 elif [ "$engine_ip" != "$IP" ]; then
-  # Up to release 0.4.0, a lab took a part of another program's network, in which the engine grants no fixed address.
+  # The engine grants no fixed address in another program's network, and forgets it when the container leaves the network.
   route=$(ip -4 route show default)
   ip address delete "$assigned" dev "$interface"
   ip address add "$IP/\${assigned#*/}" dev "$interface"
@@ -77,10 +79,7 @@ export const moveFlagsFunction = String.raw`move_flags() {
 /** This file has the node's address of the last boot. A node without it has only had its address in the lab's subnet. */
 export const addressFile = `${stateDirectory}/node-address`
 
-/** A restored lab's objects have its new addresses long before this time. */
-const formerAddressesSeconds = 300
-
-/** Runs after `addressesScript`. A host whose files the user has broken must still boot. */
+/** Runs after `addressesScript`, and sets $former to the node's previous address. A host whose files the user has broken must still boot. */
 export const followAddressScript = String.raw`${coverAddressFunction}
 ${moveFlagsFunction}
 former=$IP
@@ -89,7 +88,18 @@ if [ "$former" != "$node_ip" ]; then
   move_flags "$former" "$node_ip" ${kubeletFlagsPath} /etc/kubernetes/manifests/kube-apiserver.yaml || true
   mountpoint -q /etc/hosts || sed -i "s/^[0-9.]* \($HOSTNAME # quorate\)$/$node_ip \1/" /etc/hosts || true
   mkdir -p ${stateDirectory} && echo "$node_ip" > ${addressFile} || true
-  # The objects of a restored lab name the old addresses for a while. They must lead to its own nodes, and not to the lab that was saved.
+fi
+if [ "$engine_ip" != "$IP" ]; then cover_address /etc/kubernetes/pki "$engine_ip" || true; fi
+for name in $API_NAMES; do cover_address /etc/kubernetes/pki "$name" || true; done`
+
+/** A restored lab's objects have its new addresses long before this time. */
+const formerAddressesSeconds = 300
+
+/**
+ * Runs after `followAddressScript`. The objects of a restored lab name the old addresses for a while. They must lead to its own nodes, and
+ * not to the lab that was saved.
+ */
+export const formerAddressesScript = `if [ "$former" != "$node_ip" ]; then
   former_addresses() {
     while read -r old owner && [ -n "$old" ]; do
       if [ "$owner" = "$IP" ]; then ip address "$1" "$old/32" dev lo; else ip route "$1" "$old" via "$owner"; fi || true
@@ -98,6 +108,4 @@ if [ "$former" != "$node_ip" ]; then
   former_addresses add
   # In kind's network, the engine can give such an address to another container later.
   if [ -n "$HAS_SECOND_NETWORK" ]; then (sleep ${formerAddressesSeconds}; former_addresses delete) < /dev/null &> /dev/null & fi
-fi
-if [ "$engine_ip" != "$IP" ]; then cover_address /etc/kubernetes/pki "$engine_ip" || true; fi
-for name in $API_NAMES; do cover_address /etc/kubernetes/pki "$name" || true; done`
+fi`

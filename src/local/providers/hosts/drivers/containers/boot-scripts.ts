@@ -10,11 +10,12 @@ import { addressesEndingIn, gatewayAddresses, hostAddresses } from '../../addres
 import { containerSettings, kindNodeName, type LabHost, type LabState } from '../../lab-state.js'
 import { directList, directTargets, engineProxyScript } from '../../pull-proxy.js'
 import { borrowed } from '../../software/programs.js'
-import { addressesScript, followAddressScript } from './address-scripts.js'
+import { addressesScript, followAddressScript, formerAddressesScript } from './address-scripts.js'
 import { waitScript } from './hold.js'
 import { balancerName } from './internal-api.js'
 import { nameRelayScript } from './name-relay.js'
 import { loadRules } from './partitions.js'
+import { onReconnection } from './reconnection.js'
 import { bootFile, copyCommand, installedMarker, labDirectory } from './root-copy.js'
 import { isInternal, overlaps } from './subnet-choice.js'
 
@@ -136,22 +137,28 @@ ${unitOrder}
 ${waitScript}
 ${files}
 ${shareClaimsScript}
+configure_interface() {
 ${addressesScript}
-FORMER_ADDRESSES=$(< ${formerAddressesPath})
 ${followAddressScript}
 ${routes}
+}
+configure_interface
+FORMER_ADDRESSES=$(< ${formerAddressesPath})
+${formerAddressesScript}
+${onReconnection('configure_interface; [ "$former" = "$node_ip" ] || systemctl try-restart --no-block kubelet')}
 [ -n "$OFFLINE" ] || { ${engineProxyScript}; }
 wait $masking
 mount --make-rshared /
 exec env -i container=quorate PATH="$PATH" SYSTEMD_COLORS=0 /lib/systemd/systemd --unit=multi-user.target $systemd_arguments`
 
 /** The hosts of an offline lab route through the gateway, which rejects their packets. */
-const gatewayScript = `${addressesScript}
-if [ -n "$OFFLINE" ]; then
-  ip rule add iif "$interface" unreachable
-else
-  dnsmasq --conf-file=/dev/null --no-hosts --cache-size=0 --bind-interfaces --listen-address="$IP"
-fi
+const gatewayScript = `configure_interface() {
+${addressesScript}
+[ -z "$OFFLINE" ] || ip rule add iif "$interface" unreachable
+}
+configure_interface
+${onReconnection('configure_interface')}
+[ -n "$OFFLINE" ] || dnsmasq --conf-file=/dev/null --no-hosts --cache-size=0 --bind-interfaces --listen-address="$IP"
 exec ${borrowed.node} ${borrowed.package}/bin/quorate.js "$COMMAND" --config ${gatewayFile}`
 
 /** Returns Bash commands that wait up to five seconds for a socket. Polling through the engine would cost far more. */
