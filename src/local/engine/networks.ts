@@ -9,16 +9,22 @@ export interface EngineNetwork {
   /** The engine's own addresses in the network. */
   readonly routers: readonly string[]
   readonly labels: Readonly<Record<string, string>>
+  /** Is true if Docker reports a running container in the network. */
+  readonly hasContainers: boolean
+  readonly createdAtMs: number
 }
 
 /** An entry of `network inspect`. The lowercase fields are Podman's. */
 interface Report {
   readonly Id?: string
   readonly Name?: string
+  readonly Created?: string
+  readonly Containers?: Record<string, unknown> | null
   readonly Labels?: Record<string, string> | null
   readonly IPAM?: { readonly Config?: readonly { readonly Subnet?: string; readonly Gateway?: string }[] | null }
   readonly id?: string
   readonly name?: string
+  readonly created?: string
   readonly labels?: Record<string, string>
   readonly subnets?: readonly { readonly subnet: string; readonly gateway?: string }[]
 }
@@ -56,5 +62,7 @@ function parseNetworks(json: string): EngineNetwork[] {
     subnets: report.IPAM?.Config?.flatMap(({ Subnet }) => Subnet ?? []) ?? report.subnets?.map(({ subnet }) => subnet) ?? [],
     routers: report.IPAM?.Config?.flatMap(({ Gateway }) => Gateway ?? []) ?? report.subnets?.flatMap(({ gateway }) => gateway ?? []) ?? [],
     labels: report.Labels ?? report.labels ?? {},
+    hasContainers: Object.keys(report.Containers ?? {}).length > 0,
+    createdAtMs: Date.parse(report.Created ?? report.created ?? ''),
   }))
 }

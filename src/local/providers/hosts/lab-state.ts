@@ -43,12 +43,12 @@ export interface EngineOwner {
   readonly engineId: string
   /** A random value, which is in their labels. */
   readonly id: string
-  readonly network: string
-  /** kind's network, if the lab has it in addition to its own. See network-plan.ts. */
-  readonly secondNetwork?: string | undefined
 }
 
 export interface ContainerSettings extends EngineOwner {
+  readonly network: string
+  /** kind's network, if the lab has it in addition to its own. See network-plan.ts. */
+  readonly secondNetwork?: string | undefined
   readonly architecture: Architecture
   /** The ID of the node image. Hosts that are added later use it too. */
   readonly image: string

@@ -10,6 +10,7 @@ import { containerSettings, type LabState } from '../../lab-state.js'
 import { hasIpv6 } from './boot-scripts.js'
 import { type Inventory, labels } from './inventory.js'
 import { clusterRanges } from './network-plan.js'
+import { findSharedNetwork, sharedIpv6Subnet } from './shared-network.js'
 import { conflictOf, firstSlice, isInternal, overlaps } from './subnet-choice.js'
 
 /** Another command can take the offered subnet before this one has created its network. */
@@ -25,13 +26,14 @@ export async function createNetwork(inventory: Inventory, lab: StoredLab, name: 
     const { range, isLabSubnet } = await chooseRange(inventory, lab, name)
     const result = await create(inventory, lab.state, name, [...rangeFlags(range, isLabSubnet), ...mtu])
     if (result.code === 0 && isLabSubnet) lab.save({ containers: { ...containerSettings(lab.state), subnet: range } })
-    // Another lab may create the shared network at the same time.
-    if (result.code === 0 || (isShared(lab.state, name) && (await findNetwork(engine, name)))) return
+    // Another lab may create the shared network at the same time. Either this request has then failed, or the network has a duplicate.
+    const shared = isShared(lab.state, name) ? await findSharedNetwork(engine, name) : undefined
+    if (shared || result.code === 0) return
     if (attempt === attemptsMax) outputOf(`\`${engine.kind} network create\``, result)
   }
 }
 
-function isShared(state: LabState, name: string): boolean {
+export function isShared(state: LabState, name: string): boolean {
   const { kindNames, network, secondNetwork = network } = containerSettings(state)
   return kindNames === true && name === secondNetwork
 }
@@ -103,8 +105,10 @@ async function create({ engine, label }: Inventory, state: LabState, network: st
   const run = (...additional: string[]): Promise<RunResult> => engine.run(['network', 'create', owner, ...flags, ...additional, network])
   if (!shared && !hasIpv6(state)) return run()
   // The subnet differs from those of the labs and of this lab's other network, so that no addresses collide.
-  const result = await run('--ipv6', `--subnet=fd89:${shared ? 'ffff' : 'fffe'}:${id.slice(0, 4)}:${id.slice(4, 8)}::/64`)
-  return result.code === 0 || hasIpv6(state) ? result : run()
+  const subnet = shared ? sharedIpv6Subnet(network) : `fd89:fffe:${id.slice(0, 4)}:${id.slice(4, 8)}::/64`
+  const result = await run('--ipv6', `--subnet=${subnet}`)
+  const hasLostRace = /overlap|already/i.test(result.stderr)
+  return result.code === 0 || hasLostRace || hasIpv6(state) ? result : run()
 }
 
 /** Docker applies a lower MTU, as a VPN or a cloud needs, only to its default network. */

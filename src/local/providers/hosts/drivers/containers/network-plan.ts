@@ -8,6 +8,7 @@ import { blockSize, firstBlock, seedOf } from '../../../../home/port-allotment.j
 import { labSubnets } from '../../addresses.js'
 import { type ContainerSettings, kindNodeName, type LabState } from '../../lab-state.js'
 import { hasIpv6 } from './boot-scripts.js'
+import { findSharedNetwork } from './shared-network.js'
 import { checkFree, internalSubnet, ranges, type UsedRange } from './subnet-choice.js'
 
 export type NetworkPlan = Pick<ContainerSettings, 'network' | 'secondNetwork' | 'subnet'>
@@ -20,7 +21,7 @@ export async function planNetwork(
   ofOtherLabs: readonly string[],
 ): Promise<NetworkPlan> {
   const network = kindNames ? sharedNetworkName(engine, process.env) : `quorate-${state.name}`
-  const existing = await findNetwork(engine, network)
+  const existing = await (kindNames ? findSharedNetwork : findNetwork)(engine, network)
   if (existing && !kindNames) throw nameTaken(engine, 'network', network)
   if (existing) checkShared(existing, state)
   if (subnet && !kindNames) {

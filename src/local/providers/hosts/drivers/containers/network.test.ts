@@ -8,10 +8,12 @@ import { gatewayFlags, hostFlags } from './flags.js'
 import { Inventory } from './inventory.js'
 import { planNetwork, planRestoredNetwork } from './network-plan.js'
 import { LabNetwork } from './network.js'
+import { removeContainers } from './removal.js'
+import { sharedIpv6Subnet } from './shared-network.js'
 import { overlaps } from './subnet-choice.js'
 
 const node = { name: 'cp-1', role: 'control-plane', index: 1 }
-let networks: { Id: string; Name: string; Labels: object; IPAM: { Config: { Subnet: string }[] } }[]
+let networks: { Id: string; Name: string; Created: string; Containers: object; Labels: object; IPAM: { Config: { Subnet: string }[] } }[]
 /** The subnets that the engine hands out, in order. */
 let pool: string[]
 /** The ID of the network that the lab's stopped container refers to. */
@@ -22,26 +24,35 @@ let beforeCreate: (name: string) => void
 const subnetsOf = (name: string) => networks.find(({ Name }) => Name === name)?.IPAM.Config.map(({ Subnet }) => Subnet)
 const isFree = (cidr: string) => !networks.some(({ IPAM }) => IPAM.Config.some(({ Subnet }) => overlaps(Subnet, cidr)))
 
-function add(Name: string, subnets: string[], Labels = {}) {
-  networks.push({ Id: `id-${commands.length}`, Name, Labels, IPAM: { Config: subnets.map((Subnet) => ({ Subnet })) } })
+let created = 0
+
+/** A later network has a lower ID. */
+function add(Name: string, subnets: string[], Labels = {}, Containers = {}) {
+  const [Id, Created] = [`id-${9_999 - ++created}`, new Date(created * 1_000).toISOString()]
+  networks.push({ Id, Name, Created, Containers, Labels, IPAM: { Config: subnets.map((Subnet) => ({ Subnet })) } })
 }
 
 /** Returns the output of a command of Docker, or throws its error. */
 function docker([type, verb, ...args]: readonly string[]): string {
   const values = (flag: string) => args.filter((arg) => arg.startsWith(`${flag}=`)).map((arg) => arg.slice(flag.length + 1))
+  const isNamed = ({ Id, Name }) => args.includes(Id) || args.includes(Name)
+  if (type === 'volume') return ''
   if (type === 'ps') return 'c0ffee quorate-lab-cp-1 exited'
   if (type === 'container') return `/quorate-lab-cp-1 ${JSON.stringify({ 'quorate-lab': { NetworkID: attachedTo } })}`
-  if (verb === 'ls') return networks.map(({ Name }) => Name).join('\n')
-  if (verb === 'rm') networks = networks.filter(({ Name }) => !args.includes(Name))
+  if (verb === 'ls') return networks.map(({ Id }) => Id).join('\n')
+  if (verb === 'rm') networks = networks.filter((network) => !isNamed(network) || Object.keys(network.Containers).length > 0)
   if (verb === 'inspect') {
-    const found = networks.filter(({ Name }) => args.includes(Name))
+    const found = networks.filter(isNamed)
     if (found.length === 0) throw new Error('No such network')
+    if (found.length > args.length) throw new Error(`Error response from daemon: network ${args[0]} is ambiguous (2 matches found on name)`)
     return JSON.stringify(found)
   }
   if (verb === 'create') {
+    // Docker 20.10 checks the name first, and holds no lock after that.
+    if (subnetsOf(args.at(-1))) throw new Error(`network with name ${args.at(-1)} already exists`)
     beforeCreate(args.at(-1))
     const subnets = values('--subnet').length > 0 ? values('--subnet') : [pool.find(isFree)]
-    if (!subnets.every(isFree) || subnetsOf(args.at(-1))) throw new Error('Pool overlaps with other one on this address space')
+    if (!subnets.every(isFree)) throw new Error('Pool overlaps with other one on this address space')
     add(args.at(-1), subnets, Object.fromEntries(values('--label').map((label) => label.split('='))))
   }
   return ''
@@ -138,7 +149,7 @@ describe("the network of labs with kind's names", () => {
 
   it('gets IPv6 for later clusters if the engine has it', async () => {
     await newLab({ kindNames })
-    expect(subnetsOf('kind')).toEqual(['10.200.0.0/16', 'fd89:ffff:0123:4567::/64'])
+    expect(subnetsOf('kind')).toEqual(['10.200.0.0/16', sharedIpv6Subnet('kind')])
     networks = []
     beforeCreate = () => {
       if (commands.at(-1).includes('--ipv6')) throw new Error('Cannot read IPv6 setup for bridge')
@@ -147,9 +158,49 @@ describe("the network of labs with kind's names", () => {
     expect(subnetsOf('kind')).toEqual(['10.200.0.0/16'])
   })
 
-  it('can be one that another command has just created', async () => {
-    beforeCreate = (name) => name === 'kind' && !subnetsOf('kind') && add('kind', ['172.30.0.0/16'])
+  const ours = { 'dev.quorate.shared': 'true' }
+
+  it.each([
+    ['which the engine then rejects', [sharedIpv6Subnet('kind')], []],
+    ['and removes its own', [], [expect.anything()]],
+  ])('is the one that another command has created at the same time, %s', async (_, ipv6, removals) => {
+    beforeCreate = (name) => name === 'kind' && !subnetsOf('kind') && add('kind', ['172.30.0.0/16', ...ipv6], ours)
     expect(await (await newLab({ kindNames })).network.facts()).toMatchObject({ range: '172.30.0.0/16' })
+    expect(networks).toHaveLength(1)
+    expect(commands.filter((command) => command.startsWith('network rm id-'))).toEqual(removals)
+  })
+
+  it.each([
+    ['the older one', [ours], [ours], '172.30.0.0/16'],
+    ['the one in use', [ours], [ours, { c0ffee: {} }], '172.31.0.0/16'],
+    ["another program's", [ours], [], '172.31.0.0/16'],
+  ])('is %s of two with that name', async (_, first, second, range) => {
+    add('kind', ['172.30.0.0/16'], ...first)
+    add('kind', ['172.31.0.0/16'], ...second)
+    add('other', ['172.29.0.0/16'], ours)
+    expect(await (await newLab({ kindNames })).network.facts()).toMatchObject({ range })
+    expect(networks.map(({ Name }) => Name)).toEqual(['kind', 'other'])
+  })
+
+  it.each([
+    ["are another program's", {}, {}],
+    ['are in use', ours, { c0ffee: {} }],
+  ])('is an error if two with that name %s', async (_, labels, containers) => {
+    for (const subnet of ['172.30.0.0/16', '172.31.0.0/16']) add('kind', [subnet], labels, containers)
+    await expect(newLab({ kindNames })).rejects.toMatchObject({
+      message: 'cannot use the network "kind": docker has 2 networks of that name',
+      remedy: expect.stringContaining(networks.map(({ Id }) => Id).join(', ')),
+    })
+    expect(networks).toHaveLength(2)
+  })
+
+  it("stays when the cluster is deleted, unlike a lab's own network", async () => {
+    for (const options of [{ kindNames }, {}]) {
+      const { containers } = (await newLab(options)).lab.state
+      vi.spyOn(Inventory.prototype, 'list').mockResolvedValue([])
+      await removeContainers({}, containers)
+      expect(networks.map(({ Name }) => Name)).toEqual(['kind'])
+    }
   })
 
   it.each(['job', 'bridge'])('can be the existing /28 network %s', async (name) => {

@@ -10,7 +10,8 @@ import type { NetworkFacts } from './boot-scripts.js'
 import { type Container, containerName } from './container.js'
 import { balancerName, publishesApi } from './internal-api.js'
 import { type Inventory, labels } from './inventory.js'
-import { createNetwork } from './network-creation.js'
+import { createNetwork, isShared } from './network-creation.js'
+import { findSharedNetwork } from './shared-network.js'
 import { overlaps } from './subnet-choice.js'
 
 /** The entry of a network in a container's report. */
@@ -35,8 +36,7 @@ export class LabNetwork {
   /** Creates the network if it does not exist. Call it only when no container of the lab runs. */
   async ensure(): Promise<void> {
     const { network, secondNetwork } = containerSettings(this.#lab.state)
-    if (secondNetwork && !(await findNetwork(this.#inventory.engine, secondNetwork)))
-      await createNetwork(this.#inventory, this.#lab, secondNetwork)
+    if (secondNetwork && !(await this.#lookUp(secondNetwork))) await createNetwork(this.#inventory, this.#lab, secondNetwork)
     this.#found = undefined
     if (!(await this.#find())) {
       await createNetwork(this.#inventory, this.#lab, network)
@@ -103,8 +103,13 @@ export class LabNetwork {
   }
 
   #find(): Promise<EngineNetwork | undefined> {
-    this.#found ??= findNetwork(this.#inventory.engine, containerSettings(this.#lab.state).network)
+    this.#found ??= this.#lookUp(containerSettings(this.#lab.state).network)
     return this.#found
+  }
+
+  #lookUp(name: string): Promise<EngineNetwork | undefined> {
+    const find = isShared(this.#lab.state, name) ? findSharedNetwork : findNetwork
+    return find(this.#inventory.engine, name)
   }
 
   /** `network prune` removes the network of a stopped lab. Docker's containers then refer to it, even if another one has taken its name. */
@@ -115,7 +120,7 @@ export class LabNetwork {
     const ids = (await this.#inventory.list()).map(({ id }) => id)
     for (const network of [settings.network, settings.secondNetwork ?? []].flat()) {
       const isFirst = network === settings.network
-      const current = [network, (await (isFirst ? this.#find() : findNetwork(engine, network)))?.id]
+      const current = [network, (await (isFirst ? this.#find() : this.#lookUp(network)))?.id]
       for (const [name, { NetworkID }] of await this.#attachments(ids, network)) {
         if (current.includes(NetworkID)) continue
         const host = state.hosts.find((each) => containerName(state, settings, each.name) === name)

@@ -11,8 +11,8 @@ import { killContainers } from './kill.js'
 
 /** Call it before creating anything in the engine. With this record, the lab can be removed even if cluster.json is damaged. */
 export function recordOwner({ state, paths }: StoredLab): void {
-  const { engine, engineId, id, network, secondNetwork } = containerSettings(state)
-  const owner: EngineOwner = { engine, engineId, id, network, secondNetwork }
+  const { engine, engineId, id } = containerSettings(state)
+  const owner: EngineOwner = { engine, engineId, id }
   writeFileAtomically(ownerFile(paths), `${JSON.stringify(owner)}\n`, { durable: true })
 }
 
@@ -35,16 +35,11 @@ export async function removeContainers({ clock }: LocalContext, owner: EngineOwn
   await removeNetworks(engine, owner)
 }
 
-/** A shared network stays while any container is attached to it. An interrupted command can leave temporary networks. */
-async function removeNetworks(engine: Engine, { id, network, secondNetwork }: EngineOwner): Promise<void> {
-  const guestsOf = (name: string): Promise<string[]> => engine.lines(['ps', '--all', '--quiet', `--filter=network=${name}`])
-  for (const { name, labels: own } of await listNetworks(engine)) {
-    if (own[labels.lab] === id) {
-      for (const guest of await guestsOf(name)) await engine.must(['network', 'disconnect', name, guest])
-      await engine.must(['network', 'rm', name])
-    } else if ([network, secondNetwork].includes(name) && labels.shared in own && (await guestsOf(name)).length === 0) {
-      // This fails if another lab has just joined or removed the network.
-      await engine.run(['network', 'rm', name])
-    }
+/** An interrupted command can leave temporary networks. A shared network does not have the lab's label. */
+async function removeNetworks(engine: Engine, { id }: EngineOwner): Promise<void> {
+  for (const { name } of (await listNetworks(engine)).filter((network) => network.labels[labels.lab] === id)) {
+    const guests = await engine.lines(['ps', '--all', '--quiet', `--filter=network=${name}`])
+    for (const guest of guests) await engine.must(['network', 'disconnect', name, guest])
+    await engine.must(['network', 'rm', name])
   }
 }
