@@ -2,6 +2,7 @@
 import { kubeletFlagsPath } from '../../../../../adm/service/kubelet-service.js'
 import { findInterface } from '../../addresses.js'
 import { stateDirectory } from '../../software/files.js'
+import { inBackground } from './background.js'
 import { internalPrefix } from './subnet-choice.js'
 
 /**
@@ -107,5 +108,7 @@ export const formerAddressesScript = `if [ "$former" != "$node_ip" ]; then
   }
   former_addresses add
   # In kind's network, the engine can give such an address to another container later.
-  if [ -n "$HAS_SECOND_NETWORK" ]; then (sleep ${formerAddressesSeconds}; former_addresses delete) < /dev/null &> /dev/null & fi
+  if [ -n "$HAS_SECOND_NETWORK" ]; then
+    ${inBackground(`sleep ${formerAddressesSeconds}; former_addresses delete`)}
+  fi
 fi`

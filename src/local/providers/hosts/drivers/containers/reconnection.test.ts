@@ -8,7 +8,7 @@ const isolated = ['--user', '--map-root-user', '--net', '--mount', '--pid', '--f
 const env = { PATH: systemPath, RANGE: '192.0.2.0/24', MAC: '02:00:00:00:00:11', IPV6: '', HAS_LOST_SUBNET: '' }
 const canIsolate = spawnSync('unshare', [...isolated, 'ip link add name probe type veth'], { env }).status === 0
 
-/** Imitates the engine. `configured` returns when the background process has configured an interface. */
+/** Imitates the engine, and the hang-up by systemd. `configured` returns when the background process has configured an interface. */
 const prelude = `mount -t tmpfs tmpfs /mnt
 mkfifo /mnt/done
 exec 4<> /mnt/done
@@ -20,7 +20,8 @@ ${addressesScript}
 }
 attach eth0 "$FIRST"; route; configure
 ${onReconnection('configure; echo "$interface" >&4')}
-until awk '$2 == 0 && $4 ~ /[1-9a-f]/ { found = 1 } END { exit !found }' /proc/net/netlink; do sleep 0.01; done`
+until awk '$2 == 0 && $4 ~ /[1-9a-f]/ { found = 1 } END { exit !found }' /proc/net/netlink; do sleep 0.01; done
+kill -HUP $!`
 
 function run(variables: object, script: string): string[] {
   const options = { env: { ...env, ...variables }, encoding: 'utf8', timeout: 60_000 } as const
