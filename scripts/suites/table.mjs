@@ -394,6 +394,7 @@ const systemTestsInSource = [
   'src/network/ruleset/render.test.ts',
   'src/proxy/nftables/{history,packets}.test.ts',
   'src/proxy/proxier.test.ts',
+  'src/components/kube-proxy/loopback-load-balancers.test.ts',
   'src/storage/etcd/{etcd,faults}.test.ts',
 ]
 const smokeTests = 'test/smoke/*.test.ts'

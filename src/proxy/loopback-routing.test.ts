@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { disableLoopbackRouting, enableLoopbackRouting } from './loopback-routing.js'
-import { loopbackGuard } from './nftables/base.js'
+import { loopbackGuard, loopbackServicesSet } from './nftables/base.js'
 import type { RunProgram } from './program.js'
 
 let directory: string
@@ -25,7 +25,7 @@ it('sets route_localnet only after the guard is in place', async () => {
     calls.push([program, args, [...input].join(''), value()])
     return ''
   }, file)
-  const table = `table ip kube-proxy {\n${loopbackGuard}\n}\n`
+  const table = `table ip kube-proxy {\n${loopbackServicesSet}\n${loopbackGuard}\n}\n`
   expect(calls).toEqual([['nft', ['-f', '-'], `${table}flush chain ip kube-proxy loopback-guard\n${table}`, '0\n']])
   expect(value()).toBe('1')
 })

@@ -4,7 +4,7 @@
  */
 import { readFile, writeFile } from 'node:fs/promises'
 import { messageOf, QuorateError } from '../base/errors.js'
-import { loopbackGuard, loopbackGuardName, tableName } from './nftables/base.js'
+import { loopbackGuard, loopbackGuardName, loopbackServicesSet, tableName } from './nftables/base.js'
 import type { RunProgram } from './program.js'
 
 const routeLocalnet = '/proc/sys/net/ipv4/conf/all/route_localnet'
@@ -12,7 +12,7 @@ const guard = ['ip', tableName, loopbackGuardName]
 
 /** Adds the guard to the table, whose other rules stay, and then sets the parameter. Tests pass `file`. */
 export async function enableLoopbackRouting(run: RunProgram, file = routeLocalnet): Promise<void> {
-  const table = `table ip ${tableName} {\n${loopbackGuard}\n}\n`
+  const table = `table ip ${tableName} {\n${loopbackServicesSet}\n${loopbackGuard}\n}\n`
   // The first copy lets the flush succeed on a new node, and the flush keeps a restart from repeating the rules.
   await run('nft', ['-f', '-'], [table, `flush chain ${guard.join(' ')}\n`, table])
   await setParameter(

@@ -179,6 +179,8 @@ describe.each(cases)('quorate up --runtime cri, by $who', ({ name, user: userOf,
       expect([ip, '127.0.0.1']).toContain(new URL(url).hostname)
       for (const each of [url, `http://127.0.0.1:${hostPort}`])
         await vi.waitFor(async () => expect(await (await fetch(each)).text()).toBe('web\n'), soon)
+      // The pod itself has no server on port 80.
+      expect(await cluster.kubectl('exec', 'web', '--', 'timeout', '10', 'wget', '-qO-', `http://${ip}`)).toBe('web\n')
     })
 
     it('pulls from the registry and through the mirror, and has the mount', async () => {

@@ -27,6 +27,7 @@ import { CriRuntime } from '../runtimes/cri/cri-runtime.js'
 import { parseResolvConf, withoutResolvConf } from '../runtimes/cri/dns-config.js'
 import { imageFiles } from '../runtimes/cri/image-files.js'
 import { criImageStore } from '../runtimes/cri/image-store.js'
+import { routeLoadBalancers } from '../runtimes/cri/load-balancer-route.js'
 import { credentialFiles, nodeCredentials } from '../runtimes/cri/node-credentials.js'
 import { PullRecords } from '../runtimes/cri/pull-records/pull-records.js'
 import { recordFiles } from '../runtimes/cri/pull-records/record-files.js'
@@ -154,6 +155,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     runtimeHandler: (pod) => runtimeHandler(client, pod),
     prepare: (pod) => features.prepare(pod),
     release: (uid) => features.release(uid),
+    routeLoadBalancers: (sandboxId) => routeLoadBalancers(cri, sandboxId),
     claim: (pod) => features.claims.prepare(pod),
     async grantsOf(pod, container) {
       const cdiDevices = features.claims.devicesOf(pod, container)

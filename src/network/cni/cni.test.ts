@@ -22,6 +22,14 @@ describe('the CNI configuration', () => {
       ipam: { type: 'host-local', ranges: [[{ subnet: '10.244.1.0/24' }], [{ subnet: 'fd00:1::/64' }]] },
     })
   })
+
+  it("routes the LoadBalancers' range out of pods that have an IPv4 address", () => {
+    const routesOf = (podCidrs: typeof ranges, loadBalancerRange?: string) =>
+      JSON.parse(conflist({ bridge: 'cni0', podCidrs, mtu: 1450, leases: '/run/x', loadBalancerRange })).plugins[0].ipam.routes
+    expect(routesOf(ranges, '127.105.0.0/16')).toEqual([{ dst: '127.105.0.0/16' }])
+    expect(routesOf(ranges.slice(1), '127.105.0.0/16')).toBeUndefined()
+    expect(routesOf(ranges)).toBeUndefined()
+  })
 })
 
 describe('another network', () => {

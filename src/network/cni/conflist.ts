@@ -18,10 +18,14 @@ export interface ConflistOptions {
   readonly mtu: number
   /** The directory of assigned addresses. A reboot must empty it, because a reboot also removes all pods from the network. */
   readonly leases: string
+  /** The loopback range of a local cluster's LoadBalancers. */
+  readonly loadBalancerRange?: string | undefined
 }
 
 /** Returns the file's contents, which are deterministic. */
-export function conflist({ bridge, podCidrs, mtu, leases }: ConflistOptions): string {
+export function conflist({ bridge, podCidrs, mtu, leases, loadBalancerRange }: ConflistOptions): string {
+  // Quorate's kubelet connects a pod to this range. Under upstream's, this route makes a call fail that would reach the pod itself.
+  const hasRoute = loadBalancerRange !== undefined && podCidrs.some(({ family }) => family === 'IPv4')
   const list = {
     cniVersion,
     name: cniNetworkName,
@@ -42,6 +46,7 @@ export function conflist({ bridge, podCidrs, mtu, leases }: ConflistOptions): st
           type: 'host-local',
           dataDir: leases,
           ranges: podCidrs.map(({ text }) => [{ subnet: text }]),
+          ...(hasRoute ? { routes: [{ dst: loadBalancerRange }] } : {}),
         },
       },
       portmap,

@@ -2,6 +2,7 @@
 import type { Clock } from '../../base/clock.js'
 import type { Logger } from '../../base/logger.js'
 import type { Client } from '../../client/client.js'
+import { listedRange, listRangeArguments } from '../../manifests/load-balancer-range.js'
 import type { ConfDir } from '../cni/conf-dir.js'
 import { conflist } from '../cni/conflist.js'
 import type { NetworkHost } from '../host/host.js'
@@ -63,7 +64,8 @@ export class RouteKeeper {
       this.#areSettingsMade = true
     }
     const mtu = network.mtu || podMtu(uplink.mtu, plan, network, main.family)
-    const text = conflist({ bridge: network.bridge, podCidrs: local.podCidrs, mtu, leases: network.leases })
+    const loadBalancerRange = listedRange(await host.run('ip', listRangeArguments))
+    const text = conflist({ bridge: network.bridge, podCidrs: local.podCidrs, mtu, leases: network.leases, loadBalancerRange })
     if (await confDir.write(text))
       logger.info('Wrote the CNI configuration', { mtu, ranges: local.podCidrs.map((cidr) => cidr.text).join(',') })
     if (this.#isConditionSet) return

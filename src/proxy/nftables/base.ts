@@ -7,6 +7,7 @@
  * frontends without endpoints. Names match upstream's where it has an equivalent (KEP-3866).
  */
 import type { IpFamily } from '../../api/ip.js'
+import { routableLoopbackRange } from '../../manifests/load-balancer-range.js'
 
 export type LocalTraffic =
   /** `ranges` holds the pod CIDRs for the ClusterCIDR and NodeCIDR modes. If it is empty, pod traffic cannot be detected. */
@@ -74,6 +75,9 @@ export const nodePort = 'meta l4proto . th dport'
 
 export const loopbackGuardName = 'loopback-guard'
 
+/** The set of the LoadBalancer ports that have a loopback address, as those of a local cluster do. Pods send them to the node. */
+export const loopbackServicesSet = 'set loopback-services { type ipv4_addr . inet_proto . inet_service; }'
+
 /**
  * Drops the packets with a loopback address that the kernel accepts from other hosts and from pods because of route_localnet. The chain
  * runs before NAT, when no reply has such an address yet.
@@ -81,7 +85,9 @@ export const loopbackGuardName = 'loopback-guard'
 export const loopbackGuard: string = chain(
   loopbackGuardName,
   'type filter hook prerouting priority -300',
-  ...['daddr', 'saddr'].map((field) => `ip ${field} ${keywords.IPv4.loopback} iifname != "lo" drop`),
+  `ip saddr ${keywords.IPv4.loopback} iifname != "lo" drop`,
+  `ip daddr ${routableLoopbackRange} ${destinationOf(dialectOf('IPv4'))} @loopback-services accept`,
+  `ip daddr ${keywords.IPv4.loopback} iifname != "lo" drop`,
 )
 
 /** Commands that replace the table by one without Services. */
@@ -98,6 +104,7 @@ export function baseTable(options: TableOptions): string {
     ...targets(options, dialect),
     ...services(options, dialect),
     ...filters(dialect),
+    ...(options.family === 'IPv4' ? loopbackServices(dialect) : []),
     ...(options.localhostRange ? [loopbackGuard] : []),
     '}',
     '',
@@ -172,6 +179,20 @@ function services(options: TableOptions, dialect: Dialect): string[] {
     chain('nat-prerouting', 'type nat hook prerouting priority -100', 'jump services'),
     chain('nat-output', 'type nat hook output priority -100', 'jump services', ...onLocalhost('service-nodeports')),
     chain('nat-postrouting', 'type nat hook postrouting priority 100', 'jump masquerading'),
+  ]
+}
+
+/**
+ * The rules of a hostPort match every local address, which includes a LoadBalancer's loopback address. These chains run before them, so
+ * that a pod gets a reply from the Service or none.
+ */
+function loopbackServices(dialect: Dialect): string[] {
+  const toService = `ip daddr ${routableLoopbackRange} ${destinationOf(dialect)} vmap @service-ips`
+  const dropOthers = `ip daddr ${routableLoopbackRange} iifname != "lo" drop`
+  return [
+    loopbackServicesSet,
+    chain('nat-prerouting-loopback', 'type nat hook prerouting priority -101', toService, dropOthers),
+    chain('nat-output-loopback', 'type nat hook output priority -101', toService),
   ]
 }
 

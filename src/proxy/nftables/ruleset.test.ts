@@ -156,3 +156,18 @@ describe('local traffic detection', () => {
     expect(rules({ ranges: [] }, true)).toContain('@cluster-ips jump mark-for-masquerade')
   })
 })
+
+describe('the loopback guard', () => {
+  const changes = (put: ReturnType<typeof make>['put'], ...addresses: string[]) =>
+    put(service('s', { type: 'LoadBalancer' }, loadBalancer(...addresses))).filter((line) => line.includes('loopback-services'))
+
+  it("lets a LoadBalancer's port pass for as long as the Service has the address", () => {
+    const { put } = make()
+    expect(changes(put, '127.105.0.1')).toEqual(['add element ip kube-proxy loopback-services { 127.105.0.1 . tcp . 80 }'])
+    expect(changes(put)).toEqual(['delete element ip kube-proxy loopback-services { 127.105.0.1 . tcp . 80 }'])
+  })
+
+  it("stays closed for the node's own addresses, whatever a Service's status names", () => {
+    expect(changes(make().put, '127.0.0.1', '127.0.0.11', '203.0.113.5')).toEqual([])
+  })
+})

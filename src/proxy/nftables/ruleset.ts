@@ -5,6 +5,7 @@
  * Two Services can claim the same address and port, because the API does not check external IPs. `winner` picks the same one on every node.
  */
 import { contains, parseCidr, parseIp } from '../../api/ip.js'
+import { isRoutableLoopback } from '../../manifests/load-balancer-range.js'
 import { type Frontend, unproxiedService, type ProxiedService } from '../model/frontend.js'
 import { baseTable, type Dialect, dialectOf, tableName, type TableOptions } from './base.js'
 import { pickerRules, elementsOf, type FrontendElements, type Slots } from './elements.js'
@@ -215,7 +216,10 @@ function slotsFor({ endpoints, outside }: Frontend, shown: Slots): Slots {
 
 function membersOf({ ports, localIps }: ProxiedService): string[] {
   const cluster = new Set(ports.map(({ port }) => `cluster-ips ${port.clusterIp}`))
-  return [...cluster, ...localIps.map((ip) => `hairpin-connections ${ip} . ${ip}`)]
+  const loopback = ports.flatMap(({ port }) =>
+    port.loadBalancerIps.filter(isRoutableLoopback).map((ip) => `loopback-services ${ip} . ${port.protocol} . ${port.port}`),
+  )
+  return [...cluster, ...loopback, ...localIps.map((ip) => `hairpin-connections ${ip} . ${ip}`)]
 }
 
 function isAnyIn(ips: readonly string[], ranges: readonly string[]): boolean {

@@ -35,6 +35,18 @@ describeLaptop('docker', 'a compact lab in Docker', (laptop) => {
     expect(await containers()).toContain('quorate-default-gateway')
   })
 
+  it("serves a NodePort on the node's 127.0.0.1, and a LoadBalancer to a pod that is older than it", async () => {
+    const field = (name: string, path: string) => kubectl('get', 'service', name, `--output=jsonpath={${path}}`)
+    const nodePort = await field('public', '.spec.ports[0].nodePort')
+    expect(await quorate('ssh', 'cp-1', '--', 'curl', '-sS', '-m', '30', `127.0.0.1:${nodePort}`)).toBe('web\n')
+    await kubectl('run', 'shop', `--image=${demoImage}`)
+    await kubectl('expose', 'pod', 'shop', '--type=LoadBalancer', '--port=80')
+    const fromWeb = (host: string) => kubectl('exec', 'web', '--', 'timeout', '5', 'wget', '-qO-', host)
+    await vi.waitFor(async () => expect(await fromWeb(await field('shop', '.status.loadBalancer.ingress[0].ip'))).toBe('shop\n'), soon)
+    expect(await fromWeb('127.0.0.1')).toBe('web\n')
+    await kubectl('delete', 'pod,service', 'shop', '--wait=false')
+  })
+
   it('follows a change of the address that the engine assigns', async () => {
     const inspect = ['inspect', '--format={{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}', 'quorate-default-cp-1']
     const before = await laptop.engine.run(inspect)

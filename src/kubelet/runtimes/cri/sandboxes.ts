@@ -38,6 +38,8 @@ export interface SandboxesOptions {
   /** Prepares the pod's ResourceClaims. Throws RuntimeError. */
   claim?(pod: Pod): Promise<void>
   release?(uid: string): Promise<void>
+  /** Lets a new sandbox reach LoadBalancers that have loopback addresses. */
+  routeLoadBalancers?(sandboxId: string): Promise<void>
   /** Imports the built-in pause image under a name, so that Quorate's components start without a registry. */
   readonly importPauseImage?: (name: string) => Promise<void>
 }
@@ -111,6 +113,7 @@ export class Sandboxes {
       const config = await this.configOf(pod, attempt)
       mkdirSync(config.logDirectory, { recursive: true, mode: 0o755 })
       const id = await this.#create(pod, config)
+      if (!pod.spec?.hostNetwork) await this.#routeLoadBalancers(uid, id)
       const { network, createdAt = 0 } = await client.podSandboxStatus(id)
       const entry = cache.make({ uid, namespace, name })
       entry.sandboxes = [{ id, ready: true, attempt, createdAt }, ...before.map((sandbox) => ({ ...sandbox, ready: false }))]
@@ -130,6 +133,16 @@ export class Sandboxes {
     const handler = await this.#handlerOf(pod)
     const run = () => client.runPodSandbox(config, handler)
     return importPauseImage && isNativePod(pod) ? withSandboxImage(run, importPauseImage, logger) : run()
+  }
+
+  /** Few pods call a LoadBalancer, so a runtime that does not allow the route still runs pods. */
+  async #routeLoadBalancers(uid: string, sandboxId: string): Promise<void> {
+    try {
+      await this.#options.routeLoadBalancers?.(sandboxId)
+    } catch (error) {
+      const message = `The pod cannot reach LoadBalancer addresses: ${messageOf(error)}. Use the names of the Services instead.`
+      this.#deps.recordEvent(uid, { reason: 'FailedLoadBalancerRoute', message, warning: true })
+    }
   }
 
   async #end(uid: string): Promise<void> {

@@ -26,6 +26,8 @@ export interface ContainerHostConfig extends ProxySettings {
   readonly rootless: boolean
   /** The directory of the CNI plugins. */
   readonly cniDir: string
+  /** The range of the cluster's LoadBalancer addresses. Absent in a file of an earlier release. */
+  readonly loadBalancerCidr?: string
   readonly services: ServiceAccessConfig
   readonly registries: readonly RegistryRelay[]
   readonly hostsFiles: readonly HostsFile[]

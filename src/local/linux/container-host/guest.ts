@@ -6,10 +6,12 @@ import { existsSync } from 'node:fs'
 import type { ComponentDeps, RunningComponent } from '../../../base/component.js'
 import { QuorateError } from '../../../base/errors.js'
 import { writeFileAtomically } from '../../../base/node/files.js'
+import { runProgram } from '../../../base/node/run-program.js'
 import { running } from '../../../component-base/components/component.js'
 import { startKubeletComponent } from '../../../components/kubelet/main.js'
 import { serveControl } from '../../../base/node/control-socket.js'
 import { warning } from '../../../base/warning.js'
+import { addRangeArguments, isRoutableLoopback } from '../../../manifests/load-balancer-range.js'
 import { type ContainerHostConfig, socketDirectory, socketNames } from './config.js'
 import { startContainerd } from './containerd.js'
 import { relay } from '../../relay.js'
@@ -24,6 +26,7 @@ export function startGuest(config: ContainerHostConfig, deps: ComponentDeps): Ru
     kubeletPort,
     cniDir,
     cgroupRoot,
+    loadBalancerCidr = '',
   } = config
   const place = (socket: string) => `${socketDirectory}/${socket}`
   const component = running(async (fail) => {
@@ -42,6 +45,7 @@ export function startGuest(config: ContainerHostConfig, deps: ComponentDeps): Ru
         })
       else writeFileAtomically(path, content)
     }
+    if (isRoutableLoopback(loadBalancerCidr)) await runProgram('ip', addRangeArguments(loadBalancerCidr))
     const containerd = await startContainerd({
       ...deps,
       cniDir,

@@ -11,6 +11,7 @@ import { dnsManifests } from '../../../dns/manifests.js'
 import { nativeImage } from '../../../manifests/images.js'
 import { networkManifests } from '../../../network/manifests.js'
 import { kubeProxyManifests } from '../../../proxy/manifests.js'
+import { loadBalancerCidr } from '../../config/layout/components.js'
 import { hostsFiles, registryRelays } from '../../config/layout/registries.js'
 import { dnsDomainOf, type ClusterSettings, kubeletFlagsOf, type NodeSettings, settingsField } from '../../config/layout/settings.js'
 import { controlPlaneAddress, nodeIps, realNodeAddress, simulatedNetworks, subnetsOf } from '../../config/node-addresses.js'
@@ -137,6 +138,7 @@ function containerHost(context: LocalContext, cluster: ProcessCluster, node: Rea
     command: [realpathSync(launcher.node), realpathSync(launcher.entry)],
     cniDir: cniDirectory() ?? '',
     ...proxySettingsOf(process.env),
+    loadBalancerCidr: loadBalancerCidr(node.runtime, state.portBlock),
     services: serviceAccess(context, cluster, node),
     registries: registryRelays(state.settings),
     hostsFiles: hostsFiles(state.settings, '127.0.0.1'),

@@ -1,8 +1,9 @@
 /**
  * Lets a host reach the loopback addresses of LoadBalancer Services. kube-proxy redirects such a connection to a pod, but the kernel sends
  * no packet out whose source is 127.0.0.1. A route therefore chooses the host's address as the source. Unlike route_localnet, it does not
- * open the host's loopback services to its neighbors.
+ * open the host's loopback services to its neighbors. The route also makes the kubelet route the range out of each pod.
  */
+import { addRangeArguments, isRoutableLoopback } from '../../../../manifests/load-balancer-range.js'
 import type { ImageFile } from '../../../images/tar.js'
 
 const unit = 'quorate-lab-load-balancers.service'
@@ -16,7 +17,7 @@ Description=Route to the LoadBalancer addresses of a Quorate lab
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-ExecStart=${cidr.endsWith('/32') ? 'true' : `ip route replace local ${cidr} dev lo src ${hostIp}`}
+ExecStart=${isRoutableLoopback(cidr) ? `ip ${addRangeArguments(cidr).join(' ')} src ${hostIp}` : 'true'}
 
 [Install]
 WantedBy=multi-user.target
