@@ -83,12 +83,13 @@ it('shares a range of one address', async () => {
 })
 
 it.each([
-  ['127.100.0.0/16', 'VIP'],
-  ['127.0.0.1/32', 'Proxy'],
-  ['192.0.2.0/24', 'Proxy'],
-])('gives an address of %s the mode %s', async (range, ipMode) => {
-  const { services, create, addressesOf } = await start(range)
+  ['127.100.0.0/16', 'VIP', []],
+  ['127.0.0.1/32', 'Proxy', ['LocalhostAddress']],
+  ['192.0.2.0/24', 'Proxy', []],
+])('gives an address of %s the mode %s, with the warnings %j', async (range, ipMode, reasons) => {
+  const { services, create, addressesOf, warnings } = await start(range)
   await create('a')
   await addressesOf()
   expect((await services.get('default', 'a')).status?.loadBalancer?.ingress).toMatchObject([{ ipMode }])
+  expect(await warnings()).toEqual(reasons)
 })

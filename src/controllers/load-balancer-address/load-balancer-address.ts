@@ -6,6 +6,7 @@ import { type Cidr, contains, formatIp, parseIp } from '../../api/ip.js'
 import { keyOf } from '../../api/object.js'
 import type { Service } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
+import { isRoutableLoopback } from '../../manifests/load-balancer-range.js'
 import type { Controller, View } from '../controller.js'
 
 /** An address that is removed this often belongs to another implementation, such as MetalLB. A change of the type can remove one too. */
@@ -72,12 +73,9 @@ function chooseAddress(range: Cidr, { spec }: Service, used: ReadonlySet<string>
   return undefined
 }
 
-/**
- * Returns VIP for a loopback address, which a node can reach only if its own kube-proxy routes it. The node's own programs listen in
- * 127.0.0.0/16, so kube-proxy must not take over those addresses.
- */
+/** Returns VIP for a loopback address, which a node and its pods can reach only if the node's kube-proxy routes it. */
 function ipModeOf(ip: string): 'VIP' | 'Proxy' {
-  return ip.startsWith('127.') && !ip.startsWith('127.0.') ? 'VIP' : 'Proxy'
+  return isRoutableLoopback(ip) ? 'VIP' : 'Proxy'
 }
 
 async function publish(service: Service, ip: string, { client, events }: View): Promise<void> {
@@ -87,4 +85,6 @@ async function publish(service: Service, ip: string, { client, events }: View): 
   if (requested && requested !== ip)
     events.event(service, 'Warning', 'AddressUnavailable', `Assigned ${ip}, because ${requested} is in use or outside --load-balancer-cidr`)
   else events.event(service, 'Normal', 'EnsuredLoadBalancer', `Assigned the address ${ip}`)
+  if (ip.startsWith('127.') && !isRoutableLoopback(ip))
+    events.event(service, 'Warning', 'LocalhostAddress', `In a container, ${ip} is the pod itself. Use the name of the Service there`)
 }
