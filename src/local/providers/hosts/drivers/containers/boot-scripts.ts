@@ -152,13 +152,13 @@ mount --make-rshared /
 exec env -i container=quorate PATH="$PATH" SYSTEMD_COLORS=0 /lib/systemd/systemd --unit=multi-user.target $systemd_arguments`
 
 /** The hosts of an offline lab route through the gateway, which rejects their packets. */
-const gatewayScript = `configure_interface() {
-${addressesScript}
-[ -z "$OFFLINE" ] || ip rule add iif "$interface" unreachable
-}
-configure_interface
-${onReconnection('configure_interface')}
-[ -n "$OFFLINE" ] || dnsmasq --conf-file=/dev/null --no-hosts --cache-size=0 --bind-interfaces --listen-address="$IP"
+const gatewayScript = `${addressesScript}
+${onReconnection(addressesScript)}
+if [ -n "$OFFLINE" ]; then
+  ip rule add not iif lo unreachable
+else
+  dnsmasq --conf-file=/dev/null --no-hosts --cache-size=0 --bind-interfaces --listen-address="$IP"
+fi
 exec ${borrowed.node} ${borrowed.package}/bin/quorate.js "$COMMAND" --config ${gatewayFile}`
 
 /** Returns Bash commands that wait up to five seconds for a socket. Polling through the engine would cost far more. */
