@@ -66,7 +66,7 @@ function readWithFlags(
   definitions: readonly FlagDefinition[],
 ): Omit<ReadConfiguration, 'given'> & { errors: readonly string[] } {
   const document = withFlags(base, flags, definitions)
-  const read = readFields(kubeletFields, withDefaultEvictions(document))
+  const read = readFields(kubeletFields, withDefaultPulls(withDefaultEvictions(document)))
   const configuration = read.values as unknown as KubeletConfiguration
   const errors = [...read.errors, ...(read.errors.length === 0 ? validateKubeletConfiguration(configuration) : [])]
   return { configuration, document: read.document, errors, violations: violationsOf(configuration, document) }
@@ -127,6 +127,11 @@ function withDefaultEvictions(document: Document): Document {
   const own = document.evictionHard
   if (document.mergeDefaultEvictionSettings !== true || typeof own !== 'object' || own === null) return document
   return { ...document, evictionHard: { ...kubeletFields.evictionHard.default, ...own } }
+}
+
+/** A limit of several parallel pulls changes the default of serializeImagePulls. */
+function withDefaultPulls(document: Document): Document {
+  return Number(document.maxParallelImagePulls) > 1 ? { ...document, serializeImagePulls: document.serializeImagePulls ?? false } : document
 }
 
 /** Yields each flag with the path of its field. The path comes from `flagPaths`, or is the flag's name in camel case. */

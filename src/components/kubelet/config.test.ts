@@ -74,6 +74,14 @@ test('reports a value that only Kubernetes cannot run with as a setting that cha
   )
 })
 
+test.each([
+  ['maxParallelImagePulls: 2', false],
+  ['maxParallelImagePulls: 1', true],
+  ['serializeImagePulls: false', false],
+])('with %s, serializeImagePulls is %s', (text, expected) => {
+  expect(read(`${text}\n`)).toMatchObject({ configuration: { serializeImagePulls: expected }, ignored: [] })
+})
+
 test('drop-ins override the file in name order, and flags override both (KEP-3983)', () => {
   const directory = join(dir, 'conf.d')
   mkdirSync(directory)

@@ -9,7 +9,6 @@ import {
   unusedInKubernetes,
 } from '../../component-base/ignored/ignored-settings.js'
 
-const noPullLimit: Explanation = { reason: 'the kubelet does not limit the rate of image pulls', impact: tuning }
 const ownSchedule: Explanation = { reason: 'the kubelet does this work on its own schedule', impact: tuning }
 const obsolete: Explanation = { reason: 'Kubernetes does not use this field either', impact: unusedInKubernetes }
 const ownCgroup: Explanation = {
@@ -39,10 +38,9 @@ export const harmlessFields: Readonly<Record<string, Explanation>> = {
   kubeletCgroups: ownCgroup,
   kubeReservedCgroup: onlyWith('kube-reserved in enforceNodeAllocatable'),
   maxOpenFiles: { reason: 'the kubelet can open as many files as its hard limit allows', impact: tuning },
-  maxParallelImagePulls: noPullLimit,
   podCIDR: onlyWith('standalone mode'),
   qosReserved: onlyWith('the feature gate QOSReserved'),
-  registryBurst: noPullLimit,
+  registryBurst: { reason: 'the kubelet does not limit the rate of image pulls', impact: tuning },
   reservedMemory: onlyWith('memoryManagerPolicy'),
   showHiddenMetricsForVersion: noHiddenMetrics,
   staticPodURLHeader: onlyWith('staticPodURL'),

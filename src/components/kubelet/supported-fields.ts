@@ -17,6 +17,7 @@ export const runtimeFields: ReadonlySet<string> = new Set([
   'containerLogMaxSize',
   'containerLogMaxFiles',
   'serializeImagePulls',
+  'maxParallelImagePulls',
   'enableSystemLogHandler',
   'enforceNodeAllocatable',
   'evictionSoft',

@@ -139,7 +139,7 @@ export async function openCriNode(options: CriNodeOptions): Promise<OtherRuntime
     }),
     logLinksDir: resolvePath('/var/log/containers'),
     rotation: { sizeMax: quantityValue(configuration.containerLogMaxSize), filesMax: configuration.containerLogMaxFiles },
-    serializePulls: configuration.serializeImagePulls,
+    pullsMax: configuration.serializeImagePulls ? 1 : parallelPulls(configuration.maxParallelImagePulls),
     hostIps: () => ips,
     pullSecrets: (pod) => pullSecrets(client, pod),
     nodeCredentials: () => nodeCredentials(dockerConfigs, logger),
@@ -296,4 +296,9 @@ function textOf(path: string): string {
 async function runtimeHandler(client: Client, { spec }: Pod): Promise<string> {
   if (!spec?.runtimeClassName) return ''
   return (await client.resource<RuntimeClass>(resources.runtimeClasses).get('', spec.runtimeClassName)).handler
+}
+
+/** Only an existing node starts with a limit below 1, which it ignores. */
+function parallelPulls(limit: number | undefined): number {
+  return limit !== undefined && limit >= 1 ? limit : Number.POSITIVE_INFINITY
 }

@@ -55,7 +55,8 @@ export interface CriRuntimeOptions extends Omit<SandboxesOptions, 'cache'>, Omit
   readonly name: string
   readonly version: string
   readonly rotation: Rotation
-  readonly serializePulls?: boolean
+  /** The number of image pulls that run at a time. Defaults to 1. */
+  readonly pullsMax?: number
   pullSecrets?(pod: Pod): Promise<PullSecrets>
   /** Returns the node's own registry credentials. */
   nodeCredentials?(): readonly Credential[]
@@ -96,7 +97,7 @@ export class CriRuntime implements Runtime {
     this.#options = options
     this.name = options.name
     this.version = options.version
-    const { client, clock, logger, pullSecrets, pullRecords, serializePulls: serialize, rotation, relisted, onPulled } = options
+    const { client, clock, logger, pullSecrets, pullRecords, pullsMax, rotation, relisted, onPulled } = options
     const cache = this.#cache
     const recordEvent = (uid: string, notice: Notice) => this.#notice(uid, notice)
     const processes = new MainProcesses(client)
@@ -126,7 +127,7 @@ export class CriRuntime implements Runtime {
       ...(pullSecrets ? { pullSecrets: async (pod: Pod) => this.#credentials(pod, await pullSecrets(pod)) } : {}),
       nodeCredentials: () => options.nodeCredentials?.() ?? [],
       ...(pullRecords ? { records: pullRecords } : {}),
-      ...(serialize === undefined ? {} : { serialize }),
+      pullsMax,
       ...(onPulled ? { onPulled } : {}),
     })
     this.#sandboxes = new Sandboxes(

@@ -2,16 +2,13 @@ import type { AnyContainer } from '../../../api/pods/containers.js'
 import type { Clock } from '../../../base/clock.js'
 import { messageOf } from '../../../base/errors.js'
 import type { Pod } from '../../../api/types/core-v1.js'
+import { RequestSlots } from '../../../client/retrying-transport.js'
 import { RuntimeError } from '../../runtime.js'
 import type { AuthConfig, CriImage, PodSandboxConfig } from './api/types.js'
 import { type Credential, credentialsFor } from './credentials.js'
 import { type ImageName, parseImageName } from './image-name.js'
 import type { PullRecords, PullSecret } from './pull-records/pull-records.js'
 
-/**
- * Ensures that an image is present according to its pull policy. Pulls are serialized by default (serializeImagePulls). Throws RuntimeError
- * InvalidImageName, ErrImageNeverPull or ErrImagePull.
- */
 export interface ImageService {
   imageStatus(image: string): Promise<CriImage | undefined>
   pullImage(image: string, auth: AuthConfig | undefined, sandboxConfig: PodSandboxConfig): Promise<string>
@@ -26,8 +23,8 @@ export interface ImagesOptions {
   nodeCredentials?(): readonly Credential[]
   /** Restricts cached images to pods with credentials for them. Without it, any pod can use any image. */
   readonly records?: PullRecords
-  /** --serialize-image-pulls */
-  readonly serialize?: boolean
+  /** The number of pulls that run at a time. Defaults to 1. */
+  readonly pullsMax?: number | undefined
   readonly onPulled?: PullObserver
 }
 
@@ -40,12 +37,14 @@ export interface EnsuredImage {
   readonly message: string
 }
 
+/** Ensures that an image is present according to its pull policy. Throws RuntimeError InvalidImageName, ErrImageNeverPull or ErrImagePull. */
 export class Images {
   readonly #options: ImagesOptions
-  #turn: Promise<unknown> = Promise.resolve()
+  readonly #slots: RequestSlots
 
   constructor(options: ImagesOptions) {
     this.#options = options
+    this.#slots = new RequestSlots(options.pullsMax ?? 1)
   }
 
   async ensure(
@@ -92,13 +91,13 @@ export class Images {
     sandbox: PodSandboxConfig,
     recordEvent: (reason: string, message: string, warning: boolean) => void,
   ): Promise<EnsuredImage> {
-    const { clock, service, pullSecrets, nodeCredentials, records, serialize = true } = this.#options
+    const { clock, service, pullSecrets, nodeCredentials, records } = this.#options
     recordEvent('Pulling', `Pulling image "${requested}"`, false)
     const requestedMs = clock.monotonic()
     const credentials = [(await pullSecrets?.(pod)) ?? [], nodeCredentials?.() ?? []].flatMap((source) => credentialsFor(name, source))
-    let beganMs = requestedMs
+    await this.#slots.enter(undefined)
+    const beganMs = clock.monotonic()
     const pull = async () => {
-      beganMs = clock.monotonic()
       records?.begin(name.full)
       const { ref, secret } = await this.#tryEach(name, credentials, sandbox).catch((error: unknown) => {
         records?.ended(name.full)
@@ -108,11 +107,11 @@ export class Images {
       if (image) records?.pulled(name.full, image.id, secret)
       return image
     }
-    const turn = serialize ? this.#turn.then(pull, pull) : pull()
-    this.#turn = turn.catch(() => undefined)
-    const image = await turn.catch((error: unknown) => {
-      throw new RuntimeError('ErrImagePull', messageOf(error), { cause: error })
-    })
+    const image = await pull()
+      .finally(() => this.#slots.leave())
+      .catch((error: unknown) => {
+        throw new RuntimeError('ErrImagePull', messageOf(error), { cause: error })
+      })
     if (!image) throw new RuntimeError('ErrImagePull', `the container runtime cannot find image "${requested}" after pulling it`)
     const nowMs = clock.monotonic()
     const [took, waited] = [seconds(nowMs - beganMs), seconds(nowMs - requestedMs)]
