@@ -2,7 +2,7 @@
 import { parseCidr, parseIp } from '../api/ip.js'
 import { parseDurationMs } from '../base/duration.js'
 import { QuorateError } from '../base/errors.js'
-import { splitHostPort } from '../base/host-port.js'
+import { joinHostPort, splitHostPort } from '../base/host-port.js'
 import type { DetectLocal, RuleConfig } from './node-view.js'
 
 export interface ConntrackConfig {
@@ -51,8 +51,6 @@ export function withDefaultMode(document: Document): Document {
 
 /** Upstream's defaults for both modes. A zero value in a document means the default. */
 const standard = {
-  healthzBindAddress: '0.0.0.0:10256',
-  metricsBindAddress: '127.0.0.1:10249',
   syncPeriod: '30s',
   minSyncPeriod: '1s',
   masqueradeBit: 14,
@@ -96,8 +94,8 @@ export function configOf(document: Document, hostnameOverride: string): KubeProx
   return {
     kubeconfig: text(['clientConnection', 'kubeconfig']),
     hostnameOverride: hostnameOverride || text(['hostnameOverride']),
-    healthzBindAddress: bindAddress('healthzBindAddress', text(['healthzBindAddress'], standard.healthzBindAddress)),
-    metricsBindAddress: bindAddress('metricsBindAddress', text(['metricsBindAddress'], standard.metricsBindAddress)),
+    healthzBindAddress: bindAddress('healthzBindAddress', text(['healthzBindAddress'], '0.0.0.0'), 10_256),
+    metricsBindAddress: bindAddress('metricsBindAddress', text(['metricsBindAddress'], '127.0.0.1'), 10_249),
     bindAddressHardFail: at('bindAddressHardFail') === true,
     minSyncMs,
     syncMs,
@@ -177,8 +175,9 @@ function boundAddress(text: string): string {
   return text
 }
 
-function bindAddress(path: string, text: string): string {
-  if (!parseIp(splitHostPort(text)?.host ?? '')) throw invalid(path, text, 'must be IP:port')
+function bindAddress(path: string, text: string, defaultPort: number): string {
+  if (parseIp(text)) return joinHostPort(text, defaultPort)
+  if (!parseIp(splitHostPort(text)?.host ?? '')) throw invalid(path, text, 'must be an IP address, with or without a port')
   return text
 }
 
