@@ -46,6 +46,7 @@ const version = passing(isFullVersion)
 /** No part of it is empty or has only dots, and it has none of the separators of Windows. */
 const relativePath = passing((value) => value.split('/').every((part) => /^(?!\.*$)[^\\:\p{Cc}]+$/u.test(part)))
 const args = list(v.strictObject({ name: text, value: text }))
+const document = v.exactOptional(v.record(text, v.unknown()))
 const mirrors = list(v.strictObject({ registry: text, url: passing((value) => URL.canParse(value)) }))
 
 const component = v.strictObject({
@@ -76,9 +77,6 @@ const clusterSettings = v.strictObject({
   dnsSearch: v.exactOptional(list(text)),
   noPodNetwork: flag,
   noKubeProxy: flag,
-  kubeProxyMode: v.exactOptional(v.literal('nftables')),
-  kubeProxyMetricsAddress: v.exactOptional(text),
-  etcdMetricsUrls: v.exactOptional(text),
   apiAddress: v.exactOptional(address),
   kernelModules: flag,
   zones: v.exactOptional(list(text)),
@@ -98,7 +96,10 @@ const clusterSettings = v.strictObject({
     }),
   ),
   certSans: v.exactOptional(list(text)),
-  kubelet: v.exactOptional(v.record(text, v.unknown())),
+  kubelet: document,
+  kubeProxy: document,
+  etcdArgs: v.exactOptional(args),
+  kubeadm: document,
 } satisfies Record<keyof ClusterSettings, unknown>)
 
 const taint = v.strictObject({
@@ -113,6 +114,7 @@ const nodeSettings = v.strictObject({
   taints: v.exactOptional(list(taint)),
   capacity: v.exactOptional(strings),
   kubeletArgs: v.exactOptional(args),
+  kubeadm: document,
   mounts: v.exactOptional(
     list(v.strictObject({ source: text, target: text, readOnly: v.boolean(), options: v.exactOptional(list(text)) })),
   ),

@@ -48,8 +48,9 @@ const settingRules = {
   components: only('simulated', ({ components }) => (hasOwnFlags(components) ? ['pass its own flags to the control plane'] : [])),
   kubelet: only('simulated', () => [ownKubeletSettings]),
   // These configure containerd, the resolver or a component in a lab's hosts.
-  kubeProxyMetricsAddress: harmless,
-  etcdMetricsUrls: harmless,
+  kubeProxy: harmless,
+  etcdArgs: harmless,
+  kubeadm: harmless,
   directMirrors: harmless,
   registryTls: harmless,
   containerdPatch: harmless,
@@ -66,7 +67,6 @@ const settingRules = {
   compact: harmless,
   noPodNetwork: harmless,
   noKubeProxy: harmless,
-  kubeProxyMode: harmless,
   copy: harmless,
   permissive: harmless,
   faults: harmless,
@@ -91,6 +91,8 @@ const nodeSettingRules = {
   ports: ({ ports = [] }, { node }) =>
     ports.flatMap(({ address, hostPort }) => (isLoopback(address) ? [] : `listen on port ${hostPort} of ${address} for ${node}`)),
   kubeletArgs: ({ kubeletArgs }, { kind }) => (kind === 'simulated' && kubeletArgs?.length ? [ownKubeletSettings] : []),
+  // Only `init` and `join` in a lab's host read it.
+  kubeadm: harmless,
   // These are only fields of the Node.
   labels: harmless,
   taints: harmless,

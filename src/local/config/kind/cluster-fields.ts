@@ -7,16 +7,17 @@ import type { ControlPlaneComponentName } from '../../../manifests/control-plane
 import type { ComponentExtras, ExtraVolume } from '../../../manifests/static-pod.js'
 import { type Arg, type ClusterSettings, dnsDomainOf } from '../layout/settings.js'
 import type { KindConfig } from './config-file.js'
+import { etcdArgs } from './etcd-flags.js'
 import { acceptedArgs } from './flags.js'
 import { asInKind } from './impacts.js'
-import { reviewUnsupportedField, valuesIn } from './kubeadm-fields.js'
-import { etcdMetricsPath, etcdMetricsUrls } from './metrics-addresses.js'
+import { kubeadmDocument } from './kubeadm-fields.js'
 import { argsOf, type PatchedArg, type PatchField, replacingArg } from './patches.js'
 import type { Review } from './review.js'
 
 const sections = { apiServer: 'kube-apiserver', controllerManager: 'kube-controller-manager', scheduler: 'kube-scheduler' } as const
-const supported =
-  /^(?:(?:apiServer|controllerManager|scheduler)\.extra(?:Args|Volumes)|apiServer\.certSANs|networking\.(?:dnsDomain|podSubnet|serviceSubnet)|kubernetesVersion)$/
+/** These fields become settings of their own, which clusters without `init` need too. */
+const converted =
+  /^(?:(?:apiServer|controllerManager|scheduler)\.extra(?:Args|Volumes)|etcd\.local\.extraArgs|apiServer\.certSANs|networking\.(?:dnsDomain|podSubnet|serviceSubnet)|kubernetesVersion)$/
 
 const volumesShape: Shape = {
   list: { fields: { name: 'string', hostPath: 'string', mountPath: 'string', readOnly: 'boolean', pathType: 'string' } },
@@ -27,11 +28,12 @@ export async function controlPlaneSettings(
   config: KindConfig,
   fields: readonly PatchField[],
   review: Review,
-): Promise<Pick<ClusterSettings, 'components' | 'certSans' | 'dnsDomain' | 'etcdMetricsUrls'>> {
-  const metricsUrls = etcdMetricsUrls(fields, review)
-  for (const each of fields) if (!supported.test(each.path)) reviewUnsupportedField(each, review, metricsUrls ? [etcdMetricsPath] : [])
+): Promise<Pick<ClusterSettings, 'components' | 'certSans' | 'dnsDomain' | 'etcdArgs' | 'noKubeProxy' | 'kubeadm'>> {
+  const others = fields.filter(({ path }) => !converted.test(path))
+  const kubeadm = kubeadmDocument(others, review)
   const at = (path: string): PatchField[] => fields.filter((each) => each.path === path)
-  for (const each of at('etcd')) reviewEtcdDirectory(each, config, review)
+  for (const each of at('etcd.local.dataDir')) reviewEtcdDirectory(each, config, review)
+  const ofEtcd = etcdArgs(argsOf(at('etcd.local.extraArgs'), review), review)
   const components: Partial<Record<ControlPlaneComponentName, ComponentExtras>> = {}
   for (const [section, component] of Object.entries(sections)) {
     const patched = argsOf(at(`${section}.extraArgs`), review)
@@ -44,22 +46,19 @@ export async function controlPlaneSettings(
   return {
     ...(Object.keys(components).length > 0 ? { components } : {}),
     ...(certSans.length > 0 ? { certSans } : {}),
-    ...(metricsUrls ? { etcdMetricsUrls: metricsUrls } : {}),
+    ...(ofEtcd.length > 0 ? { etcdArgs: ofEtcd } : {}),
+    ...(kubeadm ? { kubeadm } : {}),
+    ...(kubeadm && at('proxy.disabled')[0]?.value === true ? { noKubeProxy: true } : {}),
     ...domainOf(at('networking.dnsDomain').at(-1), review),
   }
 }
 
 /** Another directory is only faster or slower, unless the user mounts it to keep or read the data. */
-function reviewEtcdDirectory({ path, value, field }: PatchField, { nodes = [] }: KindConfig, review: Review): void {
-  const directory = new Map(valuesIn(path, value)).get('etcd.local.dataDir')
+function reviewEtcdDirectory({ value: directory, field }: PatchField, { nodes = [] }: KindConfig, review: Review): void {
   if (typeof directory !== 'string' || directory === '/var/lib/etcd') return
   const mounts = nodes.flatMap(({ role, extraMounts = [] }) => (role === 'worker' ? [] : extraMounts))
   if (mounts.some(({ containerPath }) => containerPath && isWithin(directory, containerPath.replace(/\/$/, ''))))
-    review.ignore(
-      `${field}.local.dataDir (in a mount)`,
-      "etcd's data would not be in the mount. Mount /var/lib/etcd instead",
-      changesResult,
-    )
+    review.ignore(`${field} (in a mount)`, "etcd's data would not be in the mount. Mount /var/lib/etcd instead", changesResult)
 }
 
 /** Combines the flags for `featureGates` and `runtimeConfig` with those of the patches. */

@@ -68,7 +68,7 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['sim', managerFlags({ 'concurrent-typo-syncs': '1' })],
     ['sim', managerFlags({ 'logging-format': 'xml' })],
     ['sim', cluster({ apiServer: { extraArgs: { 'endpoint-reconciler-type': 'typo' } } })],
-    ['hosts', proxy({ conntrack: { tcpEstablishedTimeout: '10s' } })],
+    ['process', proxy({ conntrack: { tcpEstablishedTimeout: '10s' } })],
     ['sim', kubelet({ maxPods: 'many' })],
     ['sim', kubelet({ port: 10_251 })],
     ['sim', workerFlags({ 'enable-debugging-handlers': 'false' })],
@@ -81,13 +81,26 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['cri', port({ hostPort: 0 })],
     ['cri', registry('mirrors."docker.io".endpoint = ["http://mirror"]')],
     ['hosts', { networking: { kubeProxyMode: 'ipvs' } }],
-    ['hosts', proxy({ iptables: { masqueradeAll: true } })],
+    ['process', proxy({ iptables: { masqueradeAll: true } })],
+    ['hosts', proxy({ featureGates: { Typo: true } })],
+    ['hosts', proxy({ clientConnection: { kubeconfig: '/other.conf' } })],
+    ['hosts', etcdFlags({ 'data-dir': '/tmp/etcd' })],
+    ['hosts', cluster({ controlPlaneEndpoint: 'api.test:6443' })],
+    ['hosts', cluster({ etcd: { external: { endpoints: ['http://etcd.test:2379'] } } })],
+    ['hosts', cluster({ dns: { imageTag: 'v1.11.1' } })],
+    ['hosts', cluster({ encryptionAlgorithm: 'typo' })],
+    ['hosts', cluster({ featureGates: { CompactNodes: false } })],
+    ['hosts', cluster({ featureGates: { RootlessControlPlane: true } })],
+    ['hosts', cluster({ apiServer: { extraEnvs: [{ name: 'GOGC', value: '50' }] } })],
+    ['hosts', init({ skipPhases: ['kubelet-start'] })],
+    ['hosts', init({ localAPIEndpoint: { bindPort: 7443 } })],
+    ['hosts', init({ timeouts: { discovery: 'long' } })],
     ['cri', managerFlags({ 'bind-address': '0.0.0.0' })],
     ['cri', etcdFlags({ 'listen-metrics-urls': 'http://0.0.0.0:2381' })],
-    ['cri', proxy({ metricsBindAddress: '0.0.0.0' })],
+    ['process', proxy({ metricsBindAddress: '0.0.0.0' })],
     ['hosts', etcdFlags({ 'listen-metrics-urls': 'https://0.0.0.0:2381' })],
     ['hosts', etcdFlags({ 'listen-metrics-urls': 'http://192.0.2.1:2381' })],
-    ['hosts', etcdFlags({ metrics: 'extensive' })],
+    ['cri', etcdFlags({ metrics: 'extensive' })],
     ['hosts', kubelet({ healthzBindAddress: '0.0.0.0' })],
     ['hosts', workerFlags({ 'healthz-port': '0' })],
     ['sim', kubelet({ cgroupDriver: 'typo' })],
@@ -121,7 +134,7 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['sim', port({})],
     ['sim', registry('mirrors."docker.io".endpoint = ["http://mirror"]')],
     ['sim', proxy({ iptables: { masqueradeAll: true } })],
-    ['sim', cluster({ schedulerExtraArgs: {} })],
+    ['sim', cluster({ schedulerExtraArgs: { v: '2' } })],
     ['sim', cluster({ etcd: { local: { dataDir: '/tmp/etcd', extraArgs: [{ name: 'unsafe-no-fsync', value: 'true' }] } } })],
     ['sim', managerFlags({ profiling: 'true', 'deployment-controller-sync-period': '10s', 'bind-address': '0.0.0.0' })],
     ['sim', volume('/a/audit.log')],
@@ -133,7 +146,10 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['sim', cluster({ apiServer: { extraArgs: { 'endpoint-reconciler-type': 'master-count' } } })],
     ['hosts', proxy({ conntrack: { maxPerCore: 1, tcpEstablishedTimeout: '0s' } })],
     ['process', kubelet({ podPidsLimit: 9 })],
-    ['hosts', proxy({ iptables: { minSyncPeriod: '5s' } })],
+    ['process', proxy({ iptables: { minSyncPeriod: '5s' }, conntrack: { maxPerCore: 0 } })],
+    ['sim', proxy({ featureGates: { Typo: true } })],
+    ['hosts', proxy({ ipvs: { strictARP: true }, clientConnection: { qps: 50 } })],
+    ['hosts', cluster({ dns: { type: 'CoreDNS' }, imageRepository: 'mirror.test', apiServer: { timeoutForControlPlane: '9m' } })],
     ['hosts', { ...proxy({ mode: 'ipvs' }), networking: { kubeProxyMode: 'none' } }],
   ],
   honored: [
@@ -149,8 +165,11 @@ const cases: Record<string, [Runtime, KindConfig][]> = {
     ['sim', kubelet({ evictionHard: { 'nodefs.available': '0%' } })],
     ['hosts', { networking: { kubeProxyMode: 'iptables' } }],
     ['hosts', proxy({ mode: 'nftables', metricsBindAddress: '' })],
-    ['hosts', proxy({ metricsBindAddress: '0.0.0.0' })],
-    ['hosts', etcdFlags({ 'listen-metrics-urls': 'http://0.0.0.0:2381' })],
+    ['cri', proxy({ metricsBindAddress: '0.0.0.0' })],
+    ['hosts', proxy({ iptables: { masqueradeAll: true }, conntrack: { maxPerCore: 0, tcpEstablishedTimeout: '10s' } })],
+    ['hosts', etcdFlags({ 'listen-metrics-urls': 'http://0.0.0.0:2381', metrics: 'extensive', 'unsafe-no-fsync': 'true' })],
+    ['hosts', kubelet({ maxParallelImagePulls: 5, serializeImagePulls: false })],
+    ['sim', cluster({ featureGates: {}, dns: {}, controlPlaneEndpoint: '' })],
   ],
 }
 
@@ -163,15 +182,6 @@ describe.each(Object.entries(cases))('the outcome is "%s"', (expected, configs) 
 it("takes a subnet from a patch in place of the file's own", async () => {
   const config = { ...cluster({ networking: { serviceSubnet: '10.0.0.0/16' } }), networking: { serviceSubnet: '10.1.0.0/16' } }
   expect((await planKindCluster(config, 'sim', 'f.yaml')).layout.settings?.serviceSubnet).toBe('10.0.0.0/16')
-})
-
-it.each([
-  [proxy({ metricsBindAddress: '::' }), { kubeProxyMetricsAddress: '[::]:10249' }],
-  [proxy({ metricsBindAddress: '0.0.0.0:9' }), { kubeProxyMetricsAddress: '0.0.0.0:9' }],
-  [etcdFlags({ 'listen-metrics-urls': 'http://0.0.0.0:2381' }), { etcdMetricsUrls: 'http://0.0.0.0:2381' }],
-  [etcdFlags({ 'listen-metrics-urls': 'http://0.0.0.0:2382' }), { etcdMetricsUrls: 'http://0.0.0.0:2382,http://127.0.0.1:2381' }],
-])('gives a lab the metrics address of %j', async (config, settings) => {
-  expect((await planKindCluster(config, 'hosts', 'f.yaml')).layout.settings).toMatchObject(settings)
 })
 
 it.each([
@@ -194,6 +204,7 @@ it.each([
   [mounted('worker', { containerPath: '/data', propagation: 'Shared' }), 'must be None, HostToContainer or Bidirectional'],
   [mounted('worker', { containerPath: 'data' }), 'an absolute containerPath'],
   [proxy({ metricsBindAddress: 'everywhere' }), 'must be an IP address'],
+  [proxy({ iptables: { minSyncPeriod: '9s', syncPeriod: '1s' } }), 'must be at least minSyncPeriod'],
   [proxy({ bindAddressHardFail: 'yes' }), 'bindAddressHardFail'],
   [{ kubeadmConfigPatchesJSON6902: ['text'] }, 'must have a patch'],
 ])('rejects %j, as kind does', async (config, message) => {
@@ -219,7 +230,7 @@ it.each<[KindConfig, string | undefined]>([
   [{ ...proxy({ mode: 'iptables' }), networking: { kubeProxyMode: 'nftables' } }, undefined],
 ])('takes the mode of kube-proxy from %j', async (config, expected) => {
   for (const runtime of ['hosts', 'cri'] as const)
-    expect((await planKindCluster(config, runtime, 'f.yaml')).layout.settings?.kubeProxyMode).toBe(expected)
+    expect((await planKindCluster(config, runtime, 'f.yaml')).layout.settings?.kubeProxy?.mode).toBe(expected)
 })
 
 it('names the version that removed a gate whose value it cannot honor', async () => {

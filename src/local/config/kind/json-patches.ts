@@ -12,7 +12,7 @@ import { changesResult } from '../../../component-base/ignored/ignored-settings.
 import type { KindConfig, Patched } from './config-file.js'
 import { asInKind } from './impacts.js'
 import { generatedDocument, versionMismatch } from './kubeadm-documents.js'
-import { entriesOf, isFlagsPath, pairsOf, type PatchField } from './patches.js'
+import { documentOf, entriesOf, isFlagsPath, pairsOf, type PatchField } from './patches.js'
 import type { Review } from './review.js'
 
 /** `earlier` has the fields of all patches that come before these. `prefix` is as in `patchFields`. */
@@ -64,16 +64,14 @@ function withField(document: JsonObject, { path, value }: PatchField): JsonObjec
   const flags = isFlagsPath(path) ? pairsOf(value) : undefined
   let next: unknown = flags ? Object.fromEntries(flags.map(([name, text]) => [name, text ?? null])) : value
   if (path === 'apiServer.certSANs') next = [...new Set([...listOf(new Map(entriesOf(document)).get(path)), ...listOf(value)])]
-  const nested = path.split('.', 2).reduceRight<unknown>((member, key) => ({ [key]: member }), next)
-  return mergePatch(document, nested as JsonValue) as JsonObject
+  return mergePatch(document, documentOf([{ path, value: next }]) as JsonValue) as JsonObject
 }
 
 function withFlagLists(document: JsonObject): JsonObject {
   return entriesOf(document).reduce((result, [path, flags]) => {
     if (!isFlagsPath(path) || !isRecord(flags)) return result
-    const [section = '', key = ''] = path.split('.')
     const list = Object.entries(flags).map(([name, value]) => ({ name, value: value as JsonValue }))
-    return mergePatch(result, { [section]: { [key]: list } }) as JsonObject
+    return mergePatch(result, documentOf([{ path, value: list }]) as JsonValue) as JsonObject
   }, document)
 }
 

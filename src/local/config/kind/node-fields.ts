@@ -9,9 +9,9 @@ import { simulatedKubeletFlags } from '../layout/simulated-kubelet.js'
 import type { KindNode, KindPortMapping } from './config-file.js'
 import { acceptedArgs } from './flags.js'
 import { asInKind, noPrograms } from './impacts.js'
-import { reviewUnsupportedField } from './kubeadm-fields.js'
+import { kubeadmDocument } from './kubeadm-fields.js'
 import { mountOf, reviewSimulatedMount } from './mounts.js'
-import { argsOf, mergedFields, type PatchedArg, type PatchField, replacingArg } from './patches.js'
+import { argsOf, mergedFields, type PatchedArg, type PatchField, pairsOf, replacingArg } from './patches.js'
 import type { Review } from './review.js'
 import { reviewWorkerFlag } from './simulated-workers.js'
 
@@ -27,13 +27,16 @@ export interface NodeEntry {
 
 export async function nodeSettings({ node, field, patches, isSimulated }: NodeEntry, review: Review): Promise<NodeSettings> {
   const argPatches: PatchField[] = []
+  const kubeadmPatches: PatchField[] = []
   let taints: Taint[] | undefined
   for (const patch of mergedFields(patches, review)) {
     if (patch.path === 'nodeRegistration.kubeletExtraArgs') argPatches.push(patch)
     else if (patch.path === 'nodeRegistration.taints') taints = taintsOf(patch, review)
-    else reviewUnsupportedField(patch, review)
+    else kubeadmPatches.push(patch)
   }
+  const kubeadm = kubeadmDocument(kubeadmPatches, review)
   const args = argsOf(argPatches, review)
+  if (review.hasEngine) args.push(...removedProviderId(argPatches, args))
   const named = (name: string): PatchedArg[] => args.filter((arg) => arg.name === name)
   const flagged = named('register-with-taints').flatMap((arg) => itemsOf(arg).flatMap((text) => taintOf(text, arg.field, review)))
   if (flagged.length > 0) taints = [...(taints ?? []), ...flagged]
@@ -51,9 +54,17 @@ export async function nodeSettings({ node, field, patches, isSimulated }: NodeEn
     ...(taints ? { taints } : {}),
     ...(isSimulated ? capacityOf(others) : {}),
     ...(kubeletArgs.length > 0 ? { kubeletArgs } : {}),
+    ...(kubeadm ? { kubeadm } : {}),
     ...(mounts.length > 0 ? { mounts } : {}),
     ...(ports.length > 0 ? { ports } : {}),
   }
+}
+
+/** If a patch removes kind's own --provider-id, an empty value replaces the lab's. */
+function removedProviderId(patches: readonly PatchField[], args: readonly PatchedArg[]): PatchedArg[] {
+  const name = 'provider-id'
+  const patch = patches.findLast(({ value }) => pairsOf(value)?.some(([each]) => each === name))
+  return patch && !args.some((arg) => arg.name === name) ? [{ name, value: '', field: `${patch.field}.${name}` }] : []
 }
 
 function itemsOf({ value }: PatchedArg): string[] {

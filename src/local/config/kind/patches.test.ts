@@ -109,7 +109,7 @@ describe('JSON patches', () => {
     [json('Unknown'), 'kind writes no'],
     [json('ClusterConfiguration', { op: 'add', path: '/etcd/local/dataDir', value: '/x' }), 'missing path'],
     [json('ClusterConfiguration', { op: 'replace', path: '', value: [] }), 'does not leave'],
-    [json('ClusterConfiguration', { op: 'replace', path: '/clusterName', value: 'x' }), 'does not implement'],
+    [json('ClusterConfiguration', { op: 'replace', path: '/controlPlaneEndpoint', value: 'x' }), 'sets this field itself'],
     [json('ClusterConfiguration', { op: 'remove', path: '/apiServer/certSANs/0' }), 'can only add names'],
     [{ kind: 'ClusterConfiguration', patch: '[' }, 'does not apply'],
     [{ patch: '[]' }, 'Add a kind'],

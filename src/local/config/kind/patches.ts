@@ -5,6 +5,7 @@ import { mergePatch } from '../../../api/patch/merge-patch.js'
 import { messageOf } from '../../../base/errors.js'
 import { isRecord } from '../../../base/record.js'
 import { InputTooLargeError } from '../../../base/input-budget.js'
+import { type Document, withPath } from '../../../kubelet/configuration/read.js'
 import type { Arg } from '../layout/settings.js'
 import type { Patched } from './config-file.js'
 import { asInKind } from './impacts.js'
@@ -31,7 +32,12 @@ export interface PatchedArg extends Arg {
 const olderVersion = 'kubeadm.k8s.io/v1beta3'
 
 /** The fields of these objects are taken one by one. */
-const sections = new Set(['apiServer', 'controllerManager', 'scheduler', 'nodeRegistration', 'networking'])
+const sectionsByKind = {
+  cluster: ['apiServer', 'controllerManager', 'scheduler', 'etcd', 'etcd.local', 'dns', 'proxy', 'networking'],
+  node: ['nodeRegistration', 'discovery', 'timeouts'],
+  kubeProxy: ['clientConnection', 'conntrack', 'detectLocal', 'iptables', 'nftables'],
+}
+const sections = new Set(Object.values(sectionsByKind).flat())
 
 /** `prefix` is the path of the object that has the patches, with a dot at its end, or empty for the cluster. */
 export function patchFields({ kubeadmConfigPatches = [] }: Patched, prefix: string, review: Review): PatchField[] {
@@ -80,10 +86,15 @@ function fieldsOf(document: Readonly<Record<string, unknown>>, place: string, re
 }
 
 /** Returns the paths and values of a document's fields. */
-export function entriesOf(document: Readonly<Record<string, unknown>>): [path: string, value: unknown][] {
+export function entriesOf(document: Document, prefix = ''): [path: string, value: unknown][] {
   return Object.entries(document).flatMap(([key, value]): [string, unknown][] =>
-    sections.has(key) && isRecord(value) ? Object.entries(value).map(([name, member]) => [`${key}.${name}`, member]) : [[key, value]],
+    sections.has(prefix + key) && isRecord(value) ? entriesOf(value, `${prefix}${key}.`) : [[prefix + key, value]],
   )
+}
+
+/** Returns the document that has these fields. */
+export function documentOf(fields: readonly Pick<PatchField, 'path' | 'value'>[]): Document {
+  return fields.reduce<Document>((document, { path, value }) => withPath(document, path, value), {})
 }
 
 export function isFlagsPath(path: string): boolean {

@@ -10,6 +10,7 @@ import { containerdSettings } from './containerd-patches.js'
 import { asInKind } from './impacts.js'
 import { jsonPatchFields } from './json-patches.js'
 import { kubeadmVersionFor } from './kubeadm-documents.js'
+import { skippedAddOns } from './kubeadm-fields.js'
 import { kubeletSettings } from './kubelet-fields.js'
 import { validateKubelets } from './kubelet-validation.js'
 import { reviewLabMounts } from './lab-mounts.js'
@@ -125,6 +126,7 @@ async function readNodes(config: KindConfig, review: Review): Promise<Nodes> {
         review.ignore(patch.field, `kubeadm does not read a ${patch.kind} on this node, which runs ${isFirst ? 'init' : 'join'}`, asInKind)
     }
     const patches = [...shared, ...own].filter(({ kind }) => kind === ownKind)
+    if (isFirst) nodes.clusterPatches.push(...skippedAddOns(patches))
     const isSimulated = role === 'worker' && review.runtime === 'sim'
     const settings = await nodeSettings({ node, field, patches, isSimulated }, review)
     if (!isSimulated && settings.labels)

@@ -1,67 +1,72 @@
-/** Converts the settings of a kind configuration for kube-proxy, whose configuration Quorate generates itself. */
+/** Passes the settings of a kind configuration on to kube-proxy, whose reader decides which fields exist and work. */
 import { shaped } from '../../../api/codec/config-shape.js'
-import { changesResult, debugging, type Impact, tuning } from '../../../component-base/ignored/ignored-settings.js'
-import { isRecord } from '../../../base/record.js'
+import { rejections } from '../../../component-base/components/check-args.js'
+import { changesResult, type Explanation, tuning } from '../../../component-base/ignored/ignored-settings.js'
+import { ignoredProxyFields } from '../../../components/kube-proxy/ignored-fields.js'
+import { configOf } from '../../../proxy/config.js'
 import { kubeProxyConfigShape } from '../../../proxy/config-shape.js'
 import type { ClusterSettings } from '../layout/settings.js'
 import type { KindNetworking } from './config-file.js'
-import { asInKind, noPrograms, onPrograms, unknownToKubeadm } from './impacts.js'
-import { kubeProxyMetricsAddress } from './metrics-addresses.js'
-import type { PatchField } from './patches.js'
+import { asInKind, onPrograms, unknownToKubeadm } from './impacts.js'
+import { documentOf, type PatchField } from './patches.js'
 import type { Review } from './review.js'
 
-const harmlessFields = new Map<string, Impact>([
-  ['clientConnection', tuning],
-  ['configSyncPeriod', tuning],
-  ['oomScoreAdj', tuning],
-  ['enableProfiling', debugging],
-  ['logging', debugging],
-])
+type Field = Pick<PatchField, 'path' | 'value' | 'field'>
 
-type ProxySettings = Pick<ClusterSettings, 'kubeProxyMetricsAddress' | 'kubeProxyMode'>
+/** Without these fields, a runtime that has no kube-proxy routes the same connections. */
+const tuningFields = /^(clientConnection\.|oomScoreAdj$|enableProfiling$|logging$)|[sS]yncPeriod$/
 
-/** `fields` are those of the KubeProxyConfiguration patches. */
-export function proxySettings(fields: readonly PatchField[], { kubeProxyMode }: KindNetworking, review: Review): ProxySettings {
-  let settings: ProxySettings = {}
-  let mode: Pick<PatchField, 'field' | 'value'> = { field: 'networking.kubeProxyMode', value: kubeProxyMode }
-  for (const { path, value, field } of fields) {
-    const { errors, unknown } = shaped(kubeProxyConfigShape, { [path]: value })
-    if (kubeProxyMode === 'none') review.ignore(field, 'kind writes no KubeProxyConfiguration with kubeProxyMode none', asInKind)
-    else if (errors[0]) review.reject(field, errors[0].detail ?? 'is not valid')
-    else if (unknown.some((each) => each.path === path)) review.ignore(field, 'kube-proxy has no such field', unknownToKubeadm)
-    else if (path === 'mode') mode = { field, value }
-    else if (path === 'metricsBindAddress') settings = metricsSettings(value, field, review)
-    else review.ignore(field, "Quorate does not patch kube-proxy's configuration", impactOf(path, value, review))
+/** `patches` are the fields of the KubeProxyConfiguration patches. */
+export function proxySettings(
+  patches: readonly PatchField[],
+  { kubeProxyMode }: KindNetworking,
+  review: Review,
+): Pick<ClusterSettings, 'kubeProxy'> {
+  if (kubeProxyMode === 'none') {
+    for (const { field } of patches) review.ignore(field, 'kind writes no KubeProxyConfiguration with kubeProxyMode none', asInKind)
+    return {}
   }
-  return kubeProxyMode === 'none' ? settings : { ...settings, ...modeSettings(mode, review) }
+  const mode = { path: 'mode', value: kubeProxyMode, field: 'networking.kubeProxyMode' }
+  const given = patches.some(({ path }) => path === 'mode') ? patches : [mode, ...patches]
+  const readable = given.filter((each) => isReadable(each, review))
+  for (const error of rejections(() => configOf(documentOf(readable), ''))) review.reject('the KubeProxyConfiguration patches', error)
+  // Only a lab runs upstream's kube-proxy, as it does upstream's kubelet.
+  const ignored = review.capabilities.containers && !review.isUpstream('kubelet') ? ignoredProxyFields(documentOf(readable)) : []
+  const passed = readable.filter((each) => {
+    const { path, field } = each
+    const found = ignored.filter(({ setting }) => `${setting}.`.startsWith(`${path}.`))
+    for (const { setting, reason, impact } of found) review.ignore(field + setting.slice(path.length), reason, impact)
+    const obstacle = found.length > 0 ? undefined : obstacleOf(each, review)
+    if (obstacle) review.ignore(field, obstacle.reason, obstacle.impact)
+    else if (found.length === 0) review.applied.add(field)
+    return review.capabilities.containers && !obstacle && found.every(({ impact }) => impact !== changesResult)
+  })
+  return passed.length > 0 ? { kubeProxy: documentOf(passed) } : {}
 }
 
-function metricsSettings(value: unknown, field: string, review: Review): ProxySettings {
-  if (value === '') return {}
-  const address = kubeProxyMetricsAddress(value)
-  if (address && review.capabilities.kubeadm) return { kubeProxyMetricsAddress: address }
-  if (address) review.ignore(field, "only a lab (--driver docker) serves kube-proxy's metrics to pods", onPrograms(review))
-  else review.reject(field, 'must be an IP address, with or without a port')
-  return {}
-}
-
-function impactOf(path: string, value: unknown, { capabilities }: Review): Impact {
-  if (!capabilities.realPods) return noPrograms
-  if (path === 'conntrack') return isRecord(value) && Object.entries(value).every(keepsConnections) ? tuning : changesResult
-  const hasOnlyPeriods = isRecord(value) && Object.keys(value).every((key) => key === 'syncPeriod' || key === 'minSyncPeriod')
-  return harmlessFields.get(path) ?? (hasOnlyPeriods ? tuning : changesResult)
-}
-
-/** The size of the table changes no connection, but a timeout does. A zero value leaves the kernel's setting alone. */
-function keepsConnections([key, value]: [string, unknown]): boolean {
-  return key === 'maxPerCore' || key === 'min' || !value || value === '0s'
-}
-
-function modeSettings({ field, value }: Pick<PatchField, 'field' | 'value'>, review: Review): ProxySettings {
-  if (!value || value === 'iptables') return {}
-  if (value !== 'nftables' && value !== 'ipvs') review.reject(field, 'must be iptables, nftables or ipvs')
-  else if (!review.capabilities.containers) review.ignore(field, 'this runtime has no kube-proxy', onPrograms(review))
+/** Returns whether the field exists and sets a value. Reports any other field that is not just the default. */
+function isReadable(each: Field, review: Review): boolean {
+  const { path, value, field } = each
+  if (value === undefined || value === '' || (path === 'mode' && value === 'iptables')) return false
+  const { errors, unknown } = shaped(kubeProxyConfigShape, documentOf([each]))
+  if (errors[0]) review.reject(field, errors[0].detail ?? 'is not valid')
+  else if (unknown[0]) review.ignore(field, `kube-proxy has no field ${unknown[0].path}`, unknownToKubeadm)
+  else if (path !== 'mode' || value === 'nftables') return true
   else if (value === 'ipvs') review.ignore(field, 'the modes of kube-proxy are iptables and nftables', onPrograms(review))
-  else return { kubeProxyMode: value }
-  return {}
+  else review.reject(field, 'must be iptables, nftables or ipvs')
+  return false
+}
+
+function obstacleOf({ path, value }: Field, review: Review): Explanation | undefined {
+  if (!review.capabilities.containers) {
+    const isTuning = tuningFields.test(path) || sizesTable(path) || (path.startsWith('conntrack.') && (!value || value === '0s'))
+    return { reason: 'this runtime has no kube-proxy', impact: isTuning ? tuning : onPrograms(review) }
+  }
+  if (sizesTable(path) && value !== 0) return { reason: 'the connection tracking table belongs to the machine', impact: tuning }
+  const isOtherKubeconfig = path === 'clientConnection.kubeconfig' && value !== '/var/lib/kube-proxy/kubeconfig.conf'
+  return isOtherKubeconfig ? { reason: 'Quorate sets this field itself', impact: changesResult } : undefined
+}
+
+function sizesTable(path: string): boolean {
+  return path === 'conntrack.maxPerCore' || path === 'conntrack.min'
 }

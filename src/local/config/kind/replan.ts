@@ -6,7 +6,7 @@ import type { KindPlan } from './plan.js'
 import type { ReviewOptions } from './review.js'
 
 /** Only the file produces these settings, so a plan that lacks one has skipped a patch that the cluster got. */
-const patchedSettings = ['components', 'certSans', 'kubelet'] as const
+const patchedSettings = ['components', 'certSans', 'kubelet', 'etcdArgs', 'kubeadm'] as const
 
 /**
  * The command that created the cluster may have had an --image, which decided the version of the patches. Returns the plan for the

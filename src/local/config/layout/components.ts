@@ -30,14 +30,18 @@ export function addOnArgs(loadBalancers: string): Required<Omit<ComponentArgs, '
 }
 
 /** Combines Quorate's flags with the user's, which replace those of the same name. */
+export function withGivenArgs(own: readonly Arg[] = [], given: readonly Arg[] = []): Arg[] {
+  return [...own.filter(({ name }) => !given.some((arg) => arg.name === name)), ...given]
+}
+
+/** Returns the volumes of each component, and its flags together with Quorate's own. */
 export function componentExtras(
   own: ComponentArgs,
   { components = {} }: ClusterSettings = {},
 ): Record<ControlPlaneComponentName, ComponentExtras> {
   const entries = controlPlaneComponents.map((component) => {
     const { args = [], ...others } = components[component] ?? {}
-    const kept = (own[component] ?? []).filter(({ name }) => !args.some((given) => given.name === name))
-    return [component, { ...others, args: [...kept, ...args] }]
+    return [component, { ...others, args: withGivenArgs(own[component], args) }]
   })
   return Object.fromEntries(entries) as Record<ControlPlaneComponentName, ComponentExtras>
 }

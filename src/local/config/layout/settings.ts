@@ -26,12 +26,6 @@ export interface ClusterSettings {
   readonly noPodNetwork?: true
   /** Whether a lab has no kube-proxy, because the user installs a replacement. */
   readonly noKubeProxy?: true
-  /** The mode of kube-proxy, unless it is the default, iptables. */
-  readonly kubeProxyMode?: 'nftables'
-  /** IP:PORT on which kube-proxy serves its metrics in a lab. */
-  readonly kubeProxyMetricsAddress?: string
-  /** The value of --listen-metrics-urls for a lab's stacked etcd. */
-  readonly etcdMetricsUrls?: string
   /** The address of its machine on which a container engine publishes the API, in addition to 127.0.0.1. */
   readonly apiAddress?: string
   /** Whether hosts that are containers have the SYS_MODULE capability. */
@@ -58,6 +52,12 @@ export interface ClusterSettings {
   readonly certSans?: readonly string[]
   /** Additional fields of every kubelet's KubeletConfiguration. */
   readonly kubelet?: Readonly<Record<string, unknown>>
+  /** Additional fields of the KubeProxyConfiguration. */
+  readonly kubeProxy?: Readonly<Record<string, unknown>>
+  /** Additional flags of a lab's stacked etcd. */
+  readonly etcdArgs?: readonly Arg[]
+  /** The fields of a lab's ClusterConfiguration that no other setting has. */
+  readonly kubeadm?: Readonly<Record<string, unknown>>
 }
 
 export interface RegistryMirror {
@@ -73,6 +73,8 @@ export interface NodeSettings {
   /** The node's capacity, which can be set only for a simulated worker. */
   readonly capacity?: Readonly<Record<string, string>>
   readonly kubeletArgs?: readonly Arg[]
+  /** In a lab, the fields of the node's InitConfiguration or JoinConfiguration that no other setting has. */
+  readonly kubeadm?: Readonly<Record<string, unknown>>
   readonly mounts?: readonly Mount[]
   readonly ports?: readonly PortMapping[]
 }

@@ -15,11 +15,11 @@ import {
   advertisePatch,
   apiEndpoint,
   initDocuments,
-  kubeadmApi,
   type LabNode,
-  nodeRegistration,
+  nodeDocument,
   patchesField,
   patchFile,
+  providerIdOf,
 } from './kubeadm-config.js'
 import { type LabHost, withRole } from './lab-state.js'
 import { inTurn, type Lab } from './lab.js'
@@ -159,6 +159,7 @@ async function labNode(lab: Lab, host: Host): Promise<LabNode> {
     addresses: lab.addressesOf(host),
     assignedIp: await assignedIpOf(host),
     isContainer: lab.state.containers !== undefined,
+    providerId: providerIdOf(lab.state, host.name),
   }
 }
 
@@ -189,13 +190,10 @@ async function join(lab: Lab, host: Host, secrets: JoinSecrets, { progress, sign
   const { token, caCertHash, certificateKey } = secrets
   const node = await labNode(lab, host)
   const isControlPlane = lab.entry(host.name).role === 'control-plane'
-  const configuration = {
-    apiVersion: kubeadmApi,
-    kind: 'JoinConfiguration',
-    nodeRegistration: nodeRegistration(node),
+  const configuration = nodeDocument('JoinConfiguration', node, {
     discovery: { bootstrapToken: { apiServerEndpoint: `${virtualIpOf(lab.state)}:6443`, token, caCertHashes: [caCertHash] } },
     ...(isControlPlane ? { controlPlane: { certificateKey, localAPIEndpoint: apiEndpoint(node) }, ...patchesField(lab.state, node) } : {}),
-  }
+  })
   const args = ['join', `--config=${configFile}`, ignoredChecks(lab, host)]
   const patch = isControlPlane ? advertisePatch(lab.state, node) : undefined
   await run(lab, host, lab.distribution.installer, args, { signal, config: writeYaml(configuration), patch })

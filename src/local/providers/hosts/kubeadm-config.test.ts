@@ -63,14 +63,6 @@ it("announces the address that an engine has assigned, and keeps the lab's for e
   expect(advertisePatch({ ...state, settings: { components } }, node)).toBeUndefined()
 })
 
-it('has the metrics addresses of etcd and kube-proxy only if the lab does', () => {
-  const documentsOf = (settings: object) => initDocuments({ portBlock: 20_000, settings } as LabState, { documents: [] }, { addresses: [] })
-  expect(JSON.stringify(documentsOf({}))).not.toMatch(/etcd|KubeProxyConfiguration/)
-  const [, cluster, , proxy] = documentsOf({ etcdMetricsUrls: 'http://0.0.0.0:2381', kubeProxyMetricsAddress: '0.0.0.0:10249' })
-  expect(cluster).toMatchObject({ etcd: { local: { extraArgs: [{ name: 'listen-metrics-urls', value: 'http://0.0.0.0:2381' }] } } })
-  expect(proxy).toMatchObject({ kind: 'KubeProxyConfiguration', metricsBindAddress: '0.0.0.0:10249' })
-})
-
 it("gives the distribution's flags only to stacked etcd", () => {
   const etcdArgs = [{ name: 'max-request-bytes', value: '1' }]
   const etcdWith = (store: string) =>

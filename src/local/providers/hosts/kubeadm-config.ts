@@ -3,15 +3,15 @@ import { posix } from 'node:path'
 import { ipFamilyOf } from '../../../api/ip-families.js'
 import type { JsonValue } from '../../../api/object.js'
 import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
-import { type ComponentArgs, componentExtras } from '../../config/layout/components.js'
+import { type ComponentArgs, componentExtras, withGivenArgs } from '../../config/layout/components.js'
 import { type Arg, kubeletArgsOf, type NodeSettings } from '../../config/layout/settings.js'
 import { sharedDiskSettings } from '../../../adm/kubelet/shared-disk.js'
 import { labSubnets } from './addresses.js'
 import { apiNames } from './drivers/containers/internal-api.js'
 import type { LabState } from './lab-state.js'
-import { merged } from '../../../kubelet/configuration/read.js'
+import { type Document, merged } from '../../../kubelet/configuration/read.js'
 
-export const kubeadmApi = 'kubeadm.k8s.io/v1beta4'
+const kubeadmApi = 'kubeadm.k8s.io/v1beta4'
 
 export interface LabNode {
   readonly settings?: NodeSettings | undefined
@@ -21,6 +21,7 @@ export interface LabNode {
   readonly assignedIp?: string | undefined
   /** A container can join other networks, which can take its default route. */
   readonly isContainer?: boolean
+  readonly providerId?: string | undefined
 }
 
 /** The part of the configuration that depends on the distribution. */
@@ -33,7 +34,7 @@ export interface KubeadmSettings {
   /** Additional flags of stacked etcd. */
   readonly etcdArgs?: readonly Arg[]
   /** Fields of the KubeProxyConfiguration. */
-  readonly kubeProxy?: object
+  readonly kubeProxy?: Document
   readonly documents: readonly object[]
 }
 
@@ -50,11 +51,8 @@ export function initDocuments(
     extraArgs: extras[component].args,
     extraVolumes: extras[component].volumes,
   })
-  const { etcdMetricsUrls: etcdUrls, kubeProxyMetricsAddress: metricsBindAddress, kubeProxyMode: mode } = settings ?? {}
-  const extraArgs = [
-    ...(state.store === 'external' ? [] : etcdArgs),
-    ...(etcdUrls ? [{ name: 'listen-metrics-urls', value: etcdUrls }] : []),
-  ]
+  const extraArgs = state.store === 'external' ? [] : withGivenArgs(etcdArgs, settings?.etcdArgs)
+  const proxy = merged(kubeProxy ?? {}, settings?.kubeProxy ?? {})
   const cluster = {
     apiVersion: kubeadmApi,
     kind: 'ClusterConfiguration',
@@ -67,18 +65,22 @@ export function initDocuments(
     ...(settings?.noKubeProxy ? { proxy: { disabled: true } } : {}),
   }
   return [
-    {
-      apiVersion: kubeadmApi,
-      kind: 'InitConfiguration',
-      nodeRegistration: nodeRegistration(node),
-      localAPIEndpoint: apiEndpoint(node),
-      ...patchesField(state, node),
-    },
-    { ...(base as object), ...cluster },
+    nodeDocument('InitConfiguration', node, { localAPIEndpoint: apiEndpoint(node), ...patchesField(state, node) }),
+    merged(settings?.kubeadm ?? {}, { ...(base as object), ...cluster }),
     merged(state.containers ? withoutDiskEviction : kubeletConfiguration, settings?.kubelet ?? {}),
     ...documents,
-    ...(kubeProxy || metricsBindAddress || mode ? [{ ...kubeProxyConfiguration, ...kubeProxy, metricsBindAddress, mode }] : []),
+    ...(Object.keys(proxy).length > 0 ? [{ ...kubeProxyConfiguration, ...proxy }] : []),
   ]
+}
+
+/** Returns a node's document for `init` or `join`, with the fields of the user's patches. */
+export function nodeDocument(kind: 'InitConfiguration' | 'JoinConfiguration', node: LabNode, fields: Document): Document {
+  return merged(node.settings?.kubeadm ?? {}, { apiVersion: kubeadmApi, kind, nodeRegistration: nodeRegistration(node), ...fields })
+}
+
+/** Returns the ID by which tools recognize a node of kind and find its container, if the lab has kind's names. */
+export function providerIdOf({ name, containers }: LabState, node: string): string | undefined {
+  return containers?.kindNames && `kind://${containers.engine}/${name}/${node}`
 }
 
 /** Returns the additional names of the API servers. Scripts for kind copy a kubeconfig's server and CA without its tls-server-name. */
@@ -87,10 +89,11 @@ function certSansOf(state: LabState, additional: readonly string[]): readonly st
 }
 
 /** A kubelet finds the IPv4 address of the default route, and needs --node-ip for any other. */
-export function nodeRegistration({ settings, addresses, assignedIp, isContainer }: LabNode): object {
+function nodeRegistration({ settings, addresses, assignedIp, isContainer, providerId }: LabNode): object {
   const value = addresses.map((address) => (isIpv6(address) ? address : (assignedIp ?? address))).join(',')
   const nodeIp = isContainer || addresses.some(isIpv6) ? [{ name: 'node-ip', value }] : []
-  return { kubeletExtraArgs: [...nodeIp, ...kubeletArgsOf(settings)], taints: settings?.taints }
+  const own = [...nodeIp, ...(providerId ? [{ name: 'provider-id', value: providerId }] : [])]
+  return { kubeletExtraArgs: withGivenArgs(own, kubeletArgsOf(settings)), taints: settings?.taints }
 }
 
 /** The API server must advertise an address of the primary family. The default is the IPv4 address of the default route. */

@@ -4,6 +4,7 @@ import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { messageOf } from '../../../base/errors.js'
 import { poll } from '../../../base/poll.js'
 import { progressLimit } from '../../../base/progress-limit.js'
+import { isRecord } from '../../../base/record.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import type { Client } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
@@ -35,13 +36,14 @@ const requestTimeoutMs = 3_000
 
 export async function untilReady(lab: Lab, { nodes, systemPods, waitMs, progress, signal, assertPossible }: ReadyOptions): Promise<void> {
   const { clock } = lab.context
-  const { compact, noKubeProxy = false } = lab.state.settings ?? {}
+  const { compact, noKubeProxy = false, kubeadm } = lab.state.settings ?? {}
   const bootIds = new Map<string, string | undefined>()
   for (const host of nodes) bootIds.set(host.name, lab.isNew ? undefined : (await host.read('/proc/sys/kernel/random/boot_id')).trim())
   const withoutNetwork = await needsPodNetwork(lab)
   // A compact cluster gets its second DNS replica with its second control plane node.
   const dnsNodesMax = compact && lab.hosts('control-plane').length === 1 ? 1 : 2
-  const expectation = { systemPods, withoutNetwork, withoutServices: withoutNetwork || noKubeProxy, dnsNodesMax }
+  const withoutDns = isRecord(kubeadm?.dns) && kubeadm.dns.disabled === true
+  const expectation = { systemPods, withoutNetwork, withoutServices: withoutNetwork || noKubeProxy, withoutDns, dnsNodesMax }
   const { client } = labConnection(lab)
   let isLate = false
   const limit = progressLimit(clock, waitMs, () => {
@@ -83,6 +85,7 @@ interface Expectation {
   readonly withoutNetwork: boolean
   /** Without Services, only the pods in the host's network can become ready. */
   readonly withoutServices: boolean
+  readonly withoutDns: boolean
   readonly dnsNodesMax: number
 }
 
@@ -122,14 +125,14 @@ export function unreadyNodes(nodes: readonly Node[], bootIds: BootIds, withoutNe
 async function unreadyPods(
   client: Client,
   nodeCount: number,
-  { withoutServices, dnsNodesMax }: Expectation,
+  { withoutServices, withoutDns, dnsNodesMax }: Expectation,
   signal: AbortSignal,
 ): Promise<Missing[]> {
   const { items } = await client.resource<Pod>(resources.pods).list({ namespace: 'kube-system', signal })
   const pods = items.filter(({ metadata, spec }) => metadata.deletionTimestamp === undefined && (!withoutServices || spec?.hostNetwork))
   const unready = pods.filter((pod) => !isReady(pod))
   if (unready.length > 0) return unready.map((pod) => ({ kind: 'pod', name: `pod ${pod.metadata.name}`, cause: whyPodNotReady(pod) }))
-  if (withoutServices) return []
+  if (withoutServices || withoutDns) return []
   const dnsNodes = new Set(pods.filter(({ metadata }) => metadata.labels?.['k8s-app'] === 'kube-dns').map(({ spec }) => spec?.nodeName))
   if (dnsNodes.size === 0) return [{ kind: 'pod', name: 'CoreDNS' }]
   return dnsNodes.size < Math.min(dnsNodesMax, nodeCount) ? [{ kind: 'pod', name: 'the CoreDNS replicas to run on separate nodes' }] : []

@@ -153,10 +153,10 @@ export function realNodeObjects(state: ClusterState): KubeObject[] {
   if (state.realNode?.runtime !== 'cri') return []
   const server = apiUrl(state)
   const { podSubnet, serviceSubnet } = subnetsOf(state.settings)
-  const mode = state.settings?.kubeProxyMode
+  const config = state.settings?.kubeProxy ?? {}
   return [
     ...dnsManifests({ serviceSubnet, dnsDomain: dnsDomainOf(state.settings), tag: kubernetesVersion, replicas: 1 }),
-    ...kubeProxyManifests({ image: nativeImage('kube-proxy'), server, clusterCidr: podSubnet, config: mode ? { mode } : {} }),
+    ...kubeProxyManifests({ image: nativeImage('kube-proxy'), server, clusterCidr: podSubnet, config }),
     ...networkManifests({ image: nativeImage('network'), server, backend: 'host-gw', mtu: podMtu }),
   ].map((object) => onNode(object as KubeObject, state.realNode?.name ?? ''))
 }

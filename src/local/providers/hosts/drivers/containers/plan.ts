@@ -8,6 +8,7 @@ import { nodeImage } from '../../../../engine/node-image/node-image.js'
 import { gatewayProcess } from '../../gateway/config.js'
 import { type ContainerSettings, type LabState, withRole } from '../../lab-state.js'
 import { containerName } from './container.js'
+import { checkEtcdFlags } from './etcd-flags.js'
 import { labels } from './inventory.js'
 import { checkMemory } from './memory.js'
 import { nameTaken, planNetwork, planRestoredNetwork } from './network-plan.js'
@@ -45,6 +46,7 @@ export async function planContainers(
   const { image, prebuiltImage } = saved
     ? await imageForSaved(engine, saved, { ...imageOptions, trust: options.trust, bestEffort: options.bestEffort }, provide)
     : { image: await provide(options.nodeImage), prebuiltImage: options.nodeImage }
+  if (!saved) await checkEtcdFlags(engine, image, state.settings)
   return {
     engine: kind,
     engineId: info.id,
