@@ -21,7 +21,7 @@ const optionalPrograms = {
 
 /** The tests may run as root, so a forgotten "not run" marker must not let an example reconfigure the machine. */
 const changesHost =
-  /^[^#\n]*\b(sudo|systemctl|apt-get|ssh \S+@|quorate (init|join|reset|upgrade|etcd (install|rejoin)))\b(?!.*--(help|dry-run)).*/m
+  /^[^#\n]*\b(sudo|systemctl|apt-get|ssh \S+@|kind create cluster|quorate (init|join|reset|upgrade|etcd (install|rejoin)))\b(?!.*--(help|dry-run)).*/m
 
 /** The other pages show generated names and times, or leave out the output of some commands. */
 const pagesWithOutput = ['README.md', ...['high-availability', 'doctor', 'migrating', 'rehearse'].map((name) => `docs/guides/${name}.md`)]

@@ -8,24 +8,23 @@ import { removeContexts } from '../../local/api/user-kubeconfig.js'
 import { runtimes } from '../../local/capabilities.js'
 import { openCluster, removeCluster } from '../../local/clusters.js'
 import { kindEntriesOwner } from '../../local/config/kind/context-entries.js'
+import { firstImage } from '../../local/config/kind/node-image.js'
 import { driverKinds } from '../../local/config/options.js'
 import { Engine } from '../../local/engine/engine.js'
 import { canRunLab } from '../../local/engine/info.js'
 import { type CommonState, hasLabFormat, listClusterNames } from '../../local/home/cluster-state.js'
-import { missingNeeds, thisContainerMachine } from '../../local/linux/container-needs.js'
 import type { DistributionFlags } from '../../local/upstream/choice.js'
 import { removeIfVanished } from '../../local/vanished.js'
 import { localContext } from '../local/context.js'
 import { withDistributionOptions } from '../local/distribution-options.js'
 import { warnIgnored } from '../local/ignored-warning.js'
 import type { UpFlags } from '../local/up-flags.js'
-import { type KindFile, readKindFile } from '../local/up-kind-file.js'
+import { readKindFile } from '../local/up-kind-file.js'
 import { startCluster } from '../local/up.js'
 import { waitOption } from '../local/values.js'
-import { engineOnlySetting } from './cri-obstacle.js'
 import { checkContextName, exportContext } from './export-context.js'
 import { ignoredVariables } from './ignored-variables.js'
-import { asksForLab, labFlagsOf } from './lab-variables.js'
+import { labFlagsOf } from './lab-variables.js'
 import { chooseNodes, type Surroundings } from './node-choice.js'
 import { defaultKindName, givenName, inform, isQuiet, kindCommand, type KindFlags, nameOf, nameOption, withBestEffort } from './options.js'
 import { checkKindCluster, isKindCluster } from './own-clusters.js'
@@ -45,7 +44,7 @@ export function addCreate(kind: Command): void {
     )
     .option('--kubeconfig <file>', 'Kubeconfig file to add the context to (default: $KUBECONFIG or ~/.kube/config)')
     .addOption(
-      new Option('--runtime <kind>', 'Runtime for pods, as in `quorate up` (default: cri, unless a driver is used)')
+      new Option('--runtime <kind>', 'Runtime for pods, as in `quorate up` (default: cri, if no container engine responds)')
         .choices(runtimes)
         .env('QUORATE_KIND_RUNTIME'),
     )
@@ -53,7 +52,7 @@ export function addCreate(kind: Command): void {
       new Option(
         '--driver <driver>',
         "Driver of the nodes, as in `quorate up`. With docker or podman, they are containers with kind's names " +
-          '(default: $QUORATE_DRIVER, or an engine that responds if --runtime cri cannot run or cannot honor the configuration)',
+          '(default: $QUORATE_DRIVER, or the first of docker and podman that responds)',
       ).choices(driverKinds),
     )
     .option('--node-image <image>', 'With Docker or Podman, a prebuilt Quorate node image to use instead of building one')
@@ -61,7 +60,7 @@ export function addCreate(kind: Command): void {
     .action(create)
   withExamples(withDistributionOptions(command), [
     ['quorate kind create cluster --name e2e --config kind.yaml', 'Create the cluster "e2e" from a kind configuration'],
-    ['quorate kind create cluster --driver docker', 'Run the node in a container named kind-control-plane'],
+    ['quorate kind create cluster', 'Run one node, in a container named kind-control-plane'],
     ['quorate kind create cluster --image kindest/node:v1.34.0', 'Run the control plane of Kubernetes v1.34.0'],
   ])
 }
@@ -74,10 +73,11 @@ async function create({ runtime, ...flags }: CreateFlags, command: Command): Pro
   const labFlags = labFlagsOf({ ...flags, ...given }, process.env, warnIgnored)
   await checkNameFree(name, command)
   checkContextName(name, flags)
-  const nodes = await chooseNodes(given, surroundingsOf(command, file), asksForLab(process.env))
+  const image = flags.image || firstImage(file.config)
+  const nodes = { ...labFlags, ...(await chooseNodes({ ...flags, ...given, image }, surroundingsOf(command))) }
   // kind waits only on request. Scripts that already use other nodes may rely on the wait.
-  const wait = labFlags.controlPlane === 'compact' && command.getOptionValueSource('wait') === 'default' ? 0 : flags.wait
-  const upFlags: UpFlags = { ...withBestEffort(flags), ...labFlags, ...nodes, wait, kindNames: true }
+  const wait = nodes.controlPlane === 'compact' && command.getOptionValueSource('wait') === 'default' ? 0 : flags.wait
+  const upFlags: UpFlags = { ...withBestEffort(flags), ...nodes, wait, kindNames: true }
   const { cluster, text } = await startCluster(name, upFlags, file, isQuiet(command) ? undefined : process.stderr)
   warnIgnored(ignoredVariables(process.env, openCluster(localContext(), name).driver))
   inform(command, text)
@@ -103,11 +103,10 @@ async function checkNameFree(name: string, command: Command): Promise<void> {
   inform(command, `Replacing cluster "${name}", whose containers and volumes have been removed.`)
 }
 
-function surroundingsOf(command: Command, file: KindFile): Surroundings {
-  const { platform, clock } = localContext()
+function surroundingsOf(command: Command): Surroundings {
+  const { clock } = localContext()
   return {
     env: process.env,
-    criObstacle: async () => missingNeeds(thisContainerMachine(platform))[0]?.cause ?? engineOnlySetting(file, process.env),
     isUsable: (kind) => canRunLab(new Engine(kind, clock)),
     inform: (message) => inform(command, message),
   }

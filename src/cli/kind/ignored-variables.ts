@@ -12,7 +12,7 @@ export function ignoredVariables(env: NodeJS.ProcessEnv, driver: DriverKind | un
     ignored.push({
       field: 'KIND_EXPERIMENTAL_PROVIDER',
       reason: isEngine(provider)
-        ? `the nodes do not run in that engine. To use it, pass --driver ${provider} or set QUORATE_DRIVER=${provider}`
+        ? 'a flag or variable has chosen another runtime or driver'
         : `Quorate supports docker and podman, but not ${JSON.stringify(provider)}`,
       impact: { changesNoResult: 'the program that hosts the nodes does not change how the cluster behaves' },
     })

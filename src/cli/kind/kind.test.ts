@@ -17,6 +17,8 @@ beforeEach(() => {
   vi.stubEnv('QUORATE_HOME', home)
   vi.stubEnv('KUBECONFIG', join(home, 'kubeconfig'))
   vi.stubEnv('KIND_CLUSTER_NAME', '')
+  // No command may find this machine's container engine.
+  vi.stubEnv('PATH', home)
 })
 afterEach(() => {
   vi.unstubAllEnvs()

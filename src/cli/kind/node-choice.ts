@@ -1,31 +1,32 @@
-/** Chooses where the nodes of `quorate kind create cluster` run. */
+/** Chooses where the nodes of `quorate kind create cluster` run, and whether they are compact. */
 import { type EngineKind, engineKinds, isEngine } from '../../local/engine/engine.js'
-import { engineNames } from '../../local/engine/info.js'
+import { type DistributionFlags, isDistributionChosen, requestedRelease } from '../../local/upstream/choice.js'
+import { imageVersion } from '../../local/upstream/version.js'
 import type { UpFlags } from '../local/up-flags.js'
+import { asksForLab } from './lab-variables.js'
 
-export type NodeChoice = Pick<UpFlags, 'runtime' | 'driver'>
+export type NodeChoice = Pick<UpFlags, 'runtime' | 'driver' | 'controlPlane' | 'isControlPlaneImplied'>
+/** `image` can also come from the configuration file. */
+export type NodeRequest = DistributionFlags & Pick<UpFlags, 'runtime' | 'driver' | 'nodeImage'> & { readonly image?: string | undefined }
 
 export interface Surroundings {
   readonly env: NodeJS.ProcessEnv
-  /** Returns the reason why `--runtime cri` cannot run on this machine or cannot honor a setting, if there is one. */
-  criObstacle(): Promise<string | undefined>
   isUsable(engine: EngineKind): Promise<boolean>
   inform(message: string): void
 }
 
-/**
- * Returns the user's choice, or else `cri` where it can run, or else an engine. Without an engine, `cri` reports its missing needs.
- * With `needsLab`, an engine comes first, because kind's clients find only containers.
- */
-export async function chooseNodes(given: NodeChoice, surroundings: Surroundings, needsLab = false): Promise<NodeChoice> {
-  if (given.runtime || given.driver || surroundings.env.QUORATE_DRIVER) return given
+/** Returns the user's choice, or else an engine, because scripts and kind's clients need containers, or else `cri`. */
+export async function chooseNodes(request: NodeRequest, surroundings: Surroundings): Promise<NodeChoice> {
+  const { runtime, driver } = request
+  const { env } = surroundings
+  if (runtime || driver || env.QUORATE_DRIVER) return { runtime, driver }
+  const engine = await findEngine(surroundings)
   // If no engine responds, Docker's error is the most helpful one.
-  if (needsLab) return { driver: (await findEngine(surroundings)) ?? 'docker' }
-  const obstacle = await surroundings.criObstacle()
-  const engine = obstacle === undefined ? undefined : await findEngine(surroundings)
-  if (!engine) return { runtime: 'cri' }
-  surroundings.inform(`Using ${engineNames[engine]} (--driver ${engine}), because --runtime cri cannot run here: ${obstacle}`)
-  return { driver: engine }
+  if (asksForLab(env)) return { driver: engine ?? 'docker' }
+  if (engine)
+    return canBeCompact(request, env) ? { driver: engine, controlPlane: 'compact', isControlPlaneImplied: true } : { driver: engine }
+  surroundings.inform('Using --runtime cri, because neither Docker nor Podman can run the nodes. To see why, pass --driver docker.')
+  return { runtime: 'cri' }
 }
 
 async function findEngine(surroundings: Surroundings): Promise<EngineKind | undefined> {
@@ -34,4 +35,10 @@ async function findEngine(surroundings: Surroundings): Promise<EngineKind | unde
   if (isEngine(provider)) return provider
   for (const engine of engineKinds) if (await surroundings.isUsable(engine)) return engine
   return undefined
+}
+
+/** Compact nodes run only Quorate's components, and need their own variant of the node image. */
+function canBeCompact(request: NodeRequest, env: NodeJS.ProcessEnv): boolean {
+  if (request.nodeImage !== undefined) return false
+  return isDistributionChosen(request, env) ? !requestedRelease(request, env) : imageVersion(request.image ?? '') === undefined
 }

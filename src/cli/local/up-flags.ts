@@ -13,6 +13,8 @@ export interface UpFlags extends OptionValues {
   readonly image?: string
   /** Set by `quorate kind create cluster`. */
   readonly kindNames?: true
+  /** Set if `quorate kind create cluster` has chosen `controlPlane` itself. That choice overrules no pinned version. */
+  readonly isControlPlaneImplied?: true
   readonly wait: number
   readonly output?: 'json'
 }

@@ -67,7 +67,7 @@ export function withImageHint(error: unknown, flags: UpFlags, file: KindFile | u
 }
 
 /** Returns the flag that chooses Quorate's components, whichever version a node image names. */
-export function needsOwnComponents({ controlPlane, permissive }: UpFlags): string | undefined {
-  if (controlPlane === 'compact') return '--control-plane compact'
+export function needsOwnComponents({ controlPlane, isControlPlaneImplied, permissive }: UpFlags): string | undefined {
+  if (controlPlane === 'compact' && !isControlPlaneImplied) return '--control-plane compact'
   return permissive ? '--permissive' : undefined
 }
