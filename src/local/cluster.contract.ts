@@ -13,7 +13,8 @@ import { type ContractOptions, eventually, expectError, Fixture, name, progress,
 import { kubeconfigTests } from './contract/kubeconfig.contract.js'
 import { partitionTests } from './contract/partitions.contract.js'
 import { powerTests } from './contract/power.contract.js'
-import { pauseImage } from './linux/container-host/pause-image.js'
+import { type LoadResult, loadSources } from './images/load-sources.js'
+import { makeImage } from './linux/container-host/image-archive.js'
 import { listClusters } from './list.js'
 import { exportLogs } from './logs/export-logs.js'
 import { savedTests } from './contract/saved.contract.js'
@@ -96,21 +97,30 @@ function descriptionTests(fixture: Fixture, { runtime }: ContractOptions): void 
 
 function imageTests(fixture: Fixture, { containers, hosts }: Capabilities): void {
   if (!containers) {
-    it('cannot be loaded without containers', () => expectError('BadUsage', () => fixture.cluster.imageLoader()))
+    it('cannot be loaded without containers', () => expectError('BadUsage', () => fixture.cluster.imageNodes()))
     return
   }
 
-  it('are loaded on every node', async () => {
+  const load = async (archive: string): Promise<LoadResult> => {
+    const { cluster, context } = fixture
+    const options = { platform: context.platform, directory: cluster.paths.dir, isArchive: () => true, working: progress.working }
+    return loadSources([archive], { ...options, nodes: await cluster.imageNodes() })
+  }
+
+  it('are loaded on every node, and only once', async () => {
     const [image, archive] = ['example.com/contract:1', fixture.path('image.tar')]
-    writeFileSync(archive, pauseImage(image))
-    expect(await fixture.cluster.imageLoader()(archive)).toEqual([image])
+    writeFileSync(archive, makeImage(image, { files: [{ path: 'file', content: 'text' }] }))
+    expect(await load(archive)).toEqual({ images: [image], unchanged: [] })
+    expect(await load(archive)).toEqual({ images: [image], unchanged: [image] })
     if (hosts) for (const node of fixture.cluster.nodes) expect(await node.shell('ctr -n k8s.io images ls -q')).toContain(image)
   })
 
   it('are not loaded from a file that is not an archive', async () => {
     writeFileSync(fixture.path('text.tar'), 'text')
-    await expectError('LoadFailed', () => fixture.cluster.imageLoader()(fixture.path('text.tar')))
+    await expectError('LoadFailed', () => load(fixture.path('text.tar')))
   })
+
+  it('are not loaded on an unknown node', () => expectError('TargetUnknown', () => fixture.cluster.imageNodes(['missing'])))
 }
 
 function logTests(fixture: Fixture): void {
@@ -202,6 +212,8 @@ function lifecycleTests(fixture: Fixture, { hosts }: Capabilities): void {
     const files = readdirSync(fixture.path('export', controlPlane, 'pods'), { recursive: true, encoding: 'utf8' })
     const logs = files.filter((file) => /kube-apiserver.*\.log$/.test(file)).map((file) => read(controlPlane, 'pods', file))
     expect(logs.join('')).toMatch(/ std(out|err) F /)
+    expect(readdirSync(fixture.path('export', controlPlane, 'containers')).join('\n')).toMatch(/^kube-apiserver-.*\.log$/m)
+    expect(read(controlPlane, 'kubelet.log')).not.toBe('')
     if (hosts) for (const node of cluster.nodes) expect(read(node.name, 'journal.log')).toContain('kubelet')
   })
 

@@ -10,6 +10,8 @@ import type { Capabilities, Runtime } from './capabilities.js'
 import type { NodeSettings } from './config/layout/settings.js'
 import type { DriverKind, NodeAddition, Progress, Work } from './config/options.js'
 import type { StoreKind } from './home/cluster-state.js'
+import type { ImageNode } from './images/image-node.js'
+import type { LogFile } from './logs/log-files.js'
 import type { LogsOptions } from './logs/logs.js'
 import type { RunOptions, RunResult } from './run-child.js'
 import type { ClusterProbes } from './status/probes.js'
@@ -71,11 +73,8 @@ export interface LocalCluster extends ClusterFiles, PowerControls {
   files(): Promise<ClusterFiles>
   /** Connects as an administrator. The caller closes the client. */
   connect(): AdminConnection
-  /**
-   * Returns a function that loads an archive and returns the names of its images. It needs the `containers` capability.
-   * `nodes` limits the nodes of a lab. Any other cluster has only one node with containers.
-   */
-  imageLoader(nodes?: readonly string[]): (archive: string) => Promise<string[]>
+  /** Returns the named nodes, or all that run containers, for `quorate load`. It needs the `containers` capability. */
+  imageNodes(names?: readonly string[]): Promise<ImageNode[]>
   /** Puts the binaries and images of an upstream release on the nodes. Only a lab of the upstream distribution has it. */
   loadRelease?(request: ReleaseRequest, options: ObtainOptions): Promise<LoadedRelease>
   /** Returns the names of the new nodes. */
@@ -99,8 +98,8 @@ export interface LocalNode {
   readonly settings: NodeSettings | undefined
   /** Returns the directory of this machine that is "/" on the node. A simulated worker has no files there. Throws for a container. */
   root(): string
-  /** Copies the logs of the node's pods to a directory of this machine, also while the node is off. */
-  copyPodLogs(directory: string): Promise<void>
+  /** Yields the node's files for `export logs`, with the paths that kind gives them. It also works while the node is off. */
+  logFiles(): AsyncIterable<LogFile>
   exec(argv: readonly string[], options?: RunOptions): Promise<RunResult>
   /** Runs a script with `sh -e` and returns its output. Throws if the script fails. */
   shell(script: string, stdin?: string, timeoutMs?: number): Promise<string>

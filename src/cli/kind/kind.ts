@@ -9,19 +9,22 @@ import { escapeLine } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import { debugging } from '../../component-base/ignored/ignored-settings.js'
 import { type ClusterFiles, ownKubeconfig } from '../../local/api/user-kubeconfig.js'
+import type { LocalCluster } from '../../local/cluster.js'
 import { openCluster } from '../../local/clusters.js'
 import { withKindEntries } from '../../local/config/kind/context-entries.js'
+import { Engine, isEngine } from '../../local/engine/engine.js'
 import { exportLogs } from '../../local/logs/export-logs.js'
 import { existingClusterNames, isVanished } from '../../local/vanished.js'
 import { announceCluster } from '../local/announce-cluster.js'
 import { localContext } from '../local/context.js'
 import { warnIgnored } from '../local/ignored-warning.js'
-import { loadWithProgress } from '../local/load.js'
+import { loadText, loadWithProgress } from '../local/load.js'
+import { repeated } from '../repeated-flag.js'
 import { addCreate, addDelete } from './create.js'
 import { exportContext } from './export-context.js'
 import { givenName, inform, isQuiet, kindCommand, type KindFlags, nameOf, nameOption } from './options.js'
 import { checkKindCluster, isKindCluster } from './own-clusters.js'
-import { addVersion } from './version.js'
+import { addVersion, versionLine } from './version.js'
 
 interface KubeconfigFlags extends KindFlags {
   readonly internal?: true
@@ -132,12 +135,11 @@ function addLoad(kind: Command): void {
     kindCommand(load, name, description)
       .argument(argument, isArchive ? 'Archives from `docker save`' : 'Names of the images')
       .addOption(nameOption())
-      .option('--nodes <names>', 'Comma-separated nodes of a lab to load the images into (default: all nodes that run containers)')
-      .action(async (sources: string[], flags: KindFlags & { nodes?: string }, command: Command) => {
+      .option('--nodes <names>', 'Comma-separated nodes to load the images into (default: all nodes that run containers)', repeated)
+      .action(async (sources: string[], flags: KindFlags & { nodes?: string[] }, command: Command) => {
         const cluster = clusterOf(flags)
         if (!isQuiet(command)) announceCluster(localContext(), { cluster })
-        const images = await loadWithProgress(cluster, sources, () => isArchive, flags.nodes ? nodeNames(cluster, flags.nodes) : undefined)
-        inform(command, `Loaded ${escapeLine(images.join(', '))}.`)
+        inform(command, loadText(await loadWithProgress(cluster, sources, () => isArchive, nodeNames(cluster, flags.nodes))))
       })
   withExamples(add('docker-image', 'Load images from Docker or Podman', '<image...>', false), [
     ['quorate kind load docker-image app:dev --name e2e', 'Load an image into the cluster "e2e"'],
@@ -147,10 +149,20 @@ function addLoad(kind: Command): void {
   ])
 }
 
-/** Scripts pass the names that `get nodes` prints. */
-function nodeNames(cluster: string, list: string): string[] {
+/** Returns undefined if the flags name no node. Scripts pass the names that `get nodes` prints. */
+function nodeNames(cluster: string, lists: readonly string[] = []): string[] | undefined {
+  const given = lists.flatMap((list) => list.split(',')).filter(Boolean)
+  if (given.length === 0) return undefined
   const { nodes } = openCluster(localContext(), cluster)
-  return list.split(',').map((given) => nodes.find(({ kindName }) => kindName === given)?.name ?? given)
+  return [...new Set(given.map((name) => nodes.find(({ kindName }) => kindName === name)?.name ?? name))]
+}
+
+/** Returns the files that kind writes next to the nodes' directories. */
+async function machineReports({ driver }: LocalCluster): Promise<Record<string, string>> {
+  const version = { 'kind-version.txt': versionLine() }
+  if (!isEngine(driver)) return version
+  const { stdout, stderr } = await new Engine(driver, localContext().clock).run(['info'])
+  return { ...version, [`${driver}-info.txt`]: stdout + stderr }
 }
 
 function addExport(kind: Command): void {
@@ -161,7 +173,8 @@ function addExport(kind: Command): void {
     .action(async (given: string | undefined, flags: KindFlags) => {
       await filesOf(flags)
       const directory = given === undefined ? mkdtempSync(join(tmpdir(), 'quorate-logs-')) : resolve(given)
-      await exportLogs(openCluster(localContext(), nameOf(flags)), directory)
+      const cluster = openCluster(localContext(), nameOf(flags))
+      await exportLogs(cluster, directory, await machineReports(cluster))
       console.log(directory)
     })
   withExamples(logs, [['quorate kind export logs ./logs --name e2e', 'Save the logs after a failed test']])

@@ -4,7 +4,8 @@ import { escapeLine } from '../../base/terminal-text.js'
 import { withExamples } from '../../component-base/help-examples.js'
 import type { LoadedRelease } from '../../local/cluster.js'
 import { openCluster } from '../../local/clusters.js'
-import { isArchive, type LoadOptions, loadSources } from '../../local/images/load-sources.js'
+import { isEngine } from '../../local/engine/engine.js'
+import { isArchive, type LoadOptions, type LoadResult, loadSources } from '../../local/images/load-sources.js'
 import type { ReleaseRequest } from '../../local/upstream/obtain.js'
 import { aptSourceFile } from '../../manifests/host-paths.js'
 import { announceCluster } from './announce-cluster.js'
@@ -38,8 +39,8 @@ export function addLoad(program: Command): void {
       if (!isRelease && sources.length === 0) load.error("error: missing required argument 'source'")
       const of = announceCluster(localContext(), { cluster, output })
       if (isRelease) return loadRelease(of, { version, directory }, output)
-      const images = await loadWithProgress(of, sources, isArchive)
-      console.log(output === 'json' ? JSON.stringify({ cluster: of, images }) : `Loaded ${escapeLine(images.join(', '))}.`)
+      const result = await loadWithProgress(of, sources, isArchive)
+      console.log(output === 'json' ? JSON.stringify({ cluster: of, images: result.images }) : loadText(result))
     })
   withExamples(load, [
     ['quorate load app:dev', 'Load an image from Docker or Podman, for pods with imagePullPolicy: IfNotPresent'],
@@ -83,14 +84,24 @@ function kubeadmInstallation({ version, directory, packageVersion }: LoadedRelea
   ]
 }
 
-/** Returns the names of the loaded images. */
-export function loadWithProgress(
-  cluster: string,
+/** `nodeNames` defaults to all nodes that run containers. */
+export async function loadWithProgress(
+  name: string,
   sources: readonly string[],
   isFile: LoadOptions['isArchive'],
-  nodes?: readonly string[],
-): Promise<string[]> {
+  nodeNames?: readonly string[],
+): Promise<LoadResult> {
   const context = localContext()
-  const progress = terminalProgress(context.clock, process.stderr)
-  return loadSources(context, cluster, sources, { isArchive: isFile, nodes, working: progress.working }).finally(progress.end)
+  const cluster = openCluster(context, name)
+  const nodes = await cluster.imageNodes(nodeNames)
+  const engine = isEngine(cluster.driver) ? cluster.driver : undefined
+  const { working, end } = terminalProgress(context.clock, process.stderr)
+  const options = { platform: context.platform, nodes, engine, directory: cluster.paths.dir, isArchive: isFile, working }
+  return loadSources(sources, options).finally(end)
+}
+
+export function loadText({ images, unchanged }: LoadResult): string {
+  const loaded = images.filter((name) => !unchanged.includes(name))
+  const sentence = (start: string, names: readonly string[]): string[] => (names.length > 0 ? [`${start} ${names.join(', ')}.`] : [])
+  return escapeLine([...sentence('Loaded', loaded), ...sentence('The nodes already have', unchanged)].join(' '))
 }

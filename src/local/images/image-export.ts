@@ -1,61 +1,38 @@
-/** Exports an image from Docker or Podman, so that `quorate load` can take its name. */
+/** Exports images from Docker or Podman. */
 import { once } from 'node:events'
-import { closeSync, mkdtempSync, openSync } from 'node:fs'
-import { join } from 'node:path'
-import { messageOf, QuorateError } from '../../base/errors.js'
+import { closeSync, openSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { messageOf } from '../../base/errors.js'
 import { spawn } from '../../base/node/child-process.js'
-import { remove } from '../../base/node/files.js'
 import { escapeLine } from '../../base/terminal-text.js'
-import { type EngineKind, engineKinds } from '../engine/engine.js'
-import type { Platform } from '../home/platform.js'
+import type { EngineClient } from './engine-images.js'
+import { loadFailed } from './load-errors.js'
 
-/**
- * Saves an image with the first engine that has it, and passes the archive to `use`. The archive is in `directory`, because images can
- * be too large for a /tmp in memory.
- */
-export async function withSavedImage<T>(
-  platform: Platform,
-  image: string,
-  directory: string,
-  use: (archive: string) => Promise<T>,
-  preferred: EngineKind = 'docker',
-): Promise<T> {
-  const temporary = mkdtempSync(join(directory, 'load-'))
-  const archive = join(temporary, 'image.tar')
+/** Writes one archive, which has the layers that the images share only once. Throws QuorateError. */
+export async function exportImages(engine: EngineClient, references: readonly string[], archive: string): Promise<void> {
+  // Without this flag, Podman takes the other arguments as additional tags of the first image.
+  const flags = engine.isPodman && references.length > 1 ? ['--multi-image-archive'] : []
   try {
-    const failures: string[] = []
-    for (const engine of new Set([preferred, ...engineKinds])) {
-      const program = platform.findProgram(engine)
-      const failure = program === undefined ? 'it is not installed' : await save(program, image, archive)
-      if (failure === undefined) return await use(archive)
-      failures.push(`  ${engine}: ${escapeLine(failure)}`)
-    }
-    throw new QuorateError(
-      'LoadFailed',
-      `cannot load ${escapeLine(image)}: it is not a file, and no container engine has it:\n${failures.join('\n')}`,
-      {
-        remedy: 'Build or pull the image first, or specify the path of an archive from `docker save`.',
-      },
-    )
-  } finally {
-    remove(temporary)
+    await runInto(archive, engine.program, ['save', ...flags, '--', ...references])
+  } catch (error) {
+    const { kind } = engine
+    const remedy = `Run the command again when \`${kind} save\` works for these images.`
+    const disk = `${dirname(archive)} or of the engine (see \`${kind} system df\`)`
+    throw loadFailed(`export ${references.join(', ')} from ${kind}`, escapeLine(messageOf(error)), remedy, disk)
   }
 }
 
-/** Returns the engine's error, or undefined if it has written the archive. */
-async function save(program: string, image: string, archive: string): Promise<string | undefined> {
-  // The engine writes to an open file, because a sandboxed Docker cannot open files in hidden directories.
-  const file = openSync(archive, 'w', 0o600)
+/** The program writes to an open file, because a sandboxed Docker cannot open files in hidden directories. */
+async function runInto(path: string, program: string, args: readonly string[]): Promise<void> {
+  const file = openSync(path, 'w', 0o600)
   try {
-    const child = spawn(program, ['save', '--', image], { stdio: ['ignore', file, 'pipe'] })
+    const child = spawn(program, args, { stdio: ['ignore', file, 'pipe'] })
     let stderr = ''
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       stderr = (stderr + text).slice(-1_000)
     })
     const [code] = (await once(child, 'close')) as [number | null]
-    return code === 0 ? undefined : stderr.trim().split('\n').at(-1) || `it exited with code ${code}`
-  } catch (error) {
-    return messageOf(error)
+    if (code !== 0) throw new Error(stderr.trim().split('\n').at(-1) || `it exited with code ${code}`)
   } finally {
     closeSync(file)
   }

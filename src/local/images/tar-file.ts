@@ -1,6 +1,5 @@
-/** Finds the files of an uncompressed tar archive on disk. */
+/** Finds the files of an uncompressed tar archive on disk. It reads only their headers, whereas tar-stream would read every layer. */
 import { readSync } from 'node:fs'
-import { tarEntries } from '../../copy/read/trees/archive-formats.js'
 import { blockSize } from './tar.js'
 
 export interface TarEntry {
@@ -15,19 +14,20 @@ export interface TarListing {
   readonly end: number
 }
 
-/** Returns undefined unless the file is a complete archive. */
-export async function listTar(archive: string): Promise<TarListing | undefined> {
+/** Returns undefined unless the file is a complete archive. It ignores extended headers, which the short paths of images do not need. */
+export function listTar(file: number): TarListing | undefined {
   const entries = new Map<string, TarEntry>()
   let end = 0
-  try {
-    for await (const { name, offset, size } of tarEntries({ input: archive })) {
-      entries.set(name.replace(/^\.\//, ''), { offset, size })
-      end = offset + Math.ceil(size / blockSize) * blockSize
-    }
-  } catch {
-    return undefined
+  while (true) {
+    const header = readEntry(file, { offset: end, size: blockSize })
+    if (header.length < blockSize) return undefined
+    if (header.every((byte) => byte === 0)) return { entries, end }
+    const size = Number.parseInt(header.toString('latin1', 124, 136), 8)
+    if (header.toString('latin1', 257, 262) !== 'ustar' || !(size >= 0)) return undefined
+    const [path = ''] = header.toString('utf8', 0, 100).split('\0')
+    entries.set(path.replace(/^\.\//, ''), { offset: end + blockSize, size })
+    end += blockSize + Math.ceil(size / blockSize) * blockSize
   }
-  return { entries, end }
 }
 
 export function readEntry(file: number, { offset, size }: TarEntry): Buffer {

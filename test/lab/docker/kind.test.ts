@@ -1,7 +1,7 @@
 /** The steps of scripts written for kind, which an ordinary user runs with `quorate-kind` and Docker. */
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { freePort } from '../../../src/base/testdata/free-ports.js'
 import { borrowed } from '../../../src/local/providers/hosts/software/programs.js'
 import { demoImage } from '../../../src/manifests/images.js'
@@ -112,11 +112,22 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
     })
 
     it('loads an image from the engine into the named nodes', async () => {
-      await sh(
-        'tar -c registry.yml | docker import - kind-test:dev; quorate-kind load docker-image kind-test:dev --nodes kind-worker; docker rmi kind-test:dev',
-      )
+      await sh('tar -c registry.yml | docker import - kind-test:dev; quorate-kind load docker-image kind-test:dev --nodes kind-worker')
       expect(await sh('docker exec kind-worker crictl images')).toContain('docker.io/library/kind-test')
       expect(await sh('docker exec kind-control-plane crictl images')).not.toContain('kind-test')
+    })
+
+    it('skips an image that the nodes have, but not a new tag or a changed image', async () => {
+      const load = (image: string) => sh(`quorate-kind load docker-image ${image} --nodes kind-worker --nodes kind-control-plane 2>&1`)
+      const imageOnWorker = (image: string) => sh(`docker exec kind-worker crictl inspecti ${image} | grep '"id"'`)
+      expect(await load('kind-test:dev')).toContain('Loaded')
+      await expect.poll(() => load('kind-test:dev'), soon).toContain('The nodes already have docker.io/library/kind-test:dev.')
+      const first = await imageOnWorker('kind-test:dev')
+      await sh("docker tag kind-test:dev kind-test:old; tar -c 'my data' | docker import - kind-test:dev")
+      expect(await load('kind-test:old kind-test:dev')).not.toContain('already')
+      await expect.poll(() => imageOnWorker('kind-test:old'), soon).toBe(first)
+      await expect.poll(() => imageOnWorker('kind-test:dev'), soon).not.toBe(first)
+      await sh('docker rmi kind-test:dev kind-test:old')
     })
 
     it('serves other containers at kind-control-plane', async () => {
@@ -129,6 +140,8 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
       await sh('quorate-kind export logs logs')
       expect(await sh('cat logs/kind-worker/journal.log')).toContain('containerd')
       expect(await sh('ls logs/kind-control-plane/pods')).toContain('kube-apiserver')
+      const files = 'containerd.log images.log inspect.json kubelet.log kubernetes-version.txt serial.log containers/web_default_web-*.log'
+      await sh(`cd logs/kind-worker; for file in ../docker-info.txt ../kind-version.txt ${files}; do test -s $file; done`)
     })
 
     it('rejects a pod subnet in the range of the network', async () => {
@@ -146,6 +159,13 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
     })
 
     afterAll(() => sh('quorate-kind delete cluster; docker rm --force kind-registry; docker network rm kind'))
+  })
+
+  it('runs a compact node in the engine without any flag or variable', async () => {
+    onTestFinished(async () => void (await sh('quorate-kind delete cluster --name plain')))
+    await sh('quorate-kind create cluster --name plain; quorate-kind export logs plain --name plain')
+    expect(await sh('docker exec plain-control-plane crictl ps')).not.toContain('kube-apiserver')
+    expect(await sh('cat plain/plain-control-plane/containers/kube-apiserver-*.log')).toMatch(/ std(out|err) F /)
   })
 
   describe('in a network that Quorate creates', () => {

@@ -1,22 +1,23 @@
 /** Imports image archives with `ctr`, containerd's own client, in a way that behaves the same in containerd 1.6, 1.7 and 2.x. */
 import { basename, dirname } from 'node:path'
+import { pipeline, type Readable } from 'node:stream'
 import { messageOf } from '../../../base/errors.js'
 import { spawn } from '../../../base/node/child-process.js'
 import { programPath } from '../container-needs.js'
 import { imageArchitecture } from './image-archive.js'
 
-/** The archive: the absolute path of a file, or the content itself. */
-export type Archive = string | Uint8Array
+/** The content of an archive, or a function that opens it. */
+export type Archive = Uint8Array | (() => Readable)
+
+/** Runs ctr on the images of Kubernetes, and returns its output. */
+export type Ctr = (args: readonly string[]) => Promise<string>
 
 /** In place of an architecture, this value imports every platform of an archive. */
 export const allArchitectures = 'all'
 
 /** Returns the names of the imported images, which are none if the archive names none. Rejects with the error that ctr printed. */
 export function importImages(socket: string, archive: Archive, architecture: string = imageArchitecture): Promise<string[]> {
-  return importWith(
-    (flags) => ctr(socket, ['images', 'import', ...flags, typeof archive === 'string' ? archive : '-'], archive),
-    architecture,
-  )
+  return importWith((flags) => runCtr(socket, ['images', 'import', ...flags, '-'], archive), architecture)
 }
 
 /**
@@ -45,11 +46,17 @@ function importedNames(output: string): string[] {
   return [...new Set([...output.matchAll(/^unpacking (\S+) \(/gm)].map(([, name = '']) => name))]
 }
 
-function ctr(socket: string, args: readonly string[], archive?: Archive): Promise<string> {
+/** Returns the start of a command line that acts on the images of Kubernetes. */
+export function ctrCommand(socket: string): [string, ...string[]] {
+  return ['ctr', '--address', socket, '--namespace', 'k8s.io']
+}
+
+/** Runs ctr on this machine, and returns its output. Rejects with the error that it printed. */
+export function runCtr(socket: string, args: readonly string[], archive?: Archive): Promise<string> {
   // ctr 1.7 and later need an absolute address, and the socket's real path can exceed the 107 bytes that an address holds.
-  const address = `/proc/self/cwd/${basename(socket)}`
+  const [program, ...flags] = ctrCommand(`/proc/self/cwd/${basename(socket)}`)
   return new Promise((resolve, reject) => {
-    const child = spawn('ctr', ['--address', address, '--namespace', 'k8s.io', ...args], {
+    const child = spawn(program, [...flags, ...args], {
       cwd: dirname(socket),
       env: { ...process.env, PATH: programPath(process.env.PATH) },
     })
@@ -61,6 +68,8 @@ function ctr(socket: string, args: readonly string[], archive?: Archive): Promis
       code === 0 ? resolve(stdout) : reject(new Error(stderr.trim() || `ctr exited with ${signal ?? `code ${code}`}`)),
     )
     // If ctr exits before it has read everything, its own error says why.
-    child.stdin.on('error', () => undefined).end(typeof archive === 'string' ? undefined : archive)
+    child.stdin.on('error', () => undefined)
+    if (typeof archive === 'function') pipeline(archive(), child.stdin, () => undefined)
+    else child.stdin.end(archive)
   })
 }

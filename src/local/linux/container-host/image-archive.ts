@@ -83,7 +83,7 @@ function configOf({ env = [imagePath], entrypoint, command, user, workingDir, la
   })
 }
 
-function blobOf(content: Uint8Array | string): Blob {
+export function blobOf(content: Uint8Array | string): Blob {
   return { digest: `sha256:${createHash('sha256').update(content).digest('hex')}`, size: Buffer.byteLength(content) }
 }
 

@@ -3,7 +3,7 @@ import { runProgram } from '../../../base/node/run-program.js'
 import { scaled } from '../../../base/timeout-scale.js'
 import { containerd, dockerEngine, runtimeNamed } from '../../../kubelet/runtimes/cri/known-runtimes.js'
 import { programPath } from '../container-needs.js'
-import { importWith } from './ctr.js'
+import { ctrCommand, importWith } from './ctr.js'
 import { imageArchitecture } from './image-archive.js'
 
 export interface RuntimeAddress {
@@ -50,7 +50,7 @@ export function localImport(archive: Uint8Array): ImportHost {
 }
 
 function withCtr(host: ImportHost, socket: string): Promise<string[]> {
-  const command = ['ctr', '--address', socket, '--namespace', 'k8s.io', 'images', 'import']
+  const command = [...ctrCommand(socket), 'images', 'import']
   return importWith((flags) => host.feed([...command, ...flags, '-']), host.architecture)
 }
 

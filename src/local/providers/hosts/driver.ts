@@ -4,6 +4,7 @@ import type { Work } from '../../config/options.js'
 import type { LocalContext } from '../../context.js'
 import type { ClusterPaths } from '../../home/paths.js'
 import type { ImageFile } from '../../images/tar.js'
+import type { LogFile } from '../../logs/log-files.js'
 import type { LogsOptions } from '../../logs/logs.js'
 import type { GatewayLink, InnerSettings } from './gateway/config.js'
 import type { LabHost, LabState } from './lab-state.js'
@@ -91,7 +92,8 @@ export interface Host extends CommandHost {
   journalCommand(args: readonly string[]): Promise<string[]>
   /** Prints the newest log of the pods whose directories start with `prefix`. */
   printPodLog(prefix: string, options: LogsOptions): Promise<void>
-  copyPodLogs(directory: string): Promise<void>
+  /** Yields the files in /var/log except the journal, and the driver's own reports on the host. */
+  logFiles(): AsyncIterable<LogFile>
 }
 
 export interface HeldHost {

@@ -1,25 +1,25 @@
-/** `quorate load` for a lab: imports an image archive on every node. */
-import { createReadStream } from 'node:fs'
-import type { LocalContext } from '../../context.js'
-import { checkedImport } from '../../images/checked-import.js'
-import { admitOtherArchitectures } from '../../images/other-architectures.js'
+/** The nodes of a lab, as `quorate load` uses them. */
+import { containerd } from '../../../kubelet/runtimes/cri/known-runtimes.js'
+import type { ImageNode } from '../../images/image-node.js'
+import { ctrCommand } from '../../linux/container-host/ctr.js'
 import { runtimeOn } from './containers.js'
-import { openLab } from './lab.js'
+import type { Lab } from './lab.js'
 import { hostArchitecture } from './software/architecture.js'
 import { importImages } from './software/images.js'
 
-/** Fails before it loads anything if a node is off, because a pod could later be scheduled there. */
-export async function loadLabImages(context: LocalContext, name: string, archive: string, nodes?: readonly string[]): Promise<string[]> {
-  const lab = openLab(context, name)
-  const targets = nodes ?? lab.hosts('control-plane', 'worker').map((host) => host.name)
+/** Fails if a node is off, because a pod could later be scheduled there. */
+export async function labImageNodes(lab: Lab, names?: readonly string[]): Promise<ImageNode[]> {
+  const targets = names ?? lab.hosts('control-plane', 'worker').map((host) => host.name)
   const hosts = await Promise.all(targets.map((node) => lab.activeHost(node)))
-  return checkedImport(archive, lab.paths.run, async (copy) => {
-    const architecture = await admitOtherArchitectures(copy, hostArchitecture(lab.state))
-    let names: string[] = []
-    for (const host of hosts) {
+  return Promise.all(
+    hosts.map(async (host): Promise<ImageNode> => {
       const runtime = await runtimeOn(host)
-      names = await importImages(host, () => createReadStream(copy), architecture, runtime)
-    }
-    return names
-  })
+      return {
+        name: host.name,
+        architecture: hostArchitecture(lab.state),
+        ctr: runtime === containerd ? (args) => host.must([...ctrCommand(runtime.socket), ...args]) : undefined,
+        importArchive: (open, architecture) => importImages(host, open, architecture, runtime),
+      }
+    }),
+  )
 }

@@ -13,8 +13,8 @@ import { labConnection, requireKubeconfig } from './kubeconfig.js'
 import { imageFallbacks } from './image-fallbacks.js'
 import { driverOf, type HostRole, isLab, kindNodeName, type LabHost, readLabState, withRole } from './lab-state.js'
 import { Lab, openLab } from './lab.js'
-import { loadLabImages } from './load.js'
-import { showLabLogs } from './logs.js'
+import { labImageNodes } from './load.js'
+import { hostLogFiles, showLabLogs } from './logs.js'
 import { isGatewayOn } from './network.js'
 import { addNodes, removeNode } from './nodes.js'
 import { partition, heal } from './partition.js'
@@ -97,7 +97,7 @@ function open(context: LocalContext, name: string): LocalCluster {
     logs: (options) => showLabLogs(context, name, options),
     files: () => requireKubeconfig(lab).then(() => lab),
     connect: () => labConnection(lab),
-    imageLoader: (nodes) => (archive) => loadLabImages(context, name, archive, nodes),
+    imageNodes: (names) => labImageNodes(openLab(context, name), names),
     ...(lab.state.settings?.upstream ? { loadRelease: (request, options) => loadRelease(context, name, request, options) } : {}),
     kill: (target) => killTarget(context, name, target),
     stop: (target) => stopTarget(context, name, target),
@@ -128,7 +128,7 @@ function nodeOf(lab: Lab, entry: LabHost): LocalNode {
       if (root === undefined) throw onlyOnHosts(lab.state.name, name)
       return root
     },
-    copyPodLogs: (directory) => lab.host(name).copyPodLogs(directory),
+    logFiles: () => hostLogFiles(lab.host(name)),
     exec: (argv, options) => lab.host(name).exec(argv, options),
     shell: async (script, stdin, timeoutMs) =>
       (await lab.activeHost(name)).must(['sh', '-ec', script], { stdin, ...(timeoutMs ? { timeoutMs } : {}) }),

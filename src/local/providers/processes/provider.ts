@@ -1,19 +1,17 @@
 /** The provider whose control plane nodes are processes of this machine: `--runtime sim`, `process` and `cri`. */
-import { join } from 'node:path'
 import { readIfPresent } from '../../../base/node/files.js'
 import { capabilitiesOf, hostsRequired } from '../../capabilities.js'
 import type { ClusterMonitor, LocalCluster, LocalNode, PowerVerb } from '../../cluster.js'
 import type { LocalContext } from '../../context.js'
 import { runtimeKinds } from '../../home/cluster-state.js'
-import { copyLogs } from '../../logs/copy-logs.js'
 import type { Provider } from '../provider.js'
 import { BalancerLog } from './balancer-log.js'
 import { deleteCluster } from './delete.js'
 import { down } from './down.js'
 import { pausedWorkers } from './fleet-nodes.js'
 import { powerKwokNode, powerKwokNodes } from './kwok-nodes.js'
-import { realNodeLoader } from './load-images.js'
-import { showLogs } from './logs.js'
+import { realImageNode } from './load-images.js'
+import { nodeLogFiles, showLogs } from './logs.js'
 import { addNodes, removeNode } from './node-change.js'
 import { pauseTarget, resumeTarget } from './pause.js'
 import { killTarget, stopTarget, startTarget } from './power.js'
@@ -84,7 +82,7 @@ function open(context: LocalContext, name: string): LocalCluster {
     logs: (options) => showLogs(current(), context.clock, options),
     files: async () => current(),
     connect: () => ({ client: connectAsSuperAdmin(context, current()) }),
-    imageLoader: () => realNodeLoader(context, name),
+    imageNodes: async (wanted) => [realImageNode(context, name, wanted)],
     kill: power('kill', killTarget),
     stop: power('stop', stopTarget),
     start: power('start', startTarget),
@@ -108,7 +106,7 @@ function nodeOf({ state, paths }: ProcessCluster, { name, settings }: ControlPla
     name,
     settings,
     root: () => paths.node(name),
-    copyPodLogs: async (directory) => copyLogs(join(paths.node(name), 'var/log/pods'), directory),
+    logFiles: () => nodeLogFiles(paths, name),
     exec: async () => reject(),
     shell: async () => reject(),
     command: async () => reject(),

@@ -16,7 +16,7 @@ import { importFor, isOnlyWorker } from './install.js'
 import { packageVersion, publishPackages } from './packages/packages.js'
 import { repositoryRoot } from './packages/repository.js'
 
-/** It changes nothing that runs. Like `loadLabImages`, it fails before it copies anything if a node is off. */
+/** It changes nothing that runs. Like a load of images, it fails before it copies anything if a node is off. */
 export async function loadRelease(
   context: LocalContext,
   name: string,

@@ -1,10 +1,8 @@
 /** A lab's host that is a container. This machine reaches it only through the engine's commands. */
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync } from 'node:fs'
-import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { QuorateError } from '../../../../../base/errors.js'
-import { makeDirectory, remove } from '../../../../../base/node/files.js'
+import { remove } from '../../../../../base/node/files.js'
 import { poll } from '../../../../../base/poll.js'
 import { scaled, slowMachineHint } from '../../../../../base/timeout-scale.js'
 import {
@@ -20,7 +18,7 @@ import { commandStream } from '../../../../engine/command-stream.js'
 import { type ImageFile, tar } from '../../../../images/tar.js'
 import { serveConnections } from '../../../../relay.js'
 import { printOutput } from '../../../../logs/command-log.js'
-import { copyLogs } from '../../../../logs/copy-logs.js'
+import { filesInTar, type LogFile } from '../../../../logs/log-files.js'
 import { type LogsOptions, noLogYet, withoutCriPrefix } from '../../../../logs/logs.js'
 import { outputOf, type RunOptions, type RunResult, runTimeoutMs } from '../../../../run-child.js'
 import { findInterface, hostAddresses } from '../../addresses.js'
@@ -33,7 +31,7 @@ import { hostFlags } from './flags.js'
 import { holdFile, releaseScript } from './hold.js'
 import { publishesApi } from './internal-api.js'
 import type { Inventory } from './inventory.js'
-import { noLogText, podLogScript, untilInputEnds } from './log-scripts.js'
+import { logArchiveScript, noLogText, podLogScript, untilInputEnds } from './log-scripts.js'
 import type { LabNetwork } from './network.js'
 import { loadRules, partitionRules, type Partitions, readPartitions, writePartitions } from './partitions.js'
 import { copyScriptFile, saveScript } from './root-copy.js'
@@ -304,15 +302,16 @@ export class ContainerHost extends CommandHost implements Host {
     return [this.#inventory.engine.kind, ...reader, ...untilInputEnds, ...argv]
   }
 
-  async copyPodLogs(directory: string): Promise<void> {
-    if (!(await this.#container.find())) return
-    makeDirectory(dirname(directory))
-    const unfiltered = mkdtempSync(`${directory}-`)
-    try {
-      await this.#inventory.engine.must(['cp', `${this.#container.id}:/var/log/pods`, unfiltered])
-      copyLogs(join(unfiltered, 'pods'), directory)
-    } finally {
-      remove(unfiltered)
+  async *logFiles(): AsyncGenerator<LogFile> {
+    const { engine } = this.#inventory
+    // These come first, because they explain a host whose files cannot be read.
+    const found = await this.#container.find()
+    if (found) {
+      yield { path: 'inspect.json', content: [await engine.must(['inspect', found.id])] }
+      const { stdout, stderr } = await engine.run(['logs', found.id])
+      yield { path: 'serial.log', content: [stdout, stderr] }
     }
+    const [, ...args] = await this.#readerCommand(['sh', '-c', logArchiveScript])
+    yield* filesInTar(engine.stream(args))
   }
 }

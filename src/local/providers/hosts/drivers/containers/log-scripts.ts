@@ -23,3 +23,6 @@ while :; do
   kill $!
   file=$next lines=+1
 done`
+
+/** Prints a tar archive of /var/log without the journal. tar exits with 1 if a file grows or disappears while it reads. */
+export const logArchiveScript = 'tar -c -f - -C /var/log --exclude=./journal --hard-dereference . || [ $? = 1 ]'

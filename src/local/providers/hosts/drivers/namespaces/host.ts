@@ -2,7 +2,7 @@
 import { keepingLegacyVolumes } from '../../../../linux/legacy-volumes.js'
 import type { Fabric } from '../../../../linux/namespaces/fabric.js'
 import { type HostSpec, Host as LinuxHost } from '../../../../linux/namespaces/host.js'
-import { copyLogs } from '../../../../logs/copy-logs.js'
+import { filesIn, type LogFile } from '../../../../logs/log-files.js'
 import { type LogsOptions, hostPodSource, printLog } from '../../../../logs/logs.js'
 import { type Host, isActive, type Power, type StoredLab } from '../../driver.js'
 
@@ -50,7 +50,8 @@ export class NamespaceHost extends LinuxHost implements Host {
     return printLog(state.name, hostPodSource(this.diskPath('/'), prefix), context.clock, options)
   }
 
-  async copyPodLogs(directory: string): Promise<void> {
-    copyLogs(this.diskPath('/var/log/pods'), directory)
+  /** The journal is a mount, and so is not part of this directory. */
+  logFiles(): AsyncIterable<LogFile> {
+    return filesIn(this.diskPath('/var/log'))
   }
 }

@@ -1,9 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
 import { expect, it, onTestFinished } from 'vitest'
 import { platformFlags } from '../linux/container-host/ctr.js'
-import { admitOtherArchitectures } from './other-architectures.js'
+import { blobOf } from '../linux/container-host/image-archive.js'
+import { type ArchivePlan, planArchive } from './archive-plan.js'
 import { tar } from './tar.js'
 
 const annotations = { 'io.containerd.image.name': 'localhost/app:1' }
@@ -23,12 +25,17 @@ function layout(pulled: readonly string[], image: object = { digest: 'sha256:ind
   ])
 }
 
-async function onArm64(archive: Uint8Array) {
+function planOnArm64(archive: Uint8Array): ArchivePlan {
   const directory = mkdtempSync(join(tmpdir(), 'quorate-architectures-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const path = join(directory, 'image.tar')
   writeFileSync(path, archive)
-  return { flags: platformFlags(await admitOtherArchitectures(path, 'arm64')), content: readFileSync(path) }
+  return planArchive(path, 'arm64')
+}
+
+async function onArm64(archive: Uint8Array) {
+  const { architecture, open } = planOnArm64(archive)
+  return { flags: platformFlags(architecture), content: await buffer(open()) }
 }
 
 it("imports all platforms from Docker's older format", async () => {
@@ -53,4 +60,32 @@ it.each([
   ['is text', Buffer.from('text'.repeat(500))],
 ])('does not change an archive that %s', async (_, archive) => {
   expect(await onArm64(archive)).toEqual({ flags: ['--platform', 'linux/arm64'], content: archive })
+})
+
+const inDockerFormat = (...RepoTags: unknown[]) => tar([json('config', {}), json('manifest.json', [{ Config: 'config', RepoTags }])])
+const inLayout = (...manifests: object[]) => tar([json('oci-layout', {}), json('index.json', { manifests })])
+
+it('identifies an image by the manifest or index that the node gets', () => {
+  expect(planOnArm64(layout(['arm64'])).images).toEqual([{ name: 'localhost/app:1', id: 'sha256:index' }])
+  expect(planOnArm64(layout(['amd64'])).images).toEqual([{ name: 'localhost/app:1', id: 'sha256:amd64' }])
+})
+
+it.each([
+  ['app', 'docker.io/library/app:latest'],
+  ['docker.io/app:1', 'docker.io/library/app:1'],
+  ['index.docker.io/team/app:1', 'docker.io/team/app:1'],
+  ['localhost:5000/app', 'localhost:5000/app:latest'],
+])("identifies the image %s in Docker's older format by its configuration, as %s", (tag, name) => {
+  expect(planOnArm64(inDockerFormat(tag)).images).toEqual([{ name, id: blobOf('{}').digest }])
+})
+
+it.each([
+  ['an invalid name', inDockerFormat('app:1', '--force')],
+  ['a name that is no string', inDockerFormat(1)],
+  ['no name', inDockerFormat()],
+  ['a name that the runtime derives', inLayout({ digest: 'sha256:a', annotations: { 'org.opencontainers.image.ref.name': 'v1' } })],
+  ['one name for two images', inLayout({ digest: 'sha256:a', annotations }, { digest: 'sha256:b', annotations })],
+  ['an invalid digest', inLayout({ digest: 'sha256:a",name~="', annotations })],
+])('identifies no image in an archive with %s', (_, archive) => {
+  expect(planOnArm64(archive).images).toBeUndefined()
 })
