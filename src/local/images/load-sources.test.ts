@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { gzipSync } from 'node:zlib'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { thisPlatform } from '../home/platform.js'
 import { blobOf } from '../linux/container-host/image-archive.js'
@@ -187,6 +188,14 @@ describe('an archive', () => {
     const [current, outdated] = [nodeWith(stored(app, blobOf(config).digest)), nodeWith(stored(app, 'sha256:a0'))]
     await load([archiveWith(content)], [current, outdated])
     expect([current.received, outdated.received]).toEqual([[], [Buffer.from(content).toString()]])
+  })
+
+  it('can be compressed with gzip', async () => {
+    const node = nodeWith('')
+    await load([archiveWith(gzipSync(content))], [node])
+    expect(node.received).toEqual([Buffer.from(content).toString()])
+    await expect(load([archiveWith(gzipSync(content).subarray(0, -4))], [node])).rejects.toMatchObject({ code: 'LoadFailed' })
+    expect(readdirSync(join(directory, 'cluster'))).toEqual([])
   })
 
   it('is left to the runtime if it is damaged, even if the node has its images', async () => {

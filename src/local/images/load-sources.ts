@@ -1,13 +1,10 @@
 /** `quorate load`: puts the images of archives and container engines on the nodes that lack them. */
-import { randomUUID } from 'node:crypto'
-import { createReadStream, createWriteStream, existsSync, statSync } from 'node:fs'
-import { join } from 'node:path'
-import { pipeline } from 'node:stream/promises'
+import { existsSync, statSync } from 'node:fs'
 import { messageOf, QuorateError } from '../../base/errors.js'
-import { remove } from '../../base/node/files.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import type { EngineKind } from '../engine/engine.js'
 import type { Platform } from '../home/platform.js'
+import { withArchiveFile, withTemporaryArchive } from './archive-file.js'
 import { type ArchivePlan, planArchive } from './archive-plan.js'
 import { type EngineClient, type EngineImage, findImages } from './engine-images.js'
 import { exportImages } from './image-export.js'
@@ -83,16 +80,10 @@ async function loadFromEngine(engine: EngineClient, found: readonly EngineImage[
 
 async function loadArchive(source: string, options: LoadOptions): Promise<LoadResult> {
   options.working(`Loading ${source}`)
-  const load = (path: string): Promise<LoadResult> => {
-    const plan = planFor(options, path)
-    return loadMissing(plan.images ?? [], options.nodes, (nodes) => importOn(nodes, plan, source))
-  }
   try {
-    if (source !== '-' && statSync(source).isFile()) return await load(source)
-    // A pipe can be read only once.
-    return await withTemporaryArchive(options.directory, async (copy) => {
-      await pipeline(source === '-' ? process.stdin : createReadStream(source), createWriteStream(copy, { mode: 0o600 }))
-      return load(copy)
+    return await withArchiveFile(source, options.directory, (path) => {
+      const plan = planFor(options, path)
+      return loadMissing(plan.images ?? [], options.nodes, (nodes) => importOn(nodes, plan, source))
     })
   } catch (error) {
     throw error instanceof QuorateError
@@ -133,13 +124,4 @@ async function importOn(nodes: readonly ImageNode[], { open, architecture }: Arc
   throw new QuorateError('LoadFailed', `cannot load images from ${escapeLine(source)}: the archive contains no named image`, {
     remedy: 'Save the image by name instead of by ID, as in `docker save app:dev`.',
   })
-}
-
-async function withTemporaryArchive<T>(directory: string, use: (archive: string) => Promise<T>): Promise<T> {
-  const archive = join(directory, `load-${randomUUID()}.tar`)
-  try {
-    return await use(archive)
-  } finally {
-    remove(archive)
-  }
 }

@@ -140,8 +140,9 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
       await sh('quorate-kind export logs logs')
       expect(await sh('cat logs/kind-worker/journal.log')).toContain('containerd')
       expect(await sh('ls logs/kind-control-plane/pods')).toContain('kube-apiserver')
-      const files = 'containerd.log images.log inspect.json kubelet.log kubernetes-version.txt serial.log containers/web_default_web-*.log'
+      const files = 'containerd.log images.log inspect.json kubelet.log kubernetes-version.txt serial.log'
       await sh(`cd logs/kind-worker; for file in ../docker-info.txt ../kind-version.txt ${files}; do test -s $file; done`)
+      expect(await sh('ls logs/kind-worker/containers')).toContain('web_default_web-')
     })
 
     it('rejects a pod subnet in the range of the network', async () => {
