@@ -2,7 +2,7 @@
 import type { Clock } from '../../base/clock.js'
 import { spawn } from '../../base/node/child-process.js'
 import { type ChildControl, outputOf, type RunOptions, type RunResult, runChild } from '../run-child.js'
-import type { ChildProcessWithoutNullStreams } from 'node:child_process'
+import type { SpawnOptionsWithoutStdio } from 'node:child_process'
 
 export const engineKinds = ['docker', 'podman'] as const
 export type EngineKind = (typeof engineKinds)[number]
@@ -24,13 +24,16 @@ export class Engine {
   }
 
   run(args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
-    const control: ChildControl = { start: () => this.#start(args, options), kill: (child) => child.kill('SIGKILL') }
+    const control: ChildControl = {
+      start: (stdio) => spawn(this.kind, args, { ...spawnOptions(options), stdio }),
+      kill: (child) => child.kill('SIGKILL'),
+    }
     return runChild(control, this.#clock, options)
   }
 
   /** Yields the standard output of a command that must succeed. The command's input stays open until the reader is done. */
   async *stream(args: readonly string[]): AsyncGenerator<Buffer> {
-    const child = this.#start(args, {})
+    const child = spawn(this.kind, args, spawnOptions({}))
     let stderr = ''
     child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr = (stderr + text).slice(-errorBytesMax)))
     child.once('error', (error) => (stderr += error.message))
@@ -44,11 +47,6 @@ export class Engine {
     }
   }
 
-  #start(args: readonly string[], { env }: RunOptions): ChildProcessWithoutNullStreams {
-    // Ctrl+C must not end the command: the engine would finish its work, unseen by the cleanup that follows.
-    return spawn(this.kind, args, { detached: process.platform !== 'win32', windowsHide: true, env: { ...process.env, ...env } })
-  }
-
   /** Returns the standard output of a command that must succeed. */
   async must(args: readonly string[], options: RunOptions = {}): Promise<string> {
     return outputOf(`\`${this.kind} ${args.slice(0, 2).join(' ')}\``, await this.run(args, options))
@@ -58,4 +56,9 @@ export class Engine {
   async lines(args: readonly string[]): Promise<string[]> {
     return (await this.must(args)).split(/\r?\n/).filter(Boolean)
   }
+}
+
+function spawnOptions({ env }: RunOptions): SpawnOptionsWithoutStdio {
+  // Ctrl+C must not end the command: the engine would finish its work, unseen by the cleanup that follows.
+  return { detached: process.platform !== 'win32', windowsHide: true, env: { ...process.env, ...env } }
 }

@@ -11,7 +11,8 @@ const gzipMagic = Buffer.from([0x1f, 0x8b])
 
 /** "-" is standard input. Only a pipe or a compressed file needs a copy, which is in `directory` until `use` has finished. */
 export async function withArchiveFile<T>(source: string, directory: string, use: (path: string) => Promise<T>): Promise<T> {
-  const isPipe = source === '-' || !statSync(source).isFile()
+  // On macOS, all readers of /dev/fd/N would share one position.
+  const isPipe = source === '-' || source.startsWith('/dev/') || !statSync(source).isFile()
   if (!isPipe && !gzipMagic.equals(await buffer(createReadStream(source, { start: 0, end: 1 })))) return use(source)
   return withTemporaryArchive(directory, async (copy) => {
     const input = source === '-' ? process.stdin : createReadStream(source)

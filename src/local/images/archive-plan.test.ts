@@ -1,12 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { buffer } from 'node:stream/consumers'
 import { expect, it, onTestFinished } from 'vitest'
 import { platformFlags } from '../linux/container-host/ctr.js'
 import { blobOf } from '../linux/container-host/image-archive.js'
 import { type ArchivePlan, planArchive } from './archive-plan.js'
 import { tar } from './tar.js'
+import { readArchive } from './testdata/read-archive.js'
 
 const annotations = { 'io.containerd.image.name': 'localhost/app:1' }
 const json = (path: string, value: unknown) => ({ path, content: JSON.stringify(value) })
@@ -34,8 +34,8 @@ function planOnArm64(archive: Uint8Array): ArchivePlan {
 }
 
 async function onArm64(archive: Uint8Array) {
-  const { architecture, open } = planOnArm64(archive)
-  return { flags: platformFlags(architecture), content: await buffer(open()) }
+  const plan = planOnArm64(archive)
+  return { flags: platformFlags(plan.architecture), content: await readArchive(plan.archive) }
 }
 
 it("imports all platforms from Docker's older format", async () => {

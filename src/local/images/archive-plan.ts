@@ -1,7 +1,7 @@
 /** Reads the metadata of an image archive, and decides how nodes import it. It never changes the archive or reads its layers. */
 import { closeSync, createReadStream, openSync } from 'node:fs'
 import { Readable } from 'node:stream'
-import { allArchitectures } from '../linux/container-host/ctr.js'
+import { allArchitectures, type Archive } from '../linux/container-host/ctr.js'
 import { blobOf } from '../linux/container-host/image-archive.js'
 import { type Descriptor, type Layout, readDocument, readMetadata } from './image-layout.js'
 import { importedName } from './image-names.js'
@@ -15,8 +15,7 @@ export interface ArchivePlan {
   readonly architecture: string
   /** It is undefined if only an import can tell which images the archive has. */
   readonly images: readonly NamedImage[] | undefined
-  /** Returns the content to import. Each node reads its own stream. */
-  open(): Readable
+  readonly archive: Archive
 }
 
 /** An entry of manifest.json in Docker's older format. */
@@ -26,26 +25,24 @@ interface DockerImage {
 }
 
 const indexPath = 'index.json'
-/** Larger reads than the default ones need much less CPU time. */
-const highWaterMark = 2 ** 20
 
 export function planArchive(path: string, nodeArchitecture: string): ArchivePlan {
   const file = openSync(path, 'r')
-  const read = (end?: number): Readable => createReadStream(path, { start: 0, end, highWaterMark })
+  const archive = { file: path }
   try {
     const listing = listTar(file)
     // The runtime reports what is wrong with the archive.
-    if (!listing) return { architecture: nodeArchitecture, images: undefined, open: () => read() }
+    if (!listing) return { architecture: nodeArchitecture, images: undefined, archive }
     const layout = { file, entries: listing.entries }
     // Docker's older format has no indexes, so no platform can be incomplete.
-    if (!layout.entries.has('oci-layout')) return { architecture: allArchitectures, images: dockerImages(layout), open: () => read() }
+    if (!layout.entries.has('oci-layout')) return { architecture: allArchitectures, images: dockerImages(layout), archive }
     const index = readDocument(layout, indexPath)
     const listed = index.manifests ?? []
     const manifests = listed.map((image) => foreignManifest(layout, image, nodeArchitecture) ?? image)
     const plan = { architecture: nodeArchitecture, images: layoutImages(manifests) }
-    if (manifests.every((manifest, at) => manifest === listed[at])) return { ...plan, open: () => read() }
+    if (manifests.every((manifest, at) => manifest === listed[at])) return { ...plan, archive }
     const replacement = tar([{ path: indexPath, content: JSON.stringify({ ...index, manifests }) }])
-    return { ...plan, open: () => Readable.from(followedBy(read(listing.end - 1), replacement)) }
+    return { ...plan, archive: () => Readable.from(followedBy(createReadStream(path, { end: listing.end - 1 }), replacement)) }
   } finally {
     closeSync(file)
   }

@@ -1,6 +1,5 @@
 /** The view that `quorate load` has of a node. Each provider implements it. */
-import type { Readable } from 'node:stream'
-import type { Ctr } from '../linux/container-host/ctr.js'
+import type { Archive, Ctr } from '../linux/container-host/ctr.js'
 
 export interface ImageNode {
   readonly name: string
@@ -9,7 +8,7 @@ export interface ImageNode {
   /** It is undefined if the node's runtime is not containerd. Such a node imports every image again. */
   readonly ctr: Ctr | undefined
   /** Returns the names of the imported images. Rejects with the error of the runtime's client. */
-  importArchive(open: () => Readable, architecture: string): Promise<string[]>
+  importArchive(archive: Archive, architecture: string): Promise<string[]>
 }
 
 export interface NamedImage {

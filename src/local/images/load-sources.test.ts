@@ -1,7 +1,6 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { text } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { thisPlatform } from '../home/platform.js'
@@ -9,6 +8,7 @@ import { blobOf } from '../linux/container-host/image-archive.js'
 import type { ImageNode } from './image-node.js'
 import { isArchive, type LoadOptions, loadSources } from './load-sources.js'
 import { tar } from './tar.js'
+import { readArchive } from './testdata/read-archive.js'
 
 const app = 'docker.io/library/app:dev'
 const db = 'docker.io/library/db:1'
@@ -33,8 +33,8 @@ function stored(name: string, id: string, state?: Parameters<typeof row>[2]): st
 function nodeWith(table: string, names = [app]) {
   const received: string[] = []
   const ctr = vi.fn(async (args: readonly string[]) => (args[1] === 'check' ? `REF TYPE DIGEST STATUS SIZE UNPACKED\n${table}` : ''))
-  const importArchive: ImageNode['importArchive'] = async (open) => {
-    received.push(await text(open()))
+  const importArchive: ImageNode['importArchive'] = async (archive) => {
+    received.push(String(await readArchive(archive)))
     return names
   }
   return { name: 'worker-1', architecture: 'amd64', ctr, importArchive, received }

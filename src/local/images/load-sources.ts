@@ -113,8 +113,8 @@ async function loadMissing(
 }
 
 /** Imports on all nodes concurrently, and returns the names of the images. Every import has ended when it throws QuorateError. */
-async function importOn(nodes: readonly ImageNode[], { open, architecture }: ArchivePlan, source: string): Promise<string[]> {
-  const outcomes = await Promise.allSettled(nodes.map((node) => node.importArchive(open, architecture)))
+async function importOn(nodes: readonly ImageNode[], { archive, architecture }: ArchivePlan, source: string): Promise<string[]> {
+  const outcomes = await Promise.allSettled(nodes.map((node) => node.importArchive(archive, architecture)))
   const names = outcomes.flatMap((outcome, at) => {
     if (outcome.status === 'fulfilled') return outcome.value
     const node = `node ${nodes[at]?.name}`

@@ -1,13 +1,14 @@
 /** Imports image archives with `ctr`, containerd's own client, in a way that behaves the same in containerd 1.6, 1.7 and 2.x. */
 import { basename, dirname } from 'node:path'
-import { pipeline, type Readable } from 'node:stream'
+import { pipeline, Readable } from 'node:stream'
 import { messageOf } from '../../../base/errors.js'
 import { spawn } from '../../../base/node/child-process.js'
+import { type InputFile, startWithInput } from '../../run-child.js'
 import { programPath } from '../container-needs.js'
 import { imageArchitecture } from './image-archive.js'
 
-/** The content of an archive, or a function that opens it. */
-export type Archive = Uint8Array | (() => Readable)
+/** An archive's content, its file, or a function that opens it. */
+export type Archive = Uint8Array | InputFile | (() => Readable)
 
 /** Runs ctr on the images of Kubernetes, and returns its output. */
 export type Ctr = (args: readonly string[]) => Promise<string>
@@ -56,20 +57,20 @@ export function runCtr(socket: string, args: readonly string[], archive?: Archiv
   // ctr 1.7 and later need an absolute address, and the socket's real path can exceed the 107 bytes that an address holds.
   const [program, ...flags] = ctrCommand(`/proc/self/cwd/${basename(socket)}`)
   return new Promise((resolve, reject) => {
-    const child = spawn(program, [...flags, ...args], {
-      cwd: dirname(socket),
-      env: { ...process.env, PATH: programPath(process.env.PATH) },
-    })
+    const options = { cwd: dirname(socket), env: { ...process.env, PATH: programPath(process.env.PATH) } }
+    const input = typeof archive === 'function' ? archive() : archive
+    const child = startWithInput((stdio) => spawn(program, [...flags, ...args], { ...options, stdio }), input)
     let [stdout, stderr] = ['', '']
-    child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text))
-    child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text))
+    child.stdout?.setEncoding('utf8').on('data', (text: string) => (stdout += text))
+    child.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr += text))
     child.once('error', reject)
     child.once('close', (code, signal) =>
       code === 0 ? resolve(stdout) : reject(new Error(stderr.trim() || `ctr exited with ${signal ?? `code ${code}`}`)),
     )
+    if (!child.stdin) return
     // If ctr exits before it has read everything, its own error says why.
     child.stdin.on('error', () => undefined)
-    if (typeof archive === 'function') pipeline(archive(), child.stdin, () => undefined)
-    else child.stdin.end(archive)
+    if (input instanceof Readable) pipeline(input, child.stdin, () => undefined)
+    else child.stdin.end(input)
   })
 }

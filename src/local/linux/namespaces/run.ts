@@ -11,7 +11,7 @@ export const intervalMs = 20
 
 export function run([file = '', ...args]: readonly string[], clock: Clock, options: RunOptions = {}): Promise<RunResult> {
   const control: ChildControl = {
-    start: () => spawn(file, args, { detached: true, env: { PATH: systemPath, ...options.env } }),
+    start: (stdio) => spawn(file, args, { stdio, detached: true, env: { PATH: systemPath, ...options.env } }),
     kill: ({ pid }) => pid !== undefined && kill(-pid),
   }
   return runChild(control, clock, options)

@@ -18,7 +18,7 @@ export async function labImageNodes(lab: Lab, names?: readonly string[]): Promis
         name: host.name,
         architecture: hostArchitecture(lab.state),
         ctr: runtime === containerd ? (args) => host.must([...ctrCommand(runtime.socket), ...args]) : undefined,
-        importArchive: (open, architecture) => importImages(host, open, architecture, runtime),
+        importArchive: (archive, architecture) => importImages(host, archive, architecture, runtime),
       }
     }),
   )

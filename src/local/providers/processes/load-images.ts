@@ -36,6 +36,6 @@ export function realImageNode(context: LocalContext, name: string, wanted?: read
     name: node.name,
     architecture: imageArchitecture,
     ctr: (args) => runCtr(socket, args),
-    importArchive: (open, architecture) => importImages(socket, open, architecture),
+    importArchive: (archive, architecture) => importImages(socket, archive, architecture),
   }
 }

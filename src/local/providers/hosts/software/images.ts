@@ -1,6 +1,6 @@
 /** Imports image archives into the container runtime of a host. */
-import type { Readable } from 'node:stream'
 import { containerd } from '../../../../kubelet/runtimes/cri/known-runtimes.js'
+import type { Archive } from '../../../linux/container-host/ctr.js'
 import { importInto, type RuntimeAddress } from '../../../linux/container-host/runtime-import.js'
 import type { Target } from './target.js'
 
@@ -10,7 +10,7 @@ const importTimeoutMs = 3_600_000
 /** Returns the names of the imported images, which are none if the archive names none. Rejects with the error of the runtime's client. */
 export function importImages(
   host: Target,
-  archive: Uint8Array | (() => Readable),
+  archive: Archive,
   architecture: string,
   runtime: RuntimeAddress = containerd,
 ): Promise<string[]> {
