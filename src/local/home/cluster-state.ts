@@ -4,6 +4,7 @@ import { isSubdomain } from '../../api/validation/names.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { readIfPresent, writeFileAtomically } from '../../base/node/files.js'
 import { readTextFileIfPresent } from '../../base/node/text-file.js'
+import { withCurrentSettings } from '../config/layout/earlier-settings.js'
 import type { ClusterSettings, NodeSettings, WithSettings } from '../config/layout/settings.js'
 import { type ClusterPaths, clusterPaths, clustersDirectory } from './paths.js'
 
@@ -44,11 +45,11 @@ export function hasLabFormat(state: unknown): boolean {
   return (version === 2 || version === 3 || version === 4 || version === 5) && runtime === 'hosts'
 }
 
-/** Returns the file's JSON without validating it. */
+/** Returns the file's JSON with today's settings, without validating it. */
 export function parseState(paths: ClusterPaths, remedy?: string): CommonState | null | undefined {
   try {
     const text = readTextFileIfPresent(paths.state)
-    return text === undefined ? undefined : (JSON.parse(text) as CommonState | null)
+    return text === undefined ? undefined : (withCurrentSettings(JSON.parse(text)) as CommonState | null)
   } catch (error) {
     if (error instanceof QuorateError && error.code === 'FileUnreadable') throw error
     throw damaged(paths, messageOf(error), remedy)

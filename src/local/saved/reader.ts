@@ -8,6 +8,7 @@ import { packageVersion } from '../../api/version.js'
 import { messageOf, QuorateError } from '../../base/errors.js'
 import { isRecord } from '../../base/record.js'
 import { escapeLine } from '../../base/terminal-text.js'
+import { withCurrentSettings } from '../config/layout/earlier-settings.js'
 import { checksumEntry, manifestEntry, pieceBytes, pieceEntry } from './entries.js'
 import { EntryFinder, type OwnEntry } from './entry-finder.js'
 import { formatVersion, invalidField, type Manifest, manifestBytesMax } from './manifest.js'
@@ -86,8 +87,9 @@ class Reader {
   }
 
   async #parseManifest(text: string): Promise<Manifest> {
-    const data = parseJson(this.#path, text)
-    const { format, savedBy } = isRecord(data) ? data : ({} as Record<string, unknown>)
+    const stored = parseJson(this.#path, text)
+    const data = isRecord(stored) ? { ...stored, cluster: withCurrentSettings(stored.cluster) } : stored
+    const { format, savedBy } = isRecord(stored) ? stored : ({} as Record<string, unknown>)
     if (typeof format === 'number' && format > formatVersion) throw tooNew(this.#path, `format version ${format}`, savedBy)
     const field = invalidField(data)
     if (field === undefined) return data as Manifest

@@ -179,7 +179,8 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
       await expect(creating).rejects.toThrow('the engine cannot listen on 192.0.2.77')
     })
 
-    it('gives a node the address that the engine reports', async () => {
+    it("gives a node the address that the engine reports, and kind's provider ID", async () => {
+      expect(await sh('kubectl get node ha-control-plane3 -o jsonpath={.spec.providerID}')).toBe('kind://docker/ha/ha-control-plane3')
       const address = await sh('docker inspect --format {{.NetworkSettings.Networks.kind.IPAddress}} ha-control-plane3')
       expect((await sh('kubectl get node ha-control-plane3 -o wide')).split(/\s+/)).toContain(address)
     })
@@ -204,9 +205,9 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
       expect(await sh('quorate-kind delete cluster --name ha; docker rm ha-control-plane')).toBe('ha-control-plane')
     })
 
-    it('removes the network with the last cluster', async () => {
+    it('keeps the network after the last cluster', async () => {
       await sh('quorate-kind delete cluster --name ha')
-      expect(await networks()).not.toContain('kind')
+      expect(await networks()).toContain('kind')
     })
   })
 })
