@@ -49,6 +49,15 @@ describe.skipIf(process.platform === 'win32')("a node's logs (skipped without mo
     ])
   })
 
+  it("have no copy of a file that is not a container's current log, and none for a link outside containers/", async () => {
+    const others = ['pods/shop_web_1/main/0.log.20270101.gz', 'old/pods/shop_web_1/main/0.log']
+    await exportTar([
+      { path: 'latest.log', target: '/var/log/pods/shop_web_4f2a/main/12.log' },
+      ...['pods/shop_web_4f2a/main/12.log', ...others].map((path) => ({ path, content: 'web' })),
+    ])
+    expect(Object.keys(written()).filter((path) => !path.includes('pods/'))).toEqual([expect.stringMatching(/^containers\/web_shop_main-/)])
+  })
+
   it('are private, also if they replace a file', async () => {
     mkdirSync(target, { recursive: true })
     writeFileSync(join(target, 'old.log'), 'an earlier export', { mode: 0o644 })

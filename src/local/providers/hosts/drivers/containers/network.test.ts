@@ -178,8 +178,9 @@ describe("the network of labs with kind's names", () => {
     add('kind', ['172.30.0.0/16'], ...first)
     add('kind', ['172.31.0.0/16'], ...second)
     add('other', ['172.29.0.0/16'], ours)
+    networks.reverse()
     expect(await (await newLab({ kindNames })).network.facts()).toMatchObject({ range })
-    expect(networks.map(({ Name }) => Name)).toEqual(['kind', 'other'])
+    expect(networks.map(({ Name }) => Name)).toEqual(['other', 'kind'])
   })
 
   it.each([
@@ -192,6 +193,16 @@ describe("the network of labs with kind's names", () => {
       remedy: expect.stringContaining(networks.map(({ Id }) => Id).join(', ')),
     })
     expect(networks).toHaveLength(2)
+  })
+
+  it('has an IPv6 subnet that depends on its name', () => {
+    expect(sharedIpv6Subnet('kind')).not.toBe(sharedIpv6Subnet('job'))
+  })
+
+  it("reports the engine's other errors, and removes nothing", async () => {
+    vi.mocked(Engine.prototype.run).mockResolvedValueOnce({ code: 1, stdout: '', stderr: 'permission denied' })
+    await expect(newLab({ kindNames })).rejects.toThrow('permission denied')
+    expect(commands).toEqual([])
   })
 
   it("stays when the cluster is deleted, unlike a lab's own network", async () => {
