@@ -6,7 +6,7 @@ const layout = layoutOf('Secret', 'v1')
 const value = Buffer.from('{"kind":"Secret","apiVersion":"v1","metadata":{"name":"a"}}')
 
 /** The store has revision 3 of the object. */
-function target({ cachedRevision = undefined, result = {} }) {
+function target({ cachedRevision, result }) {
   const store = { get: vi.fn(async () => ({ revision: 3, value })), commit: async () => result }
   const cacher = { layout, get: () => cachedRevision && cellOf(layout, 'a', value, cachedRevision) }
   return { store, request: { served: { stored: { prefix: '/secrets/', cacher, store }, info: {} }, name: 'a', isAbandoned: () => false } }
