@@ -18,9 +18,10 @@ const timeoutMs = 30_000
  * only with route_localnet. A pod without an IPv4 gateway cannot reach the range, and gets an error.
  */
 const script = `range=$1 guard=$2
-set -- $(ip -4 route show default)
-if [ "\${2:-}" != via ]; then exec ip route replace unreachable "$range" table local; fi
-gateway=$3 device=$5
+read -r _ via gateway _ device _ << END
+$(ip -4 route show default)
+END
+if [ "$via" != via ]; then exec ip route replace unreachable "$range" table local; fi
 ip route replace "$range" via "$gateway" dev "$device" onlink table local
 nft "$guard"
 echo 1 > "/proc/sys/net/ipv4/conf/$device/route_localnet"`
