@@ -25,11 +25,11 @@ const attemptsMax = 100
 
 /** Returns whether etcd will start as the only member of its cluster. Call it before etcd runs, because it reads the member's database. */
 export function startsAlone(args: readonly string[]): boolean {
-  const data = join(flagIn(args, 'data-dir'), 'member')
-  if (!existsSync(data)) return /^[^,]+$/.test(flagIn(args, 'initial-cluster')) && flagIn(args, 'initial-cluster-state') !== 'existing'
+  const database = join(flagIn(args, 'data-dir'), 'member/snap/db')
+  if (!existsSync(database)) return /^[^,]+$/.test(flagIn(args, 'initial-cluster')) && flagIn(args, 'initial-cluster-state') !== 'existing'
   let file: BoltFile | undefined
   try {
-    file = new BoltFile(join(data, 'snap/db'))
+    file = new BoltFile(database)
     return [...file.entries('members')].length === 1
   } catch {
     // etcd itself reports a damaged database.

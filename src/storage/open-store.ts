@@ -8,6 +8,7 @@ import { QuorateError } from '../base/errors.js'
 import { withoutBrackets } from '../base/host-port.js'
 import type { Logger } from '../base/logger.js'
 import { type Compactor, startCompactor } from './etcd/compactor.js'
+import { type DeferredEtcd, deferredMembers, deferredStore } from './etcd/deferred/deferred-store.js'
 import { openEtcdStore } from './etcd/etcd.js'
 import { Fence } from './etcd/fence/fence.js'
 import { underPrefix } from './etcd/prefix.js'
@@ -62,8 +63,10 @@ async function openEtcd({ servers, tls, clock, logger, compactionIntervalMs }: S
   if (Boolean(tls.cert) !== Boolean(tls.key)) throw invalidServers(servers, '--etcd-certfile and --etcd-keyfile must be set together')
   const [url = ''] = servers
   // Several servers are members of one etcd cluster, and need the failover of the gRPC client.
-  if (servers.length === 1 && (await offersFrames({ url, tls }, clock))) return connectFramed({ address: { url, tls }, clock })
-  const store = openEtcdStore({ endpoints: servers, tls, clock, logger, fence })
+  const server = servers.length === 1 ? await identify({ url, tls }, clock) : 'etcd'
+  if (server === 'framed') return connectFramed({ address: { url, tls }, clock })
+  const connect = (): Store => openEtcdStore({ endpoints: servers, tls, clock, logger, fence })
+  const store = server === 'etcd' ? connect() : deferredStore(server, connect)
   const compactor: Compactor | undefined =
     compactionIntervalMs > 0 ? startCompactor({ store, clock, logger, intervalMs: compactionIntervalMs }) : undefined
   const close = store.close.bind(store)
@@ -78,14 +81,16 @@ async function openEtcd({ servers, tls, clock, logger, compactionIntervalMs }: S
 const startingMs = 1_000
 const retryMs = 50
 
-async function offersFrames(address: UpgradeAddress, clock: Clock): Promise<boolean> {
+async function identify(address: UpgradeAddress, clock: Clock): Promise<DeferredEtcd | 'framed' | 'etcd'> {
   const until = clock.monotonic() + startingMs
   for (;;) {
+    const deferred = deferredMembers.get(address.url)
+    if (deferred) return deferred
     try {
       ;(await upgradedSocket(address)).destroy()
-      return true
+      return 'framed'
     } catch (error) {
-      if (error instanceof FramesNotOffered || clock.monotonic() >= until) return false
+      if (error instanceof FramesNotOffered || clock.monotonic() >= until) return 'etcd'
       await clock.sleep(retryMs)
     }
   }

@@ -6,11 +6,13 @@ import type { Program, RunningProgram, WriteLog } from '../../kubelet/runtimes/n
 import { untilStartTurn } from '../etcd-start-turn.js'
 import { electNow, startsAlone } from '../lone-etcd.js'
 
-export function hostEtcd(deps: HostedDeps): Program {
+type Deps = Pick<HostedDeps, 'clock' | 'resolvePath'>
+
+export function hostEtcd(deps: Deps): Program {
   return { command: 'etcd', start: (argv, write) => start(argv, write, deps) }
 }
 
-function start(argv: readonly string[], write: WriteLog, { resolvePath, clock }: HostedDeps): RunningProgram {
+function start(argv: readonly string[], write: WriteLog, { resolvePath, clock }: Deps): RunningProgram {
   const args = argv.map((argument) => withResolvedPath(argument, resolvePath))
   const ended = new AbortController()
   const elected = new AbortController()

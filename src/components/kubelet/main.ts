@@ -68,6 +68,7 @@ import { withPrefix } from './with-prefix.js'
 import { SharedEvents } from '../../client/shared-events.js'
 import type { ControlServer } from '../../base/node/control-socket.js'
 import { compactControlSocket } from '../../manifests/host-paths.js'
+import { deferredEtcd } from '../etcd/deferred.js'
 import { renewAddonTokens } from './addon-tokens.js'
 import { placeOnCompactNode } from './compact-placement.js'
 import { serveCompactControl } from './compact-control.js'
@@ -202,6 +203,7 @@ async function start(
   const hasMachine = config.runtimeEndpoint !== undefined && config.runtimeEndpoint !== 'process:'
   const counted = new KubeletMetrics(metrics, clock, hasMachine ? clock.now() - uptime() * 1_000 : undefined)
   const { client, credentials } = connectKubelet({ ...userOf(flags, deps), observe: requestMetrics(metrics, clock) }, deps, granted)
+  const isCompact = flags.bool(compactNodeFlag.name)
   const runtime = new NativeRuntime({
     clock,
     random,
@@ -210,7 +212,7 @@ async function start(
     logsDir: resolvePath('/var/log/pods'),
     localPorts: deps.localPorts,
     program(name, { container }) {
-      const other = deps.otherProgram?.(name, container)
+      const other = isCompact && name === 'etcd-host' ? deferredEtcd(deps) : deps.otherProgram?.(name, container)
       return other ? Promise.resolve(other) : programOf(name, deps)
     },
   })
@@ -230,7 +232,6 @@ async function start(
   const probes = networkProbe({ route: deps.route, hosted: deps.hostedHealth?.find })
   // Until the kubeconfig exists, use the bootstrap kubeconfig, which names the same server.
   const kubeconfig = resolvePath(flags.string(granted ? 'bootstrap-kubeconfig' : 'kubeconfig'))
-  const isCompact = flags.bool(compactNodeFlag.name)
   if (hasMachine && !isCompact) prepareCodeCaches(containerComponents())
   const real = await otherRuntime(config.runtimeEndpoint, {
     configuration: config.configuration,

@@ -27,3 +27,7 @@ export function openDiskFile(path: string): DiskFile {
     close: () => closeSync(descriptor),
   }
 }
+
+export function writeWhole(disk: DiskFile, bytes: Buffer, at: number): void {
+  for (let written = 0; written < bytes.length; ) written += disk.write(bytes, written, at + written)
+}

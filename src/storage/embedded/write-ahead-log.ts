@@ -9,7 +9,7 @@
 import { join } from 'node:path'
 import type { Clock } from '../../base/clock.js'
 import { logNames } from './data-files.js'
-import { type DiskFile, openDiskFile } from './disk-file.js'
+import { type DiskFile, openDiskFile, writeWhole } from './disk-file.js'
 import { entriesAt, fillMark, markAt, markBytes, frameEntry, tagOf } from './format/log-file.js'
 
 /**
@@ -138,10 +138,6 @@ interface LogFile {
   /** The sequence number of the file's last entry. */
   last: number
   isAllocated: boolean
-}
-
-function writeWhole(disk: DiskFile, bytes: Buffer, at: number): void {
-  for (let written = 0; written < bytes.length; ) written += disk.write(bytes, written, at + written)
 }
 
 /** Linux caches a file in chunks as large as the writes that filled it, and scans a whole chunk for each entry written to it. */

@@ -9,7 +9,7 @@ export class MemoryBackend implements Backend {
     queueMicrotask(fn)
   }
 
-  write(batch: WriteBatch): undefined {
+  write(batch: WriteBatch): Promise<void> | undefined {
     for (const record of batch.records) {
       this.#records.set(record.revision, record)
       this.#sizeBytes += valueBytes(record)

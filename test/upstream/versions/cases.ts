@@ -101,7 +101,13 @@ export const versionCases: readonly VersionCase[] = [
   upstream(
     'etcd-3.7',
     ['etcd', 'etcdutl'],
-    ['src/storage/etcd/', 'src/adm/etcd/', 'src/component-base/components/', 'test/lab/faults/etcd-survivors.test.ts'],
+    [
+      'src/storage/etcd/',
+      'src/adm/etcd/',
+      'src/component-base/components/',
+      'src/components/etcd/deferred',
+      'test/lab/faults/etcd-survivors.test.ts',
+    ],
   ),
   kubectl(previous),
   upstream(`kubectl-1.${current.minor}`, ['kubectl'], kubectlTests),
