@@ -207,7 +207,8 @@ async function startServer(flags: Flags, deps: HostedDeps, ends: End[], stopping
       return hostedWrites.limit(server.transportOf(identity))
     },
   }
-  const names = new Set([`127.0.0.1:${listening.port}`, joinHostPort(ip, listening.port)])
+  const addresses = ['127.0.0.1', ip, ...(isWildcard(flags.string('bind-address')) ? lastingAddresses() : [])]
+  const names = new Set(addresses.map((address) => joinHostPort(address, listening.port)))
   const health = (path: string) => server.healthStatus(path)
   const added = [...names].flatMap((name) => [deps.hostedApiServers?.add(name, hosted), deps.hostedHealth?.add(name, health)])
   ends.push(() => {
@@ -235,9 +236,20 @@ function shutDownOptions(flags: Flags): ShutDownOptions {
   }
 }
 
+function isWildcard(address: string): boolean {
+  return address === '0.0.0.0' || address === '::'
+}
+
+/** Returns the host's addresses, one of which kubeconfigs can name instead of the advertised one. A virtual IP is a /32, and can move. */
+function lastingAddresses(): string[] {
+  return Object.values(networkInterfaces()).flatMap((each = []) =>
+    each.flatMap(({ address, cidr }) => (cidr?.endsWith('/32') ? [] : address)),
+  )
+}
+
 /** Returns the default advertise address. As upstream, it uses an address of the host if the bind address is a wildcard or loopback. */
 function hostAddress(bindAddress: string): string {
-  const isOwn = bindAddress === '0.0.0.0' || bindAddress === '::' || bindAddress === '::1' || bindAddress.startsWith('127.')
+  const isOwn = isWildcard(bindAddress) || bindAddress === '::1' || bindAddress.startsWith('127.')
   if (!isOwn) return bindAddress
   const outside = Object.values(networkInterfaces())
     .flat()

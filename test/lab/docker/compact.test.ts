@@ -24,6 +24,12 @@ describeLaptop('docker', 'a compact lab in Docker', (laptop) => {
     expect(await kubectl('logs', '--namespace=kube-system', 'kube-apiserver-cp-1')).toContain('Serving securely')
   })
 
+  it("lets its components call the API server within the kubelet's process", async () => {
+    // The virtual IP's checks use the network on purpose. Each component would add a connection of its own.
+    const connections = await quorate('ssh', 'cp-1', '--', 'ss', '-Htn', 'dst', '198.19.0.0/17', 'dport', '6443')
+    expect(connections.split('\n').filter(Boolean).length).toBeLessThan(4)
+  })
+
   it('is one container until a Service needs the gateway', async () => {
     const containers = () => laptop.engine.run(['ps', '--all', '--format={{.Names}}'])
     expect(await containers()).toBe('quorate-default-cp-1\n')
