@@ -26,7 +26,7 @@ function tuneV8([command = '', ...flags], execArgv, engine = v8, startCollector 
   const active = activeProfiles(command, flags, execArgv)
   const own = Object.assign(givenSettings(execArgv), ...active.map(({ running }) => running))
   for (const { largeHeap } of active) if (largeHeap) whenHeapIsLarge(engine, () => set(Object.assign(own, largeHeap)))
-  let isStarting = ['init', 'join'].includes(command) || flags.includes('--compact-node')
+  let isStarting = ['init', 'join', 'kind'].includes(command) || flags.includes('--compact-node')
   let early = Object.assign({}, ...active.map(({ firstSeconds }) => firstSeconds))
   const withDefaults = (act) => {
     set(defaults)

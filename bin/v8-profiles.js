@@ -18,6 +18,15 @@ function youngBuffers(mebibytes) {
 }
 
 /**
+ * V8 optimizes a function after a number of calls, which this multiplies. Other versions than Node.js 24 have other flags or defaults.
+ * @param {number} factor
+ * @returns {Record<string, number>}
+ */
+function callsBeforeOptimizing(factor) {
+  return process.version.startsWith('v24.') ? { 'invocation-count-for-maglev': 400 * factor } : {}
+}
+
+/**
  * `start` has the flags for Node's command line, because V8 reads heap sizes only once. The launcher sets the flags in `running`. It
  * adds those in `firstSeconds` for two seconds, and those in `largeHeap` when the heap has grown.
  */
@@ -61,8 +70,9 @@ const profiles = {
   // `quorate kubelet`. As a service with 30 pods, it uses 79 MiB instead of 90 MiB or more, for a few percent more CPU time.
   kubelet: { running: { 'heap-growing-percent': 20 } },
 
-  // The first seconds of `init`, `join` and a compact node. Most of their new objects live on, so a full collection would free little.
-  starting: { running: { 'heap-growing-percent': 300, 'semi-space-growth-factor': 4 } },
+  // The first seconds of `init`, `join`, `kind` and a compact node. Most of their new objects live on, so a full collection would free
+  // little. Most of their warm code does not run again, so optimizing it would cost more than it saves.
+  starting: { running: { 'heap-growing-percent': 300, 'semi-space-growth-factor': 4, ...callsBeforeOptimizing(10) } },
 
   // `save` and `up --restore`. Node.js 24 counts the buffers that pass through against the limit of their small heap. With more room, a
   // file of 200 MB needs 11 full collections instead of 28.
@@ -79,6 +89,7 @@ const defaults = {
   'max-inlined-bytecode-size-cumulative': 920,
   ...(isNode20 ? { 'interrupt-budget': 67_584 } : {}),
   ...youngBuffers(128),
+  ...callsBeforeOptimizing(1),
 }
 
 /** @returns {boolean} */
