@@ -57,8 +57,12 @@ cat > "$new"; chmod "$2" -- "$new"; mv -fT -- "$new" "$1"`
   }
 
   /** Returns whether systemd has finished a boot that began at the monotonic time `startMs`. `query` prints systemd's state. */
-  protected async hasBooted(clock: Clock, startMs: number, query = ['systemctl', 'is-system-running']): Promise<boolean> {
-    const { stdout } = await this.exec(query, { timeoutMs: unitsTimeoutMs })
+  protected async hasBooted(
+    clock: Clock,
+    startMs: number,
+    query = (options: RunOptions): Promise<RunResult> => this.exec(['systemctl', 'is-system-running'], options),
+  ): Promise<boolean> {
+    const { stdout } = await query({ timeoutMs: unitsTimeoutMs })
     if (/^(running|degraded|maintenance)$/m.test(stdout)) return true
     return stdout.trim() === 'starting' && clock.monotonic() - startMs > scaled(unitsTimeoutMs)
   }

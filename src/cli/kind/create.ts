@@ -11,7 +11,7 @@ import { kindEntriesOwner } from '../../local/config/kind/context-entries.js'
 import { firstImage } from '../../local/config/kind/node-image.js'
 import { driverKinds } from '../../local/config/options.js'
 import { Engine } from '../../local/engine/engine.js'
-import { canRunLab } from '../../local/engine/info.js'
+import { engineInfo } from '../../local/engine/info.js'
 import { type CommonState, hasLabFormat, listClusterNames } from '../../local/home/cluster-state.js'
 import type { DistributionFlags } from '../../local/upstream/choice.js'
 import { removeIfVanished } from '../../local/vanished.js'
@@ -107,7 +107,7 @@ function surroundingsOf(command: Command): Surroundings {
   const { clock } = localContext()
   return {
     env: process.env,
-    isUsable: (kind) => canRunLab(new Engine(kind, clock)),
+    usableEngine: (kind) => engineInfo(new Engine(kind, clock)).catch(() => undefined),
     inform: (message) => inform(command, message),
   }
 }

@@ -6,7 +6,7 @@ async function choose(request: NodeRequest, usable: string[], env: NodeJS.Proces
   const messages: string[] = []
   const choice = await chooseNodes(request, {
     env,
-    isUsable: async (engine) => usable.includes(engine),
+    usableEngine: async (engine) => (usable.includes(engine) ? { id: engine } : undefined),
     inform: (message) => messages.push(message),
   })
   return { ...choice, message: messages[0] }
@@ -14,7 +14,7 @@ async function choose(request: NodeRequest, usable: string[], env: NodeJS.Proces
 
 it('uses the first engine that responds', async () => {
   expect((await choose({}, ['docker', 'podman'])).driver).toBe('docker')
-  expect((await choose({}, ['podman'])).driver).toBe('podman')
+  expect(await choose({}, ['podman'])).toMatchObject({ driver: 'podman', engineInfo: { id: 'podman' } })
 })
 
 it('uses cri if no engine responds, and reports that', async () => {
@@ -32,7 +32,7 @@ it('uses only the engine that KIND_EXPERIMENTAL_PROVIDER names', async () => {
 })
 
 it('needs an engine for the options of a lab', async () => {
-  expect(await choose({}, ['podman'], { QUORATE_KIND_CONTROL_PLANE: 'pods' })).toEqual({ driver: 'podman' })
+  expect(await choose({}, ['podman'], { QUORATE_KIND_CONTROL_PLANE: 'pods' })).toEqual({ driver: 'podman', engineInfo: { id: 'podman' } })
   expect(await choose({}, [], { QUORATE_KIND_ALLOW_KERNEL_MODULES: 'true' })).toEqual({ driver: 'docker' })
 })
 

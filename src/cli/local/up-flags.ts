@@ -2,6 +2,7 @@
 import { type Command, Option } from 'commander'
 import { groups, type ValueSyntax } from '../../local/config/up-options/option.js'
 import { type OptionValues, optionsInOrder } from '../../local/config/up-options/table.js'
+import type { EngineInfo } from '../../local/engine/info.js'
 import { repeated } from '../repeated-flag.js'
 import { withDistributionOptions } from './distribution-options.js'
 import { labSubnet } from './driver-choice.js'
@@ -15,6 +16,8 @@ export interface UpFlags extends OptionValues {
   readonly kindNames?: true
   /** Set if `quorate kind create cluster` has chosen `controlPlane` itself. That choice overrules no pinned version. */
   readonly isControlPlaneImplied?: true
+  /** The report of the engine, if `quorate kind create cluster` has queried it to choose the driver. */
+  readonly engineInfo?: EngineInfo | undefined
   readonly wait: number
   readonly output?: 'json'
 }

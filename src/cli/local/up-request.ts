@@ -176,7 +176,7 @@ function providerOptions(flags: UpFlags, { name, driver }: Target, { upstream, e
     name,
     runtime: wantedRuntime(flags, driver),
     driver,
-    engineInfo,
+    engineInfo: engineInfo ?? flags.engineInfo,
     kindNames: isEngine(driver) ? flags.kindNames : undefined,
     hasKindFile: plan !== undefined,
     waitMs: flags.wait,

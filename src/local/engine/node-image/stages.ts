@@ -68,9 +68,17 @@ export function stagesOf(root: string, architecture: Architecture, env: NodeJS.P
     firstStep: 'adding the pinned programs',
   }
 
-  const files = [dockerfileAfter(tools, third), ...scripts('install-quorate'), extraCaFile, ...packageFiles(root)]
-  const reference = referenceOf('quorate-node', files, {})
-  const node: Stage = { reference, files, buildArguments: variantArgument, usesNetwork: false, firstStep: 'adding Quorate' }
+  const nodeRecipe = [dockerfileAfter(tools, third), ...scripts('install-quorate'), extraCaFile, ...packageFiles(root)]
+  const node: Stage = {
+    reference: referenceOf('quorate-node', nodeRecipe, {}),
+    // The main bundle has the ID of the build, so the others are read only to build the image.
+    get files() {
+      return [...nodeRecipe, ...builtFiles(root, /^quorate-.*\.cjs$/)]
+    },
+    buildArguments: variantArgument,
+    usesNetwork: false,
+    firstStep: 'adding Quorate',
+  }
   return { packages, pins, tools, node }
 }
 
@@ -83,13 +91,14 @@ function dockerfileAfter({ reference }: Stage, instructions: string): ContextFil
   return { path: 'Dockerfile', content: `FROM ${reference}\n${instructions}` }
 }
 
-/** Returns the files that the command needs. A lab uses etcd, so it does not need lmdb, whose binary is for this machine. */
+/** Returns the files that the command needs. It does not need lmdb in a lab, and that binary is for this machine. */
 function packageFiles(root: string): ContextFile[] {
-  const built = filesUnder(root, 'dist', /^(quorate.*\.cjs|THIRD-PARTY-NOTICES\.txt|dashboard|openapi)$/)
-  return [
-    ...['package.json', ...filesUnder(root, 'bin')].map((path) => textFile(root, path)),
-    ...built.map((path) => ({ path, content: readFileSync(join(root, path)) })),
-  ]
+  const texts = ['package.json', ...filesUnder(root, 'bin')].map((path) => textFile(root, path))
+  return [...texts, ...builtFiles(root, /^(quorate\.cjs|THIRD-PARTY-NOTICES\.txt|dashboard|openapi)$/)]
+}
+
+function builtFiles(root: string, names: RegExp): ContextFile[] {
+  return filesUnder(root, 'dist', names).map((path) => ({ path, content: readFileSync(join(root, path)) }))
 }
 
 /** Returns the sorted paths of the files in and under the matching entries. By default, it skips hidden files such as .DS_Store. */
@@ -116,7 +125,7 @@ function referenceOf(name: string, files: readonly ContextFile[], settings: Vari
   return `localhost/${name}:${hash.digest('hex').slice(0, 16)}`
 }
 
-/** Every `up` reads tens of megabytes of bundles, and a CRC detects a change much faster than SHA-256. Node.js 21.0 to 22.1 have none. */
+/** Every `up` reads a bundle of over ten megabytes, and a CRC detects a change much faster than SHA-256. Node.js 21.0 to 22.1 have none. */
 function fingerprint(content: ContextFile['content']): ContextFile['content'] {
   if (typeof content === 'string' || typeof zlib.crc32 !== 'function') return content
   return `${zlib.crc32(content)}\0`

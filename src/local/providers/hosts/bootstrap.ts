@@ -6,11 +6,13 @@ import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../../base/errors.js'
 import type { SetupRole } from '../../config/layout/node-files.js'
 import { startLimitMs } from '../../context.js'
+import { versionsFile } from '../../engine/node-image/fallbacks.js'
 import { findInterface, virtualIpOf } from './addresses.js'
 import { allSettled } from './all-settled.js'
 import { addCertSans, assignedIpOf } from './assigned-addresses.js'
 import type { Installer } from './distribution.js'
 import { type Host, withPower } from './driver.js'
+import { storeFallbacks } from './image-fallbacks.js'
 import {
   advertisePatch,
   apiEndpoint,
@@ -21,6 +23,7 @@ import {
   patchFile,
   providerIdOf,
 } from './kubeadm-config.js'
+import { adminConf, storeKubeconfig } from './kubeconfig.js'
 import { type LabHost, withRole } from './lab-state.js'
 import { inTurn, type Lab } from './lab.js'
 import { checkReset, checkSetup, mountInResetPaths, startOverAdvice } from './user-mounts.js'
@@ -134,12 +137,15 @@ async function init(lab: Lab, host: Host, { progress, signal }: Work): Promise<J
   const skipsUpload = lab.state.settings?.compact && lab.hosts('control-plane').length === 1
   const args = ['init', `--config=${configFile}`, ...(skipsUpload ? [] : ['--upload-certs']), ignoredChecks(lab, host)]
   const virtualIp = lab.state.settings?.compact ? virtualIpOf(lab.state) : ''
-  const settings = { signal, config, patch: advertisePatch(lab.state, node), virtualIp }
-  const printed = await lab.distribution.init(
+  const settings = { signal, config, patch: advertisePatch(lab.state, node), virtualIp, thenPrint: [adminConf, versionsFile] }
+  const output = await lab.distribution.init(
     host,
     (flags) => run(lab, host, lab.distribution.installer, [...args, ...flags], settings),
     signal,
   )
+  const [printed = '', credentials = '', versions = ''] = output.split('\0')
+  storeKubeconfig(lab, credentials)
+  if (versions) storeFallbacks(lab, versions)
   progress.done(`Ran ${lab.distribution.installer} init on ${host.name}`)
   return joinSecretsIn(printed)
 }
@@ -217,13 +223,16 @@ interface RunSettings {
   readonly patch?: string | undefined
   /** An address that the host gets for a short time. The virtual IP's pod keeps it, instead of first checking that no other node has it. */
   readonly virtualIp?: string
+  /** Files whose contents follow the output, each after a NUL. It needs `config`. */
+  readonly thenPrint?: readonly string[]
 }
 
-/** Reads the configuration from its input, and takes the patch, the virtual IP and the command. */
+/** Reads the configuration from its input, and takes the patch, the virtual IP, the files to print and the command. */
 const preparation = `new=$(mktemp ${configFile}.XXXXXX); cat > "$new"; mv -fT "$new" ${configFile}
 if [ -n "$1" ]; then mkdir -p ${posix.dirname(patchFile)}; printf %s "$1" > ${patchFile}; fi
 if [ -n "$2" ]; then ${findInterface('2')}; ip address replace "$2/32" dev "$interface" valid_lft 20 preferred_lft 20; fi
-shift 2; exec "$@"`
+files=$3; shift 3; "$@"
+for file in $files; do printf '\\0'; cat "$file" 2> /dev/null || true; done`
 
 /** Returns the command's standard output. An error quotes only standard error, because the output can contain secrets. */
 async function run(
@@ -231,9 +240,9 @@ async function run(
   host: Host,
   program: Installer,
   args: readonly string[],
-  { signal, config = '', patch = '', virtualIp = '' }: RunSettings,
+  { signal, config = '', patch = '', virtualIp = '', thenPrint = [] }: RunSettings,
 ): Promise<string> {
-  const prefix = config ? ['sh', '-ec', preparation, 'sh', patch, virtualIp] : []
+  const prefix = config ? ['sh', '-ec', preparation, 'sh', patch, virtualIp, thenPrint.join(' ')] : []
   const { code, stdout, stderr } = await host.exec([...prefix, ...inTurn(program, args)], {
     stdin: config,
     timeoutMs: startLimitMs(lab.context, commandTimeoutMs),

@@ -66,7 +66,10 @@ export interface Host extends CommandHost {
   power(): Promise<Power>
   /** Creates the host if it is new, and resolves when systemd accepts requests. It resumes a paused host. */
   boot(timeoutMs: number): Promise<void>
-  /** Boots a new host with additional files, whose paths are relative to its root. It does nothing and returns false if the host exists. */
+  /**
+   * Starts a new host with additional files, whose paths are relative to its root. `exec` then waits for the boot, and throws if that fails.
+   * It does nothing and returns false if the host exists.
+   */
   bootWith?(files: readonly ImageFile[], timeoutMs: number): Promise<boolean>
   /** Starts a new host whose disk exists, but may be incomplete. The host neither reads nor writes that disk until it is released. */
   hold?(): Promise<HeldHost>

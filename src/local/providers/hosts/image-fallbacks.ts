@@ -10,7 +10,7 @@ import {
   versionsFile,
 } from '../../engine/node-image/fallbacks.js'
 import { withPower } from './driver.js'
-import { containerSettings, type LabState } from './lab-state.js'
+import type { LabState } from './lab-state.js'
 import { type Lab, openLab } from './lab.js'
 
 /** Returns undefined if the lab has no node image, or if that image is not known to have any. */
@@ -36,5 +36,11 @@ export async function warnOfFallbacks({ context, state }: Lab, { progress }: Wor
 async function recordFallbacks(lab: Lab): Promise<void> {
   const [host] = await withPower(lab.hosts(), 'on')
   const result = await host?.exec(['cat', versionsFile])
-  if (result?.code === 0) lab.save({ containers: { ...containerSettings(lab.state), imageFallbacks: fallbacksIn(result.stdout) } })
+  if (result?.code === 0) storeFallbacks(lab, result.stdout)
+}
+
+/** Takes the content of a host's `versionsFile`. */
+export function storeFallbacks(lab: Lab, versions: string): void {
+  const { containers } = lab.state
+  if (containers) lab.save({ containers: { ...containers, imageFallbacks: fallbacksIn(versions) } })
 }

@@ -11,22 +11,28 @@ import { apiUrl, contextName } from '../../home/cluster-state.js'
 import { withPower } from './driver.js'
 import type { Lab } from './lab.js'
 
-const adminConf = '/etc/kubernetes/admin.conf'
+export const adminConf = '/etc/kubernetes/admin.conf'
 
 /** Copies the credentials from the first control plane node that has usable ones. Returns whether the lab has a kubeconfig now. */
 export async function refreshKubeconfig(lab: Lab): Promise<boolean> {
   const hosts = lab.hosts('control-plane')
   for (const host of lab.isNew ? hosts : await withPower(hosts, 'on')) {
-    // The file is missing before `init`, and a user who practices repairs may have broken it.
-    const text = await host
-      .read(adminConf)
-      .then((content) => outerKubeconfig(lab, content))
-      .catch(() => undefined)
-    if (text === undefined) continue
-    writeFileAtomically(lab.paths.kubeconfig, text)
-    return true
+    // The file is missing before `init`.
+    if (storeKubeconfig(lab, await host.read(adminConf).catch(() => ''))) return true
   }
   return existsSync(lab.paths.kubeconfig)
+}
+
+/** Takes the content of a host's admin.conf. Returns false if it is unusable, as a user who practices repairs may have left it. */
+export function storeKubeconfig(lab: Lab, content: string): boolean {
+  let text: string | undefined
+  try {
+    text = outerKubeconfig(lab, content)
+  } catch {
+    return false
+  }
+  if (text !== undefined) writeFileAtomically(lab.paths.kubeconfig, text)
+  return text !== undefined
 }
 
 /** Throws QuorateError if no host has been initialized. */

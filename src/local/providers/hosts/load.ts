@@ -13,7 +13,8 @@ export async function labImageNodes(lab: Lab, names?: readonly string[]): Promis
   const hosts = await Promise.all(targets.map((node) => lab.activeHost(node)))
   return Promise.all(
     hosts.map(async (host): Promise<ImageNode> => {
-      const runtime = await runtimeOn(host)
+      // The compact image has no other runtime.
+      const runtime = lab.state.settings?.compact ? containerd : await runtimeOn(host)
       return {
         name: host.name,
         architecture: hostArchitecture(lab.state),

@@ -1,4 +1,5 @@
 /** `quorate up --runtime hosts`: creates a lab or starts its stopped parts, and waits until it is usable. */
+import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { QuorateError } from '../../../base/errors.js'
 import { scaled } from '../../../base/timeout-scale.js'
@@ -159,7 +160,8 @@ async function start(lab: Lab, options: ProviderOptions): Promise<Omit<LabReport
     const lateBoot = bootLate(lab, late, progress)
     await allSettled([lateBoot, bootstrap(lab, options, lateBoot), ensureGateway(lab)])
   } else if (bootstrapped) await bootstrap(lab, options)
-  const hasKubeconfig = await refreshKubeconfigAfterBoot(lab, booted)
+  // `init` has just returned the credentials of a new lab.
+  const hasKubeconfig = (lab.isNew && bootstrapped && existsSync(lab.paths.kubeconfig)) || (await refreshKubeconfigAfterBoot(lab, booted))
   if (hasKubeconfig) await writeContext(lab.context, lab, options.kubeconfig)
   if (bootstrapped) {
     await createAddOns(lab, options)

@@ -25,7 +25,8 @@ import { findInterface, hostAddresses } from '../../addresses.js'
 import { type HeldHost, type Host, isActive, type Power, type StoredLab, type Disk, type DiskFile, type RootCopy } from '../../driver.js'
 import { checkApiPort } from '../../gateway/api-port.js'
 import { containerSettings, type LabHost } from '../../lab-state.js'
-import { firstFilesArchive, formerAddressesFile, hostBootScript, partitionFile, untilSocket } from './boot-scripts.js'
+import { firstFilesArchive, formerAddressesFile, hostBootScript, partitionFile } from './boot-scripts.js'
+import { afterBoot, bootStateScript, resultAfterBoot } from './boot-wait.js'
 import { archiveOf, Container } from './container.js'
 import { hostFlags } from './flags.js'
 import { holdFile, releaseScript } from './hold.js'
@@ -40,14 +41,14 @@ import { volumeArchive, volumeFilesArchive, writeScript } from './disk.js'
 import { freeze } from './freeze.js'
 
 const bootPollMs = 250
-/** Waits a few seconds for the boot to finish, and prints systemd's state. */
-const bootStateScript = `${untilSocket('/run/systemd/private')}
-timeout 5 systemctl is-system-running --wait || systemctl is-system-running`
 const saveTimeoutMs = 600_000
 /** Some versions of runc start a command with the umask 0. */
 const inHome = ['/bin/sh', '-c', 'umask 022; cd /root; exec "$@"', 'sh']
 /** The engine's own errors start like this, and share their exit codes with programs. */
 const engineError = /^(error|cannot connect|failed to connect|permission denied while)/im
+
+/** The time limits of the boots that this process has started and not yet seen finish, by container ID. */
+const pendingBoots = new Map<string, number>()
 
 export class ContainerHost extends CommandHost implements Host {
   readonly name: string
@@ -97,7 +98,7 @@ export class ContainerHost extends CommandHost implements Host {
     if (this.#container.wasCreated || (await this.#container.find())) return false
     await this.#create()
     await this.#start([{ path: firstFilesArchive, content: tar(files), mode: 0o600 }])
-    await this.#untilBooted(timeoutMs, true)
+    pendingBoots.set(this.#container.id, timeoutMs)
     return true
   }
 
@@ -127,9 +128,10 @@ export class ContainerHost extends CommandHost implements Host {
     const { clock } = this.#lab.context
     const startMs = clock.monotonic()
     let hasStarted = wasStarted
+    const query = (options: RunOptions): Promise<RunResult> => this.#exec(['bash', '-c', bootStateScript], options)
     const check = async (): Promise<'booted' | 'booting' | 'exited'> => {
       try {
-        return (await this.hasBooted(clock, startMs, ['bash', '-c', bootStateScript])) ? 'booted' : 'booting'
+        return (await this.hasBooted(clock, startMs, query)) ? 'booted' : 'booting'
       } catch (error) {
         if (!(error instanceof QuorateError) || error.code !== 'NotRunning') throw error
         if (hasStarted) return 'exited'
@@ -249,7 +251,19 @@ export class ContainerHost extends CommandHost implements Host {
     return [this.#inventory.engine.kind, ...this.#execArgs(argv, { TERM }, terminal)]
   }
 
-  async exec(argv: readonly string[], { env = {}, ...options }: RunOptions = {}): Promise<RunResult> {
+  async exec(argv: readonly string[], options: RunOptions = {}): Promise<RunResult> {
+    const { id } = this.#container
+    const bootTimeoutMs = pendingBoots.get(id)
+    if (bootTimeoutMs === undefined) return this.#exec(argv, options)
+    // A stream cannot be sent twice.
+    const canWaitInHost = typeof (options.stdin ?? '') === 'string' && !options.onOutput
+    const result = canWaitInHost ? await this.#exec(afterBoot(argv), options).then(resultAfterBoot, ignoreNotRunning) : undefined
+    if (!result) await this.#untilBooted(bootTimeoutMs, true)
+    pendingBoots.delete(id)
+    return result ?? this.#exec(argv, options)
+  }
+
+  async #exec(argv: readonly string[], { env = {}, ...options }: RunOptions = {}): Promise<RunResult> {
     const { engine } = this.#inventory
     // Ending the engine's command does not end the program. `timeout` does, also when it receives SIGALRM early.
     // The mark has no effect, other than to identify the process.
@@ -314,4 +328,9 @@ export class ContainerHost extends CommandHost implements Host {
     const [, ...args] = await this.#readerCommand(['sh', '-c', logArchiveScript])
     yield* filesInTar(engine.stream(args))
   }
+}
+
+function ignoreNotRunning(error: unknown): undefined {
+  if (!(error instanceof QuorateError) || error.code !== 'NotRunning') throw error
+  return undefined
 }
