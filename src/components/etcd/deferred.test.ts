@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import fs, { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import fs, { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
@@ -205,6 +205,23 @@ describe.skipIf(process.platform === 'win32')('the etcd of a compact node', { ti
       expect(after.map(plain)).toEqual(before.map(plain))
       await store.revokeLease(lease)
       expect(await store.get('/k/ключ')).toBeUndefined()
+    })
+
+    it.each([[[]], [['--initial-cluster-token=other']]])('has the IDs that etcd chooses with %j', async (flags) => {
+      const member = await newMember()
+      const idsWith = async (more) => {
+        const running = member.start(undefined, [...flags, ...more])
+        const client = new MemberClient({ url: member.client, clock })
+        const { memberId, clusterId } = await vi.waitFor(() => client.status(), 60_000)
+        client.close()
+        running.kill()
+        await running.exited
+        rmSync(join(member.dataDir, 'member'), { recursive: true })
+        return { memberId, clusterId }
+      }
+      const deferred = await idsWith([])
+      expect(member.output()).toContain('Starting etcd')
+      expect(await idsWith(['--log-level=error'])).toEqual(deferred)
     })
 
     it('fails no write, and repeats or skips no event, while etcd starts', async () => {

@@ -20,6 +20,7 @@ import { type HeldPorts, holdPorts } from './held-ports.js'
 type Deps = Pick<HostedDeps, 'clock' | 'resolvePath'>
 type Exit = Awaited<RunningProgram['exited']>
 
+const defaultToken = 'etcd-cluster'
 /** It bounds the engine's memory, and the time in which etcd replays the log. */
 const logBytesMax = 16 * 2 ** 20
 /** After this time, requests go to etcd even if it does not serve, and fail with its client's errors. */
@@ -84,6 +85,7 @@ class DeferredMember implements RunningProgram, DeferredEtcd {
     const backend = new WalBackend({
       name: flagIn(args, 'name'),
       peerUrl: flagIn(args, 'initial-advertise-peer-urls'),
+      token: flagIn(args, 'initial-cluster-token') || defaultToken,
       dataDir: deps.resolvePath(flagIn(args, 'data-dir')),
       onGrowth: (bytes) => void (bytes > logBytesMax && this.start(`the log has reached ${logBytesMax / 2 ** 20} MiB`)),
       onFailure: (error) => {

@@ -1,5 +1,4 @@
 /** Holds the engine's records in memory, and makes them durable in a new data directory of etcd. Only etcd reads that directory. */
-import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { writeFileAtomically } from '../../../base/node/files.js'
 import { writeError } from '../../embedded/data-files.js'
@@ -8,7 +7,7 @@ import type { WriteBatch } from '../../engine/backend.js'
 import { MemoryBackend } from '../../memory/memory-backend.js'
 import { type FirstMember, WalEncoder } from './wal-encoder.js'
 
-export interface WalOptions extends Pick<FirstMember, 'name' | 'peerUrl'> {
+export interface WalOptions extends FirstMember {
   /** It must have no `member` directory yet. */
   readonly dataDir: string
   /** Receives the size of the log after each write. */
@@ -20,8 +19,6 @@ export interface WalOptions extends Pick<FirstMember, 'name' | 'peerUrl'> {
 const firstLog = 'member/wal/0000000000000000-0000000000000000.wal'
 /** The size of etcd's own files. It recognizes a write that a crash has torn by the zeros after it. */
 const fileBytes = 64_000_000
-
-const randomId = (): string => String(randomBytes(8).readBigUInt64BE() || 1n)
 
 export class WalBackend extends MemoryBackend {
   readonly #options: WalOptions
@@ -35,7 +32,7 @@ export class WalBackend extends MemoryBackend {
     super()
     this.#options = options
     const path = join(options.dataDir, firstLog)
-    const head = this.#encoder.head({ ...options, memberId: randomId(), clusterId: randomId() })
+    const head = this.#encoder.head(options)
     writeFileAtomically(path, head, { durable: true })
     this.#end = head.length
     this.#file = openDiskFile(path)

@@ -2,6 +2,7 @@
  * Encodes the write-ahead log of a new etcd cluster with one member, as etcd's `server/storage/wal` writes it. etcd 3.4 to 3.7 build their
  * database from such a log when they start. Each transaction in it takes the next revision, so etcd arrives at the engine's revisions.
  */
+import { createHash } from 'node:crypto'
 import { bytes, type Field, id64, int, message, nested } from '../../../base/proto-messages.js'
 import { wire } from '../../../base/protowire.js'
 import type { RevisionRecord, WriteBatch } from '../../engine/backend.js'
@@ -10,9 +11,8 @@ import { leaseGrantRequest, leaseRevokeRequest, txnRequest } from '../rpc.js'
 export interface FirstMember {
   readonly name: string
   readonly peerUrl: string
-  /** Both IDs are unsigned 64-bit integers in decimal. */
-  readonly memberId: string
-  readonly clusterId: string
+  /** The value of --initial-cluster-token. */
+  readonly token: string
 }
 
 /** The log's messages are proto2, in which etcd also writes a zero. */
@@ -54,7 +54,10 @@ export class WalEncoder {
   #index = 0
 
   /** Returns the start of the log, which makes `member` the only one. Call it first. */
-  head({ name, peerUrl, memberId, clusterId }: FirstMember): Buffer {
+  head({ name, peerUrl, token }: FirstMember): Buffer {
+    // These are the IDs that etcd would choose, on which its peers rely to notice that a member has lost its data.
+    const memberBytes = idOf(peerUrl + token)
+    const [memberId, clusterId] = [memberBytes, idOf(memberBytes)].map((id) => String(id.readBigUInt64BE()))
     // JSON.stringify would round the ID.
     const context = Buffer.from(`{"id":${memberId},"peerURLs":${JSON.stringify([peerUrl])},"name":${JSON.stringify(name)}}`)
     return Buffer.concat([
@@ -97,6 +100,10 @@ export class WalEncoder {
     frame.set(encoded, lengthBytes)
     return frame
   }
+}
+
+function idOf(source: string | Buffer): Buffer {
+  return createHash('sha1').update(source).digest().subarray(0, 8)
 }
 
 function transactionOf({ events }: RevisionRecord): RaftRequest {
