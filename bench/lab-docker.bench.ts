@@ -1,8 +1,7 @@
 /** Compares this build's default lab in Docker with the same lab in namespaces. Docker is the tests' private engine, which needs root. */
-import { join } from 'node:path'
 import { Cgroups } from '../src/local/linux/namespaces/cgroups.js'
 import { missingForHosts } from '../src/local/linux/namespaces/needs.js'
-import { defaultCache, startEngine, type TestEngine, whyNoEngine } from '../test/support/engine/engine.js'
+import { startEngine, stateDirectory, type TestEngine, whyNoEngine } from '../test/support/engine/engine.js'
 import { takeTurns } from './comparison.js'
 import { labRound, labRows } from './lab/rounds.js'
 import { accountingGroup } from './lab/usage.js'
@@ -14,7 +13,7 @@ const ratioMax = 1.5
 
 /** Returns the cgroup of the engine's containers, which excludes the engine's own processes. */
 function containerGroups(): string[] {
-  return [accountingGroup(new Cgroups(join(defaultCache, 'docker')), 'docker')]
+  return [accountingGroup(new Cgroups(stateDirectory('docker')), 'docker')]
 }
 
 async function compareDrivers(engine: TestEngine): Promise<void> {

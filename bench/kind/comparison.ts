@@ -1,7 +1,6 @@
 /** Lets kind and Quorate's compact nodes take turns in one engine. */
-import { join } from 'node:path'
 import { Cgroups } from '../../src/local/linux/namespaces/cgroups.js'
-import { defaultCache } from '../../test/support/engine/engine.js'
+import { stateDirectory } from '../../test/support/engine/engine.js'
 import { takeTurns } from '../comparison.js'
 import { figure, median } from '../processes.js'
 import type { Figures } from '../report.js'
@@ -15,7 +14,7 @@ import { type KindRow, kindRows, type Targets } from './rows.js'
 export function compareWithKind(controlPlanes: number, targets: Targets = {}): Promise<void> {
   const idleSeconds = setting('IDLE_SECONDS', 60)
   return withPeer(controlPlanes, async (_, tools) => {
-    const groups = new Cgroups(join(defaultCache, 'docker'))
+    const groups = new Cgroups(stateDirectory('docker'))
     for (const [side, tool] of Object.entries(tools)) {
       console.error(`${side}: filling the caches`)
       await kindRound(tool, groups, 0)

@@ -106,7 +106,8 @@ const longSuites = [
     minutes: 45,
     machine: ['root', 'Debian'],
     programs: [...enginePrograms, ...standInPrograms, 'docker', 'dockerd', 'docker-registry', 'busybox'],
-    options: { KUBERNETES_DIRS: 'DIRECTORY' },
+    // The release check keeps only the options whose example is DIRECTORY, and its record is about the installed engine.
+    options: { KUBERNETES_DIRS: 'DIRECTORY', DOCKER_DIR: 'DIR' },
     steps: [{ vitest: { include: ['test/lab/docker/*.test.ts'] } }],
   },
   {

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # The first process of an engine's namespaces. It shuts the engine down when standard input ends, so also when the test crashes.
 # It starts in the directory that stores the engine's state. Arguments: docker or podman, the socket, and NAME=ADDRESS for each registry.
+# DAEMON_SETTINGS has the content of Docker's daemon.json.
 set -eu
 umask 022
 kind=$1 socket=$2
@@ -14,7 +15,7 @@ for dir in etc opt; do
 done
 mkdir -p lib/tmp /etc/containers /etc/docker
 cp "$(dirname "$0")/containers.conf" /etc/containers/
-echo '{}' > /etc/docker/daemon.json
+echo "$DAEMON_SETTINGS" > /etc/docker/daemon.json
 mount -n --bind lib /var/lib
 mount -n -t tmpfs -o mode=755 tmpfs /run
 mount -n -t tmpfs tmpfs /dev/shm

@@ -7,10 +7,11 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { Cgroups } from '../../../src/local/linux/namespaces/cgroups.js'
 import { machineState } from '../hosts/machine-state.js'
 import { type PlainUser, plainUser } from '../hosts/plain-user.js'
-import { run } from '../programs.js'
+import { must, run } from '../programs.js'
 import { baseImage } from './base-image.js'
-import { defaultCache, startEngine, type TestEngine, whyNoEngine } from './engine.js'
+import { startEngine, stateDirectory, type TestEngine, whyNoEngine } from './engine.js'
 import type { EngineKind } from './machine.js'
+import { otherDocker } from './other-docker.js'
 import { type Installation, installForUser } from './user.js'
 
 const image = 'localhost/echo'
@@ -28,7 +29,8 @@ function echo(port: number): Promise<string | undefined> {
 export function describeEngine(kind: EngineKind): void {
   const reason = whyNoEngine(kind)
   describe.skipIf(reason)(`the private ${kind} engine${reason ? ` (${reason})` : ''}`, { timeout: 300_000 }, () => {
-    const directory = join(defaultCache, kind)
+    const directory = stateDirectory(kind)
+    const other = otherDocker(kind)
     let user: PlainUser
     let engine: TestEngine
     let installed: Installation
@@ -63,6 +65,20 @@ export function describeEngine(kind: EngineKind): void {
       expect(await installed.must('id', ['-u'])).toBe(`${user.owner}\n`)
       expect(await installed.quorate('--version')).toMatch(/\d+\.\d+\.\d+/)
     })
+
+    if (other)
+      it('uses the daemon, the client and BuildKit of DOCKER_DIR, with the containerd image store', async () => {
+        const versionOf = async (name: string) => /version ([^,]+)/.exec(await must(join(other.directory, name), ['--version']))?.[1]
+        const versions = `${await versionOf('docker')} ${await versionOf('dockerd')}\n`
+        for (const docker of [(args: string[]) => client(...args), engine.run]) {
+          expect(await docker(['version', '--format={{.Client.Version}} {{.Server.Version}}'])).toBe(versions)
+          expect(await docker(['build', '--help'])).toContain('docker buildx build')
+        }
+        const info = await client('info')
+        expect(info).toContain('io.containerd.snapshotter')
+        expect(await client('history', image)).toContain('buildkit')
+        console.log(await client('version'), info)
+      })
 
     it('denies other users access to its socket', async () => {
       const access = async (id: number) =>

@@ -14,6 +14,7 @@ import { must, type RunOptions } from '../programs.js'
 import { baseArchive, baseImage } from './base-image.js'
 import { type EngineKind, EngineMachine } from './machine.js'
 import { startMirror } from './mirror.js'
+import { otherDocker } from './other-docker.js'
 
 export interface EngineOptions {
   /** The only user besides root who can open the socket. */
@@ -42,11 +43,15 @@ export interface TestEngine {
 export const defaultCache = fileURLToPath(new URL('../../../.engines', import.meta.url))
 const programs = { docker: ['docker', 'dockerd'], podman: ['podman', '/usr/lib/podman/netavark', '/usr/lib/podman/aardvark-dns'] }
 
+/** Returns the directory with the engine's images and log. */
+export const stateDirectory = (kind: EngineKind, cache = defaultCache): string => resolve(cache, otherDocker(kind)?.stateName ?? kind)
+
 /** Returns the reason why this machine cannot run the engine, or undefined if it can. */
 export function whyNoEngine(kind: EngineKind): string | undefined {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return `a private ${kind} engine needs root on Linux`
+  const path = otherDocker(kind)?.prependTo(systemPath) ?? systemPath
   const missing = [...programs[kind], 'runc', 'ip', 'iptables', 'dnsmasq', 'apt-get'].filter(
-    (program) => !systemPath.split(':').some((dir) => existsSync(resolve(dir, program))),
+    (program) => !path.split(':').some((dir) => existsSync(resolve(dir, program))),
   )
   return missing.length > 0 ? `a private ${kind} engine needs ${missing.join(', ')}` : undefined
 }
@@ -55,14 +60,15 @@ export function whyNoEngine(kind: EngineKind): string | undefined {
 export async function startEngine(kind: EngineKind, options: EngineOptions = {}): Promise<TestEngine> {
   const { QUORATE_NODE_DOWNLOADS: ownList } = process.env
   const { user, cache = defaultCache, servesDownloads = !ownList && process.arch === 'x64' } = options
-  const directory = resolve(cache, kind)
+  const other = otherDocker(kind)
+  const directory = stateDirectory(kind, cache)
   const release = claim(directory)
   // A socket's path must be short, and the user may have no access to the cache. The next run finds this directory after a crash.
   const sockets = join(tmpdir(), `quorate-${kind}-${createHash('sha256').update(directory).digest('hex').slice(0, 12)}`)
   const socket = join(sockets, 'engine.sock')
-  const machine = new EngineMachine(kind, directory, socket)
+  const machine = new EngineMachine(kind, directory, socket, other)
   const list = join(sockets, 'downloads.txt')
-  const env = {
+  const env: Record<string, string> = {
     [kind === 'docker' ? 'DOCKER_HOST' : 'CONTAINER_HOST']: `unix://${socket}`,
     QUORATE_BASE_IMAGE: baseImage,
     QUORATE_NODE_DOWNLOADS: servesDownloads ? list : (ownList ?? ''),
@@ -78,7 +84,8 @@ export async function startEngine(kind: EngineKind, options: EngineOptions = {})
     socket,
     env,
     // The flag overrides any context or connection that the caller has selected, so clean-up never reaches another engine.
-    run: (args, options) => must(kind, [kind === 'docker' ? '--host' : '--url', `unix://${socket}`, ...args], options),
+    run: (args, options) =>
+      must(kind, [kind === 'docker' ? '--host' : '--url', `unix://${socket}`, ...args], { ...options, env: { ...env, ...options?.env } }),
     stop: (options) => (options?.hard ? machine.cutPower() : machine.shutDown()),
     async start() {
       await machine.boot()
@@ -104,6 +111,7 @@ export async function startEngine(kind: EngineKind, options: EngineOptions = {})
     await removeMachine()
     mkdirSync(sockets)
     chmodSync(sockets, 0o711)
+    Object.assign(env, other?.setUpClient(join(sockets, 'client'), process.env['PATH'] ?? systemPath))
     if (servesDownloads) stopMirror = await startMirror(join(cache, 'downloads'), list)
     await engine.start()
     await removeAllButImages(engine)

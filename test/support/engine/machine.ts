@@ -7,6 +7,7 @@ import { pollUntil } from '../../../src/base/poll.js'
 import { realClock } from '../../../src/base/real-clock.js'
 import { Cgroups, inCgroups } from '../../../src/local/linux/namespaces/cgroups.js'
 import { systemPath } from '../../../src/local/command-host.js'
+import type { OtherDocker } from './other-docker.js'
 
 export type EngineKind = 'docker' | 'podman'
 
@@ -25,6 +26,7 @@ export class EngineMachine {
     readonly kind: EngineKind,
     readonly directory: string,
     readonly socket: string,
+    readonly other?: OtherDocker,
   ) {
     this.#cgroups = new Cgroups(directory)
     this.#log = join(directory, 'engine.log')
@@ -63,9 +65,10 @@ export class EngineMachine {
   }
 
   #spawn([program = '', ...args]: readonly string[]): ChildProcess {
+    const env = { PATH: this.other?.prependTo(systemPath) ?? systemPath, DAEMON_SETTINGS: JSON.stringify(this.other?.daemonSettings ?? {}) }
     const log = openSync(this.#log, 'a')
     try {
-      return spawn(program, args, { cwd: this.directory, detached: true, env: { PATH: systemPath }, stdio: ['pipe', log, log] })
+      return spawn(program, args, { cwd: this.directory, detached: true, env, stdio: ['pipe', log, log] })
     } finally {
       closeSync(log)
     }

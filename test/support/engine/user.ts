@@ -7,6 +7,7 @@ import { packInstallation } from '../../../src/adm/provider/tarball.js'
 import type { TestUser } from '../cluster.js'
 import { must, type Run, type RunOptions, run } from '../programs.js'
 import type { TestEngine } from './engine.js'
+import { otherDocker } from './other-docker.js'
 
 export interface Installation {
   /** The user's home, which is also the default working directory. */
@@ -26,11 +27,14 @@ const timeoutMs = 1_200_000
 const inherited = ['NODE_EXTRA_CA_CERTS', 'QUORATE_TIMEOUT_SCALE']
 
 /** Returns the current build, packed and installed in a new home of the user that `startEngine` was given. */
-export async function installForUser(user: TestUser, engine: Pick<TestEngine, 'env'>): Promise<Installation> {
+export async function installForUser(user: TestUser, engine: Pick<TestEngine, 'env' | 'kind'>): Promise<Installation> {
   const home = mkdtempSync(join(tmpdir(), 'quorate-home-'))
   const remove = (): void => rmSync(home, { recursive: true, force: true })
   const prefix = join(home, '.local')
+  const path = [join(prefix, 'bin'), '/usr/local/bin', '/usr/bin', '/bin'].join(delimiter)
+  let client: Record<string, string> | undefined
   try {
+    client = otherDocker(engine.kind)?.setUpClient(join(home, '.docker'), path)
     const tarball = join(home, 'quorate.tgz')
     writeFileSync(tarball, packInstallation(root))
     mkdirSync(join(prefix, 'lib'), { recursive: true })
@@ -46,7 +50,8 @@ export async function installForUser(user: TestUser, engine: Pick<TestEngine, 'e
     ...Object.fromEntries(Object.entries(process.env).filter(([name]) => inherited.includes(name))),
     ...engine.env,
     HOME: home,
-    PATH: [join(prefix, 'bin'), '/usr/local/bin', '/usr/bin', '/bin'].join(delimiter),
+    PATH: path,
+    ...client,
   }
   const asUser =
     <T>(start: (program: string, args: readonly string[], options: RunOptions) => T) =>
