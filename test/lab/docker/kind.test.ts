@@ -61,6 +61,7 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
               { hostPath: './my data', containerPath: '/data' },
               { hostPath: './my data', containerPath: '/read-only', readOnly: true, propagation: 'HostToContainer' },
               { hostPath: `${inVm}/file`, containerPath: '/var/run/file' },
+              { hostPath: '/usr/share/zoneinfo/Etc/UTC', containerPath: '/etc/localtime', readOnly: true },
             ],
           },
         ],
@@ -85,6 +86,7 @@ describeLaptop('docker', 'scripts for kind', (laptop) => {
       expect(await sh(`echo hello > 'my data/in'; docker exec kind-worker cp /read-only/in /data/out; cat 'my data/out'`)).toBe('hello')
       await expect(sh('docker exec kind-worker touch /read-only/in')).rejects.toThrow('Read-only file system')
       expect(await sh('docker exec kind-worker cat /var/run/file')).toBe('from the VM')
+      await expect(sh('docker exec kind-worker touch /etc/localtime')).rejects.toThrow('Read-only file system')
       expect(existsSync(inVm)).toBe(false)
     })
 

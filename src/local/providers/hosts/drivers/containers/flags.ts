@@ -82,9 +82,23 @@ function ipv6Flags(state: LabState): string[] {
   return hasIpv6(state) ? ['--sysctl=net.ipv6.conf.all.disable_ipv6=0'] : []
 }
 
+/** The absolute symbolic links of Debian at which users mount files. /var/run itself stays, because /run is already a mount point. */
+const absoluteLinks: readonly (readonly [link: RegExp, destination: string])[] = [
+  [/^\/var\/run(?=\/.)/, '/run'],
+  [/^\/var\/lock(?=\/|$)/, '/run/lock'],
+  [/^\/etc\/localtime$/, '/usr/share/zoneinfo/Etc/UTC'],
+  [/^\/usr\/lib\/ssl\/cert\.pem$/, '/etc/ssl/certs/ca-certificates.crt'],
+  [/^\/usr\/lib\/ssl(?=\/(certs|private|openssl\.cnf)(\/|$))/, '/etc/ssl'],
+]
+
+/** Returns the path at which the mount ends up. Docker 28.5 cannot copy files into a container if a target has an absolute link. */
+function resolvedTarget(target: string): string {
+  return absoluteLinks.reduce((path, [link, destination]) => path.replace(link, destination), target)
+}
+
 /** Unlike --mount, this flag can relabel files, and lets Docker create a missing directory in its VM. */
-function mountFlag({ source, target, readOnly, options = [] }: Mount): string {
-  return `--volume=${source}:${target}:${[readOnly ? 'ro' : 'rw', ...options].join(',')}`
+export function mountFlag({ source, target, readOnly, options = [] }: Mount): string {
+  return `--volume=${source}:${resolvedTarget(target)}:${[readOnly ? 'ro' : 'rw', ...options].join(',')}`
 }
 
 /** Podman chooses a free port only if the host port is empty. */
