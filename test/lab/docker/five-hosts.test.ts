@@ -62,7 +62,9 @@ describeLaptop('docker', 'three control planes and two workers in Docker', (lapt
   it('passes `quorate e2e`', () => expectE2e(laptop))
 
   it('runs a locally built image, which answers curl', async () => {
-    const nodeImage = (await laptop.engine.run(['inspect', '--format={{.Image}}', 'quorate-default-cp-1'])).trim()
+    const id = (await laptop.engine.run(['inspect', '--format={{.Image}}', 'quorate-default-cp-1'])).trim()
+    // BuildKit takes an ID after FROM as the name of an image in Docker Hub.
+    const nodeImage = (await laptop.engine.run(['image', 'inspect', '--format={{index .RepoTags 0}}', id])).trim()
     await laptop.user.must('docker', ['build', '--tag=web:dev', '-'], { input: dockerfile(nodeImage) })
     await quorate('load', 'web:dev')
     await kubectl('create', 'deployment', 'web', '--image=web:dev')
