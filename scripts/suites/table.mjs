@@ -391,7 +391,7 @@ const systemTestsInSource = [
   'src/sdk/{control-planes,runtime/contents}.test.ts',
   // These start etcd, create network namespaces, or replay recorded cases for minutes.
   'src/adm/etcd/{etcd-operations,histories,restore-on-etcd}.test.ts',
-  'src/components/etcd/deferred.test.ts',
+  'src/components/etcd/deferred-on-etcd.test.ts',
   'src/components/kube-scheduler/main.test.ts',
   'src/network/ruleset/render.test.ts',
   'src/proxy/nftables/{history,packets}.test.ts',
