@@ -13,6 +13,7 @@ import { driverKinds } from '../../local/config/options.js'
 import { Engine } from '../../local/engine/engine.js'
 import { engineInfo } from '../../local/engine/info.js'
 import { type CommonState, hasLabFormat, listClusterNames } from '../../local/home/cluster-state.js'
+import { labMachine, newestLabMinor } from '../../local/linux/upstream-needs.js'
 import type { DistributionFlags } from '../../local/upstream/choice.js'
 import { removeIfVanished } from '../../local/vanished.js'
 import { localContext } from '../local/context.js'
@@ -25,6 +26,7 @@ import { waitOption } from '../local/values.js'
 import { checkContextName, exportContext } from './export-context.js'
 import { ignoredVariables } from './ignored-variables.js'
 import { labFlagsOf } from './lab-variables.js'
+import { type ReleaseSurroundings, withNeededRelease } from './needed-release.js'
 import { chooseNodes, type Surroundings } from './node-choice.js'
 import { defaultKindName, givenName, inform, isQuiet, kindCommand, type KindFlags, nameOf, nameOption, withBestEffort } from './options.js'
 import { checkKindCluster, isKindCluster } from './own-clusters.js'
@@ -75,9 +77,10 @@ async function create({ runtime, ...flags }: CreateFlags, command: Command): Pro
   checkContextName(name, flags)
   const image = flags.image || firstImage(file.config)
   const nodes = { ...labFlags, ...(await chooseNodes({ ...flags, ...given, image }, surroundingsOf(command))) }
+  const chosen = await withNeededRelease({ ...withBestEffort(flags), ...nodes, kindNames: true }, file, surroundingsOf(command))
   // kind waits only on request. Scripts that already use other nodes may rely on the wait.
-  const wait = nodes.controlPlane === 'compact' && command.getOptionValueSource('wait') === 'default' ? 0 : flags.wait
-  const upFlags: UpFlags = { ...withBestEffort(flags), ...nodes, wait, kindNames: true }
+  const wait = chosen.controlPlane === 'compact' && command.getOptionValueSource('wait') === 'default' ? 0 : flags.wait
+  const upFlags: UpFlags = { ...chosen, wait }
   const { cluster, text } = await startCluster(name, upFlags, file, isQuiet(command) ? undefined : process.stderr)
   warnIgnored(ignoredVariables(process.env, openCluster(localContext(), name).driver))
   inform(command, text)
@@ -103,11 +106,12 @@ async function checkNameFree(name: string, command: Command): Promise<void> {
   inform(command, `Replacing cluster "${name}", whose containers and volumes have been removed.`)
 }
 
-function surroundingsOf(command: Command): Surroundings {
+function surroundingsOf(command: Command): Surroundings & ReleaseSurroundings {
   const { clock } = localContext()
   return {
     env: process.env,
     usableEngine: (kind) => engineInfo(new Engine(kind, clock)).catch(() => undefined),
+    newestMinor: async (kind) => newestLabMinor(await labMachine(clock, kind)),
     inform: (message) => inform(command, message),
   }
 }

@@ -7,6 +7,9 @@ import { isQuiet, kindCommand } from './options.js'
 /** The release whose flags, fields and rules for patches Quorate follows. It is the first that writes kubeadm's v1beta4. */
 const kindVersion = '0.32.0'
 
+/** The minor version of that release's default node image. */
+export const kindDefaultMinor = '1.36'
+
 const goNames: Readonly<Record<string, string>> = { win32: 'windows', x64: 'amd64' }
 
 export function versionLine(): string {

@@ -1,0 +1,50 @@
+/** Chooses an upstream release for a kind configuration that pins none, but needs a gate, API or flag that only upstream's components have. */
+import { QuorateError } from '../../base/errors.js'
+import { changesResult } from '../../component-base/ignored/ignored-settings.js'
+import { asInKind } from '../../local/config/kind/impacts.js'
+import { firstImage } from '../../local/config/kind/node-image.js'
+import { planKindCluster } from '../../local/config/kind/plan.js'
+import type { IgnoredField } from '../../local/config/kind/review.js'
+import { type EngineKind, isEngine } from '../../local/engine/engine.js'
+import { isDistributionChosen } from '../../local/upstream/choice.js'
+import type { UpFlags } from '../local/up-flags.js'
+import { type KindFile, needsOwnComponents } from '../local/up-kind-file.js'
+import { kindDefaultMinor } from './version.js'
+
+export interface ReleaseSurroundings {
+  readonly env: NodeJS.ProcessEnv
+  /** Returns the newest minor version that the engine can run, such as "1.34", or undefined if it sets no limit. */
+  newestMinor(engine: EngineKind): Promise<string | undefined>
+  inform(message: string): void
+}
+
+/** Returns the flags with kind's default release if that honors the file and Quorate's components do not. The user's choices always stay. */
+export async function withNeededRelease(flags: UpFlags, file: KindFile, surroundings: ReleaseSurroundings): Promise<UpFlags> {
+  const { env } = surroundings
+  const engine = flags.driver ?? (flags.runtime ? undefined : env.QUORATE_DRIVER)
+  const hasImage = flags.image || flags.nodeImage || firstImage(file.config)
+  const isChosen = hasImage || flags.bestEffort || needsOwnComponents(flags) || isDistributionChosen(flags, env)
+  if (!flags.config || !isEngine(engine) || isChosen) return flags
+  const own = await ignoredWith(file, undefined)
+  const unmet = own?.filter(({ impact }) => impact === changesResult).map(({ field }) => field)
+  if (unmet?.length === 0) return flags
+  const minor = (await surroundings.newestMinor(engine)) ?? kindDefaultMinor
+  const upstream = await ignoredWith(file, `v${minor}.0`)
+  // For an older release, kind skips the patches for a newer version of kubeadm's API.
+  const isNewlySkipped = ({ field, impact }: IgnoredField): boolean => impact === asInKind && !own?.some((each) => each.field === field)
+  if (!upstream || upstream.some((each) => each.impact === changesResult || isNewlySkipped(each))) return flags
+  const subject = unmet ? [...new Set(unmet)].join(', ') : file.source
+  surroundings.inform(`Using upstream Kubernetes ${minor}, because Quorate's components cannot honor ${subject}.`)
+  const { controlPlane: _controlPlane, isControlPlaneImplied: _isImplied, ...others } = flags
+  return { ...others, kubernetesVersion: minor }
+}
+
+/** Returns undefined if the components reject the file. */
+async function ignoredWith({ config, source }: KindFile, version: string | undefined): Promise<readonly IgnoredField[] | undefined> {
+  try {
+    return (await planKindCluster(config, 'hosts', source, version, { hasEngine: true })).ignored
+  } catch (error) {
+    if (error instanceof QuorateError && error.code === 'BadConfig') return undefined
+    throw error
+  }
+}
