@@ -85,7 +85,8 @@ describe('a pinned version', () => {
   })
 
   it.runIf(process.platform === 'linux').each([
-    [images('v1.30.0'), {}, 'v1.30.0 is not supported'],
+    [images('v1.30.0'), {}, 'v1.30.0 is not supported outside a lab'],
+    [images('v1.23.0'), {}, 'v1.23.0 is not supported'],
     [images('v1.33.1', 'v1.32.0'), {}, 'nodes[1].image: the cluster runs Kubernetes v1.33.1, not v1.32.0'],
     [{}, { image: 'kindest/node:latest' }, '--image: its tag is not a Kubernetes version'],
     [images('v1.33.1'), { faults: true }, "needs Quorate's own API server"],

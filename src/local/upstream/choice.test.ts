@@ -38,8 +38,8 @@ describe('a new cluster', () => {
   })
 
   it('rejects old versions and contradictions', () => {
-    expect(() => requestedRelease({ kubernetesVersion: '1.30' }, {})).toThrow('--kubernetes-version: Kubernetes v1.30 is not supported')
-    expect(() => requestedRelease({}, upstream, 'kindest/node:v1.29.2')).toThrow('the node image kindest/node:v1.29.2')
+    expect(() => requestedRelease({ kubernetesVersion: '1.23' }, {})).toThrow('--kubernetes-version: Kubernetes v1.23 is not supported')
+    expect(() => requestedRelease({}, upstream, 'kindest/node:v1.19.1')).toThrow('the node image kindest/node:v1.19.1')
     expect(() => requestedRelease({ distribution: 'quorate', kubernetesVersion: '1.34' }, {})).toThrow('conflicts with --distribution')
     expect(() => requestedRelease({}, { QUORATE_DISTRIBUTION: 'k3s' })).toThrow('"k3s" is not a distribution')
   })

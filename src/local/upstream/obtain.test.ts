@@ -289,7 +289,7 @@ describe.skipIf(process.platform !== 'linux')('a directory of binaries (skipped 
     await expect(obtain({ directory, version: '1.34' })).rejects.toThrow(`v1.34 was requested, but ${directory} has v1.33.4`)
     writeFakeBinaries(directory, 'v1.34.3', ['kube-controller-manager', 'etcd'])
     await expect(obtain({ directory }, binariesFor.processes)).rejects.toThrow('but kube-controller-manager is v1.34.3')
-    await expect(obtain({ directory: directoryWith('v1.30.0', 'kube-apiserver') })).rejects.toThrow('v1.30.0 is not supported')
+    await expect(obtain({ directory: directoryWith('v1.23.0', 'kube-apiserver') })).rejects.toThrow('v1.23.0 is not supported')
     await expect(obtain({ directory: directoryWith('unknown', 'kube-apiserver') })).rejects.toThrow('it printed no version')
   })
 })

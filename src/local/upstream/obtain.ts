@@ -12,7 +12,7 @@ import type { Network } from './http-get.js'
 import type { UpstreamBinary, UpstreamRelease } from './release.js'
 import { sourcesOf } from './sources.js'
 import { type BinaryTarget, foreignTarget, thisTarget } from './target.js'
-import { isFullVersion, parseVersion, satisfies } from './version.js'
+import { isFullVersion, minorOf, oldestMinorWithoutKubeadm, parseVersion, satisfies } from './version.js'
 
 export interface ReleaseRequest {
   /** A minor or full version. Defaults to the version in the directory, or to the minor version that Quorate serves. */
@@ -39,8 +39,10 @@ export async function resolveRelease(
   const target = foreignTarget(context.platform, request.target)
   checkPublished((target ?? context.platform).os, binaries)
   const requested = request.version === undefined ? undefined : parseVersion(request.version, 'the Kubernetes version')
-  if (request.directory !== undefined) return releaseIn(context, resolve(request.directory), requested, target)
-  const version = requested ?? `v1.${kubernetesMinor}`
+  const own = request.directory === undefined ? undefined : await releaseIn(context, resolve(request.directory), requested, target)
+  const version = own?.version ?? requested ?? `v1.${kubernetesMinor}`
+  checkAge(version, binaries)
+  if (own) return own
   if (isFullVersion(version)) return { version, target }
   const cached = newestCached(context, version, binaries, target)
   if (cached !== undefined) return { version: cached, target }
@@ -80,6 +82,13 @@ export async function online<T>({ clock }: LocalContext, options: ObtainOptions,
     if (signal.aborted) throw new QuorateError('Interrupted', 'interrupted: run the command again to resume the download')
     throw error
   }
+}
+
+function checkAge(version: string, binaries: readonly UpstreamBinary[]): void {
+  if (binaries.includes('kubeadm') || minorOf(version) >= oldestMinorWithoutKubeadm) return
+  throw new QuorateError('BadUsage', `Kubernetes ${version} is not supported outside a lab`, {
+    remedy: `Use 1.${oldestMinorWithoutKubeadm} or later. For a cluster, you can add --driver docker instead.`,
+  })
 }
 
 function checkPublished(os: NodeJS.Platform, binaries: readonly UpstreamBinary[]): void {

@@ -2,8 +2,11 @@
 import { kubernetesMinor } from '../../api/version.js'
 import { QuorateError } from '../../base/errors.js'
 
-/** The first release whose kubeadm reads v1beta4, the configuration format of labs. */
-export const oldestMinor = 31
+/** The first release without dockershim. Earlier kubelets need other flags, and before 1.23 a CRI version that containerd 2 lacks. */
+export const oldestMinor = 24
+
+/** Outside a lab, Quorate writes the components' flags itself, and they are those of recent releases. */
+export const oldestMinorWithoutKubeadm = 31
 
 const versionPattern = /^v?(1\.(?:0|[1-9]\d{0,2})(?:\.(?:0|[1-9]\d{0,2})(?:-(?:alpha|beta|rc)\.\d{1,3})?)?)$/
 

@@ -1,7 +1,6 @@
 /** Builds a lab's cluster by running `quorate etcd install`, and Quorate's or kubeadm's `init` and `join`, as the deployment guides do. */
 import { posix } from 'node:path'
 import { clusterDocument } from '../../../adm/etcd/external-cluster.js'
-import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import { parseYamlFile } from '../../../api/codec/yaml/yaml-file.js'
 import { QuorateError } from '../../../base/errors.js'
 import type { SetupRole } from '../../config/layout/node-files.js'
@@ -16,6 +15,7 @@ import { storeFallbacks } from './image-fallbacks.js'
 import {
   advertisePatch,
   apiEndpoint,
+  configText,
   initDocuments,
   type LabNode,
   nodeDocument,
@@ -132,7 +132,7 @@ async function init(lab: Lab, host: Host, { progress, signal }: Work): Promise<J
   const others = await Promise.all(lab.hosts('control-plane').flatMap((each) => (each.name === host.name ? [] : assignedIpOf(each))))
   const certSans = [node.assignedIp, ...others].flatMap((address) => address ?? [])
   const documents = initDocuments(lab.state, { ...lab.distribution.kubeadmSettings(), certSans }, node, base)
-  const config = documents.map((document) => writeYaml(document)).join('---\n')
+  const config = configText(lab.state, documents)
   // `node add` uploads the certificates when another control plane node needs them.
   const skipsUpload = lab.state.settings?.compact && lab.hosts('control-plane').length === 1
   const args = ['init', `--config=${configFile}`, ...(skipsUpload ? [] : ['--upload-certs']), ignoredChecks(lab, host)]
@@ -180,7 +180,8 @@ async function newJoinSecrets(lab: Lab, forControlPlane: boolean, { signal }: Wo
 async function uploadCertificates(lab: Lab, host: Host, signal: AbortSignal): Promise<string> {
   const args = ['init', 'phase', 'upload-certs', '--upload-certs']
   if (lab.state.store !== 'external') return runInstaller(lab, host, args, signal)
-  await host.write(externalEtcdFile, clusterDocument(lab.hosts('etcd').map(({ name, ip }) => ({ name, address: ip }))))
+  const cluster = clusterDocument(lab.hosts('etcd').map(({ name, ip }) => ({ name, address: ip })))
+  await host.write(externalEtcdFile, configText(lab.state, [parseYamlFile(cluster, externalEtcdFile) as object]))
   return runInstaller(lab, host, [...args, `--config=${externalEtcdFile}`], signal)
 }
 
@@ -202,7 +203,7 @@ async function join(lab: Lab, host: Host, secrets: JoinSecrets, { progress, sign
   })
   const args = ['join', `--config=${configFile}`, ignoredChecks(lab, host)]
   const patch = isControlPlane ? advertisePatch(lab.state, node) : undefined
-  await run(lab, host, lab.distribution.installer, args, { signal, config: writeYaml(configuration), patch })
+  await run(lab, host, lab.distribution.installer, args, { signal, config: configText(lab.state, [configuration]), patch })
   if (isControlPlane) await lab.distribution.afterControlPlaneJoin?.(host)
   progress.done(`Ran ${lab.distribution.installer} join on ${host.name}`)
 }

@@ -1,5 +1,6 @@
 /** The kubeadm configuration with which a lab's hosts run `init` and `join`. */
 import { posix } from 'node:path'
+import { writeYaml } from '../../../api/codec/yaml/write-yaml.js'
 import { ipFamilyOf } from '../../../api/ip-families.js'
 import type { JsonValue } from '../../../api/object.js'
 import type { ControlPlaneComponentName } from '../../../manifests/control-plane.js'
@@ -8,6 +9,7 @@ import { type Arg, kubeletArgsOf, type NodeSettings } from '../../config/layout/
 import { sharedDiskSettings } from '../../../adm/kubelet/shared-disk.js'
 import { labSubnets } from './addresses.js'
 import { apiNames } from './drivers/containers/internal-api.js'
+import { forRelease } from './kubeadm-v1beta3.js'
 import type { LabState } from './lab-state.js'
 import { type Document, merged } from '../../../kubelet/configuration/read.js'
 
@@ -71,6 +73,13 @@ export function initDocuments(
     ...documents,
     ...(Object.keys(proxy).length > 0 ? [{ ...kubeProxyConfiguration, ...proxy }] : []),
   ]
+}
+
+/** Returns the file with the documents, in the format that the lab's installer reads. */
+export function configText({ settings }: LabState, documents: readonly object[]): string {
+  return forRelease(documents, settings?.upstream?.version)
+    .map((document) => writeYaml(document))
+    .join('---\n')
 }
 
 /** Returns a node's document for `init` or `join`, with the fields of the user's patches. */

@@ -5,7 +5,7 @@ import type { Network } from '../http-get.js'
 import type { UpstreamBinary } from '../release.js'
 import { type ReleaseFile, sourcesOf } from '../sources.js'
 import { type BinaryTarget, targetName } from '../target.js'
-import { minorOf, oldestMinor, satisfies, stableVersions } from '../version.js'
+import { minorOf, oldestMinorWithoutKubeadm, satisfies, stableVersions } from '../version.js'
 
 export const envtestArchiveBinaries: readonly UpstreamBinary[] = ['kube-apiserver', 'etcd', 'kubectl']
 export const envtestArchiveDirectory = 'controller-tools/envtest'
@@ -28,7 +28,7 @@ export async function findEnvtestArchive(
   const releases = index?.releases ?? {}
   const nameOf = (version: string): string => `envtest-${version}-${targetName(target)}.tar.gz`
   const hashOf = (version: string): unknown => releases[version]?.[nameOf(version)]?.hash
-  const available = stableVersions(Object.keys(releases)).filter((each) => minorOf(each) >= oldestMinor && hashOf(each))
+  const available = stableVersions(Object.keys(releases)).filter((each) => minorOf(each) >= oldestMinorWithoutKubeadm && hashOf(each))
   const version = available.find((each) => satisfies(each, requested)) ?? requested
   const [name, sha512] = [nameOf(version), hashOf(version)]
   // The index also has a link, but that would bypass a mirror.
