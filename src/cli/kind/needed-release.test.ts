@@ -29,6 +29,7 @@ it('runs an older release if the engine needs that, unless it would skip a patch
 it.each([
   ["Quorate's components honor the file", { nodes: [{ role: 'control-plane' }, { role: 'worker' }] }],
   ["upstream's cannot honor it either", { ...betaApi, networking: { kubeProxyMode: 'other' } }],
+  ['it has an unknown gate', { ...betaApi, featureGates: { StorageVersionApi: true } }],
   ['it is invalid', { ...betaApi, nodes: [{ role: 'other' }] }],
 ])('keeps compact nodes if %s', async (_, config) => {
   expect(await choose(config)).toEqual({ ...compact, messages: [] })

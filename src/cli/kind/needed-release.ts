@@ -1,5 +1,6 @@
 /** Chooses an upstream release for a kind configuration that pins none, but needs a gate, API or flag that only upstream's components have. */
 import { QuorateError } from '../../base/errors.js'
+import { featureGates } from '../../component-base/features/feature-gates.js'
 import { changesResult } from '../../component-base/ignored/ignored-settings.js'
 import { asInKind } from '../../local/config/kind/impacts.js'
 import { firstImage } from '../../local/config/kind/node-image.js'
@@ -25,6 +26,8 @@ export async function withNeededRelease(flags: UpFlags, file: KindFile, surround
   const hasImage = flags.image || flags.nodeImage || firstImage(file.config)
   const isChosen = hasImage || flags.bestEffort || needsOwnComponents(flags) || isDistributionChosen(flags, env)
   if (!flags.config || !isEngine(engine) || isChosen) return flags
+  // A mistyped gate must fail now, and not after a download and a failed start.
+  if (Object.keys(file.config.featureGates ?? {}).some((name) => !featureGates.has(name))) return flags
   const own = await ignoredWith(file, undefined)
   const unmet = own?.filter(({ impact }) => impact === changesResult).map(({ field }) => field)
   if (unmet?.length === 0) return flags
