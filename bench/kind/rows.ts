@@ -14,4 +14,4 @@ export type KindRow = keyof typeof kindRows
 /** The factor by which Quorate's median must be below kind's. */
 export type Targets = Partial<Figures<KindRow>>
 
-export const oneNodeTargets: Targets = { answer: 3, cpuTime: 3, memory: 2, cpu: 2 }
+export const oneNodeTargets: Targets = { answer: 4, cpuTime: 4, memory: 3, cpu: 2 }
