@@ -70,7 +70,7 @@ describe.skipIf(etcdMissing || process.platform === 'win32')('a real etcd that w
     const watching = (async () => {
       for await (const { events } of store.watch('/k/', { from: 1, signal: end.signal })) seen.push(...events.map((each) => each.revision))
     })()
-    let scrape
+    let scrape: Promise<string> | undefined
     const write = async (writer) => {
       for (let count = 0; count < 40; count++) {
         written.push((await put(store, `/k/${writer}`, String(count))).revision)

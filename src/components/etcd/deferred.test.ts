@@ -137,7 +137,7 @@ describe.skipIf(process.platform === 'win32')('the etcd of a compact node', () =
     expect(await running.exited).toEqual({ code: 3 })
   })
 
-  it('starts etcd when the log is long, and lets its clients go on if that exits', async () => {
+  it('starts etcd when the log is long, and lets its clients continue if that exits', async () => {
     const [member, etcd] = [await newMember(), fakeEtcd()]
     await member.start(etcd).ready
     const deferred = deferredMembers.get(member.client)

@@ -26,13 +26,25 @@ const logBytesMax = 16 * 2 ** 20
 /** After this time, requests go to etcd even if it does not serve, and fail with its client's errors. */
 const startMs = 10_000
 
+const listeners = ['client', 'peer', 'metrics']
+
 /** The flags that do not change how etcd treats an API server's requests. */
 const neutralFlags = new Set([
-  ...['name', 'data-dir', 'initial-cluster', 'initial-cluster-token', 'initial-advertise-peer-urls', 'advertise-client-urls'],
-  ...['client', 'peer', 'metrics'].map((kind) => `listen-${kind}-urls`),
+  'name',
+  'data-dir',
+  'initial-cluster',
+  'initial-cluster-token',
+  'initial-advertise-peer-urls',
+  'advertise-client-urls',
+  ...listeners.map((kind) => `listen-${kind}-urls`),
   ...['cert-file', 'key-file', 'trusted-ca-file', 'client-cert-auth'].flatMap((name) => [name, `peer-${name}`]),
-  ...['election-timeout', 'pre-vote', 'snapshot-count', 'logger', 'watch-progress-notify-interval'],
-  ...['experimental-initial-corrupt-check', 'feature-gates'],
+  'election-timeout',
+  'pre-vote',
+  'snapshot-count',
+  'logger',
+  'watch-progress-notify-interval',
+  'experimental-initial-corrupt-check',
+  'feature-gates',
 ])
 
 /** Returns the program of the image `quorate/etcd-host` on a compact node. `etcd` is the program that runs etcd's process. */
@@ -51,7 +63,7 @@ function canDefer(args: readonly string[], { resolvePath }: Deps): boolean {
     args.every(isNeutral) &&
     !Object.keys(process.env).some((name) => name.startsWith('ETCD_')) &&
     flag('initial-cluster') === `${flag('name')}=${flag('initial-advertise-peer-urls')}` &&
-    urlsIn(args, 'client', 'peer', 'metrics').every((url) => /^https?:\/\/.+:\d+$/.test(url) && URL.canParse(url)) &&
+    urlsIn(args, ...listeners).every((url) => /^https?:\/\/.+:\d+$/.test(url) && URL.canParse(url)) &&
     flag('data-dir').startsWith('/') &&
     !existsSync(join(resolvePath(flag('data-dir')), 'member'))
   )
@@ -96,7 +108,7 @@ class DeferredMember implements RunningProgram, DeferredEtcd {
     this.#engine = new Engine(backend, deps.clock)
     // The API server must find this member before it can connect to a port.
     for (const url of urlsIn(args, 'client')) deferredMembers.set(url, this)
-    const urls = urlsIn(args, 'client', 'peer', 'metrics').map((url) => new URL(url))
+    const urls = urlsIn(args, ...listeners).map((url) => new URL(url))
     this.#ports = holdPorts(urls, (client) => this.start(`${client} has connected to it`))
     // etcd reports a port that it cannot use in its own words.
     this.ready = this.#ports.listening.then(

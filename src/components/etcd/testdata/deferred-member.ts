@@ -21,9 +21,9 @@ export async function newMember() {
   const ports = await freePorts(3)
   const [client, peer, metrics] = ports.map((port) => `http://127.0.0.1:${port}`)
   const args = [
-    ...['--name=one', `--data-dir=${dataDir}`, `--initial-cluster=one=${peer}`, '--logger=zap', '--election-timeout=500'],
-    ...[`--listen-client-urls=${client}`, `--advertise-client-urls=${client}`, `--listen-metrics-urls=${metrics}`],
-    ...[`--listen-peer-urls=${peer}`, `--initial-advertise-peer-urls=${peer}`],
+    '--name=one', `--data-dir=${dataDir}`, `--initial-cluster=one=${peer}`, '--logger=zap', '--election-timeout=500',
+    `--listen-client-urls=${client}`, `--advertise-client-urls=${client}`, `--listen-metrics-urls=${metrics}`,
+    `--listen-peer-urls=${peer}`, `--initial-advertise-peer-urls=${peer}`,
   ]
   let output = ''
   const start = (etcd, more = []) => {

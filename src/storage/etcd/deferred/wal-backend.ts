@@ -46,7 +46,7 @@ export class WalBackend extends MemoryBackend {
   override write(batch: WriteBatch): Promise<void> | undefined {
     // A lease can expire while the engine closes. The file then belongs to etcd, which expires the lease itself.
     if (this.#isClosed) throw new Error('the store was closed')
-    super.write(batch)
+    void super.write(batch)
     if (batch.records.length + batch.leases.size === 0) return undefined
     const written = this.#append(this.#encoder.batch(batch))
     this.#syncing = written.catch((error: Error) => this.#options.onFailure(error))
