@@ -22,9 +22,9 @@ const shells = {
   'src/local/saved/probes.ts': 'bash',
   [`${hosts}/drivers/containers/address-scripts.ts`]: 'bash -e',
   [`${hosts}/drivers/containers/boot-scripts.ts`]: 'bash -e',
+  [`${hosts}/drivers/containers/boot-wait.ts`]: 'bash',
   [`${hosts}/drivers/containers/disk.ts`]: 'bash',
   [`${hosts}/drivers/containers/freeze.ts`]: 'bash',
-  [`${hosts}/drivers/containers/host.ts`]: 'bash',
   [`${hosts}/pull-proxy.ts`]: 'bash -e',
   [`${hosts}/upstream/image-cache.ts`]: 'sh -e',
 }
