@@ -8,7 +8,8 @@ import { PrintedTexts } from './printed-texts.js'
 async function diagnosisOf(text) {
   const { diagnosis } = await examineFiles([fileWith(text)], {})
   expect(diagnosis.verdict).not.toBe('healthy')
-  expect(JSON.stringify(diagnosis)).not.toMatch(/undefined|NaN|Infinity|failed unexpectedly/)
+  // The random name of the file's directory can contain NaN.
+  expect(JSON.stringify(diagnosis).replaceAll(/quorate-test-\w+/g, '')).not.toMatch(/undefined|NaN|Infinity|failed unexpectedly/)
   expectCommandRules(diagnosis.causes)
   return diagnosis
 }
