@@ -53,17 +53,17 @@ it('publishes a start only with 20 rounds, and then shows the change since the r
 
 it('publishes a comparison with kind that misses a target, and says which', () => {
   const figures = {
-    'first pod answers': { unit: 's', columns: { Quorate: [30], Upstream: [89] } },
-    'idle memory': { unit: 'MiB', columns: { Quorate: [250], Upstream: [500] } },
+    'first pod answers': { unit: 's', columns: { Quorate: [30], Upstream: [119] } },
+    'idle memory': { unit: 'MiB', columns: { Quorate: [250], Upstream: [750] } },
   }
 
   expect(publish(copy, 'kind', { ...valid, run: { ...run, figures }, status: missedStatus })).toEqual([])
 
   const [, readme, page] = contents(copy)
-  expect(readme).toContain('| 30 s | kind, locally built image: 89 s |')
+  expect(readme).toContain('| 30 s | kind, locally built image: 119 s |')
   expect(page).toContain('| Measurement | Quorate | kind | Ratio | Required ratio |')
-  expect(page).toContain('| First pod answers | 30 s | 89 s | 3.0 | 3 (missed) |')
-  expect(page).toContain('| Idle memory | 250 MiB | 500 MiB | 2.0 | 2 (met) |')
+  expect(page).toContain('| First pod answers | 30 s | 119 s | 4.0 | 4 (missed) |')
+  expect(page).toContain('| Idle memory | 250 MiB | 750 MiB | 3.0 | 3 (met) |')
 })
 
 it('publishes outages with a result instead of a ratio, because they can be zero', () => {
