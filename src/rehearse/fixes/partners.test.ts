@@ -20,3 +20,9 @@ it('names the fix that first has to make room', async () => {
 it('names no other fix if each works alone', async () => {
   expect(await fixesWith('12')).toEqual({ small: expect.not.stringContaining('together'), large: expect.not.stringContaining('together') })
 })
+
+it('says that it did not try each fix alone if there are too many', async () => {
+  const apps = Array.from({ length: 7 }, (_, at) => app(`web-${'abcdefg'[at]}x`, { replicas: 2, cpu: '200m', zone: 'a' }))
+  const { scenarios } = await rehearse(copyOf([node('a1', {}, '5'), node('b1'), ...apps]), { lose: ['zone=a'], runs: 1, provesFixes: true })
+  expect(scenarios[0].workloads.map(({ fix }) => fix)).toEqual(apps.map(() => expect.stringContaining('proven only together')))
+})

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import type { UnknownObject } from '../../api/object.js'
-import { hostnameLabel, zoneLabel } from '../../api/well-known.js'
+import { hostnameLabel, osLabel, zoneLabel } from '../../api/well-known.js'
 import type { Rehearsal, WorkloadResult } from '../../availability/rehearsal.js'
+import { withoutScaledObject } from '../../copy/read/scaled-objects.js'
 import { type RehearseOptions, rehearse } from '../rehearse.js'
 import { app, budget, copyOf, disk, exportOf, mounting, node, spread } from '../testdata/clusters.js'
 
@@ -150,4 +151,44 @@ test('no advice or patch adds a budget in a namespace whose own could not be app
     expect(resultOf(rehearsal, name)?.fix).toContain('check whether a PodDisruptionBudget that was not rehearsed')
   expect(resultOf(rehearsal, 'exposed')?.fix).toContain('Add a PodDisruptionBudget')
   expect(idsOf(rehearsal)).toEqual(['exposed'])
+})
+
+test("the minimum of KEDA's autoscaler is raised in its ScaledObject", async () => {
+  const spec = { scaleTargetRef: { name: 'web' } }
+  const autoscaler = withoutScaledObject({ apiVersion: 'keda.sh/v1alpha1', kind: 'ScaledObject', metadata: { name: 'web' }, spec })
+  const cluster = [node('a1'), node('b1'), app('web'), budget('web', { minAvailable: 1 }), autoscaler]
+  const { fixes } = await prove(cluster, { drain: ['node=a1'] })
+  expect(fixes).toMatchObject([
+    {
+      description: having('Set minReplicaCount: 2 in its ScaledObject.'),
+      patches: [{ kind: 'ScaledObject', spec: { minReplicaCount: 2 } }],
+    },
+  ])
+})
+
+test('a new budget leaves out the pods of a CronJob with the same labels', async () => {
+  const { template } = app('web', { restartPolicy: 'Never' }).spec
+  const spec = { schedule: '@hourly', jobTemplate: { spec: { template } } }
+  const cronJob = { apiVersion: 'batch/v1', kind: 'CronJob', metadata: { name: 'tick' }, spec }
+  const rehearsal = await prove([node('a1'), node('b1'), app('web', { replicas: 2 }), cronJob], { drain: ['node=a1'] })
+  expect(manifestsOf(rehearsal)).toMatchObject([{ spec: { selector: { matchExpressions: [{ operator: 'DoesNotExist' }] } } }])
+})
+
+test('only a Linux pod that could land on Windows, and can be rolled out, gets a node selector', async () => {
+  const nodes = ['linux', 'windows'].flatMap((os) => ['a', 'b'].map((zone) => node(`${zone}-${os}`, { [osLabel]: os })))
+  const pair = (name, options) => app(name, { replicas: 2, ...options })
+  const apps = [
+    pair('free'),
+    pair('linux', { nodeSelector: { [osLabel]: 'linux' } }),
+    pair('windows', { nodeSelector: { [osLabel]: 'windows' } }),
+    withSpec(pair('recreated'), { strategy: { type: 'Recreate' } }),
+  ]
+  const rehearsal = await prove([...nodes, ...apps], { lose: ['zone=a'] })
+  expect(
+    Object.fromEntries(manifestsOf(rehearsal).map(({ metadata, spec }) => [metadata.name, spec.template.spec.nodeSelector])),
+  ).toStrictEqual({
+    free: { [osLabel]: 'linux' },
+    linux: undefined,
+    windows: undefined,
+  })
 })

@@ -125,3 +125,9 @@ describe('--apply', () => {
     await expect(applying(manifest)).rejects.toThrow('--apply failed')
   })
 })
+
+test('the patch of a custom resource has a command with the type that it accepts', async () => {
+  const patch = { apiVersion: 'keda.sh/v1alpha1', kind: 'ScaledObject', metadata: { name: 'web', namespace: 'shop' }, spec: {} }
+  const [path] = await writeFixes(scratchDirectory(), [{ ...fix('web'), patches: [patch] }])
+  expect(readFileSync(path, 'utf8')).toContain('--patch-file web.scaledobject.patch.yaml --type merge\n')
+})
