@@ -1,6 +1,7 @@
 /** Supplies the StorageClasses that manifests expect from their cluster. */
 import { groupBy } from '../api/lists.js'
-import { keyOf, type KubeObject, type UnknownObject } from '../api/object.js'
+import { keyOf, type UnknownObject } from '../api/object.js'
+import { isDefaultStorageClass } from '../api/newest.js'
 import type { StatefulSet } from '../api/types/apps-v1.js'
 import type { PersistentVolume, PersistentVolumeClaim } from '../api/types/core-v1.js'
 import type { StorageClass } from '../api/types/storage-v1.js'
@@ -65,7 +66,7 @@ export function withoutMissingClasses(gaps: readonly Gap[]): Gap[] {
 /** Returns the default class and the named classes that the objects lack. */
 export function missingClasses(objects: readonly UnknownObject[]): AssumedClass[] {
   const existing = objectsByKey(objects, 'storage.k8s.io/v1', 'StorageClass')
-  const hasDefault = [...existing.values()].some(isDefaultClass)
+  const hasDefault = [...existing.values()].some(isDefaultStorageClass)
   const claimsByClass = groupBy(objects.flatMap(claimsOf), classNameOf)
   const classes: AssumedClass[] = []
   for (const name of new Set([defaultClassName, ...claimsByClass.keys()])) {
@@ -95,7 +96,8 @@ export function missingClasses(objects: readonly UnknownObject[]): AssumedClass[
 export function missingDrivers(objects: readonly UnknownObject[], manifests: readonly UnknownObject[]): UnknownObject[] {
   const claims = manifests.flatMap(claimsOf).filter(({ spec }) => spec?.accessModes?.includes('ReadWriteOnce'))
   const classNames = new Set(claims.map(classNameOf))
-  const isUsed = (each: StorageClass): boolean => classNames.has(keyOf(each)) || (isDefaultClass(each) && classNames.has(defaultClassName))
+  const isUsed = (each: StorageClass): boolean =>
+    classNames.has(keyOf(each)) || (isDefaultStorageClass(each) && classNames.has(defaultClassName))
   const classes = objectsOfKind<StorageClass>(objects, 'storage.k8s.io/v1', 'StorageClass').filter(isUsed)
   const volumes = objectsOfKind<PersistentVolume>(objects, 'v1', 'PersistentVolume')
   const driversOf = (some: readonly PersistentVolume[]): string[] => some.flatMap(({ spec }) => spec?.csi?.driver ?? [])
@@ -111,10 +113,6 @@ export function missingDrivers(objects: readonly UnknownObject[], manifests: rea
   return [...names]
     .filter((name) => name && !name.includes('/') && !known.has(name))
     .map((name) => ({ apiVersion: 'storage.k8s.io/v1', kind: 'CSIDriver', metadata: { name }, spec: { attachRequired: true } }))
-}
-
-function isDefaultClass({ metadata }: KubeObject): boolean {
-  return defaultStorageClassAnnotations.some((key) => metadata.annotations?.[key] === 'true')
 }
 
 function claimsOf(object: UnknownObject): Claim[] {

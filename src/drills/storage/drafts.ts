@@ -1,3 +1,4 @@
+import { isDefaultStorageClass } from '../../api/newest.js'
 import { ignoreNotFound } from '../../api/status.js'
 import type { StorageClass } from '../../api/types/storage-v1.js'
 import { defaultStorageClassAnnotations } from '../../api/well-known.js'
@@ -21,9 +22,7 @@ const durable: StorageClass = {
 
 async function defaultClasses({ client }: DrillContext): Promise<readonly string[]> {
   const { items } = await client.resource(resources.storageClasses).list()
-  return items.flatMap(({ metadata }) =>
-    defaultStorageClassAnnotations.some((key) => metadata.annotations?.[key] === 'true') ? (metadata.name ?? []) : [],
-  )
+  return items.filter(isDefaultStorageClass).flatMap(({ metadata }) => metadata.name ?? [])
 }
 
 export const drafts: Drill = task({

@@ -1,6 +1,5 @@
+import { isDefaultStorageClass } from '../../api/newest.js'
 import type { Pod } from '../../api/types/core-v1.js'
-import type { StorageClass } from '../../api/types/storage-v1.js'
-import { defaultStorageClassAnnotations } from '../../api/well-known.js'
 import { messageOf } from '../../base/errors.js'
 import { resources } from '../../client/resources.js'
 import { dataDirectory, runInPod, startTestPod, type TestPodOptions } from '../../test-pods/test-pods.js'
@@ -55,8 +54,7 @@ export const persistence: E2eCheck = {
 }
 
 async function usableClass({ client }: CheckContext): Promise<string> {
-  const isDefault = ({ metadata }: StorageClass) => defaultStorageClassAnnotations.some((key) => metadata.annotations?.[key] === 'true')
-  const found = (await client.resource(resources.storageClasses).list()).items.find(isDefault)
+  const found = (await client.resource(resources.storageClasses).list()).items.find(isDefaultStorageClass)
   if (!found) throw new Skipped('needs a default StorageClass')
   const name = found.metadata.name ?? ''
   if (found.provisioner === 'kubernetes.io/no-provisioner') throw new Skipped(`needs a provisioner, but StorageClass ${name} has none`)
