@@ -35,3 +35,11 @@ it.each([
 ])('rejects a conflict: %s', async (message, object, options) => {
   await expect(assume(object, options)).rejects.toThrow(message)
 })
+
+it('adds the class and the driver of a claim that only a change has', async () => {
+  const changes = [claim('b', { storageClassName: 'fast', accessModes: ['ReadWriteOnce'] })]
+  const { manifests } = withAssumedNodes(await readFileCopy([fileWith(claim('a', {}))]), { workers: 1 }, changes)
+  expect(manifests.map(({ kind, metadata }) => `${kind} ${metadata.name}`)).toEqual(
+    expect.arrayContaining(['StorageClass fast', 'CSIDriver disk.sim.quorate.dev']),
+  )
+})

@@ -26,8 +26,11 @@ const commonLabels = {
   'node-role.kubernetes.io/worker': '',
 }
 
-/** Returns the copy with nodes, storage and assumptions that describe both. Throws QuorateError BadUsage if the source has nodes. */
-export function withAssumedNodes(copy: ClusterCopy, options: AssumedNodes): ClusterCopy {
+/**
+ * Returns the copy with the nodes and storage that its manifests and `changes` need, and assumptions that describe both. Throws
+ * QuorateError BadUsage if the source has nodes.
+ */
+export function withAssumedNodes(copy: ClusterCopy, options: AssumedNodes, changes: readonly UnknownObject[] = []): ClusterCopy {
   const { zones = [], workers = Math.max(defaultWorkers, zones.length) } = options
   assertHasNoNodes(copy)
   const workersMin = Math.max(1, zones.length)
@@ -36,7 +39,8 @@ export function withAssumedNodes(copy: ClusterCopy, options: AssumedNodes): Clus
       remedy: `Specify a number from ${workersMin} to ${workersMax}. Each zone needs a worker.`,
     })
 
-  const objects = [...copy.objects, ...copy.manifests]
+  const declared = [...copy.manifests, ...changes]
+  const objects = [...copy.objects, ...declared]
   const capacity = { ...Object.fromEntries(objects.flatMap(specialResourcesOf).map((name) => [name, '1Ti'])), ...ampleCapacity }
   const nodes = Array.from({ length: workers }, (_, at) => nodeOf(`worker-${at + 1}`, zones[at % zones.length], capacity))
   const classes = missingClasses(objects)
@@ -45,7 +49,7 @@ export function withAssumedNodes(copy: ClusterCopy, options: AssumedNodes): Clus
   const ofNodes = `The cluster is assumed to have ${counted(workers, 'Linux worker')} ${place}, with ample capacity and no taints.`
   return {
     ...copy,
-    manifests: [...nodes, ...storage, ...missingDrivers([...storage, ...objects], copy.manifests), ...copy.manifests],
+    manifests: [...nodes, ...storage, ...missingDrivers([...storage, ...objects], declared), ...copy.manifests],
     assumptions: [ofNodes, ...classes.flatMap(({ assumption }) => assumption ?? [])],
     gaps: withoutMissingClasses(copy.gaps),
   }

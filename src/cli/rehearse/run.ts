@@ -92,7 +92,7 @@ async function readSource(
 ): Promise<ClusterCopy> {
   const { workers, zones } = flags
   const copy = await readCopy(context, { ...flags, defaultNamespace: flags.namespace?.[0] }, 'quorate-rehearse', onProgress)
-  return workers || zones ? withAssumedNodes(copy, { workers, zones }) : withAssumedStorage(copy, changes)
+  return workers || zones ? withAssumedNodes(copy, { workers, zones }, changes) : withAssumedStorage(copy, changes)
 }
 
 function saveBaseline(path: string, rehearsal: Rehearsal, policy: Policy): BaselineEntry[] | undefined {

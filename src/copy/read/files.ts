@@ -64,8 +64,7 @@ async function read(paths: readonly string[], { defaultNamespace, versions, hasC
   const isStored = ({ metadata }: UnknownObject): boolean => Boolean(metadata.uid && metadata.name)
   const takenAtMs = latestTimeOf(saved)
   const stored = saved.filter(isStored)
-  const rendered = new RenderedObjects()
-  for (const object of saved) rendered.add(object, origins.get(object))
+  const rendered = new RenderedObjects(saved, origins)
   const written = saved.filter((object) => !isStored(object))
   const declared = hasClients ? written : withAutoscalers(written, origins)
   setNamespace(declared, defaultNamespace)
@@ -115,13 +114,14 @@ export async function readChanges(
   const files = paths.flatMap((path) => componentFilesOf(path) ?? path)
   if (files.length === 0) return []
   const { source, objects: saved, origins, budget } = await readSavedFiles(files, ledger)
+  const rendered = new RenderedObjects(saved, origins)
   const objects = withAutoscalers(saved, origins)
   setNamespace(objects, defaultNamespace)
   const uncopied = new UncopiedObjects(ledger)
   const configMaps = new ConfigMaps(objects)
   const loading = { ledger, budget, origins, uncopied, versions, isRegenerated: regeneratedAmong(objects), configMaps, hasClients: false }
   const manifests = load(objects, 'change', loading)
-  uncopied.finish([], new RenderedObjects())
+  uncopied.finish([], rendered)
   const problems = gaps.list().map(({ message }) => message)
   if (problems.length === 0) return manifests
   throw new QuorateError('BadSource', [`cannot apply ${source}`, ...problems].join('\n'), {

@@ -63,7 +63,7 @@ export function inputsOf(file: string, inputs: Set<string> = new Set()): string[
 export function componentFilesOf(path: string): string[] | undefined {
   const file = kustomizationNames.includes(basename(path)) ? path : kustomizationIn(path)
   if (!file || !existsSync(file)) return undefined
-  const { apiVersion: _, kind, resources, patches, ...others } = parseKustomization(file)
+  const { apiVersion: _version, metadata: _metadata, kind, resources, patches, ...others } = parseKustomization(file)
   const isPlain = (patch: unknown): boolean => isRecord(patch) && Object.keys(patch).join() === 'path'
   if (kind !== 'Component' || Object.keys(others).length > 0 || ![patches ?? []].flat().every(isPlain)) return undefined
   return [...[resources ?? []].flat().map((entry) => resolve(dirname(file), String(entry))), ...patchFilesOf(file)]

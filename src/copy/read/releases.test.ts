@@ -62,6 +62,12 @@ describe('a release', () => {
   ])('is an omission with advice otherwise: %#', async (release, rendered) => {
     expect(await omissionsOf(release, rendered)).toEqual([expect.stringMatching(/lacks the objects of these releases.*helm template/)])
   })
+
+  it('can be applied only together with its objects', async () => {
+    const release = { 'release.json': helmRelease({}) }
+    await expect(readChanges([directoryWith(release)])).rejects.toThrow('lacks the objects of these releases')
+    expect(await readChanges([directoryWith({ ...release, 'app.json': ofRelease('web') })])).toMatchObject([{ kind: 'Deployment' }])
+  })
 })
 
 it.each([
@@ -115,7 +121,7 @@ describe('a kustomize Component', () => {
 
   it('applies its resources and patches, and no other file', async () => {
     const directory = directoryWith({
-      'kustomization.yaml': component({ resources: ['new.json'], patches: [{ path: 'patch.json' }] }),
+      'kustomization.yaml': component({ metadata: { name: 'fixes' }, resources: ['new.json'], patches: [{ path: 'patch.json' }] }),
       ...Object.fromEntries(['new', 'patch', 'other'].map((name) => [`${name}.json`, deployment({ name })])),
     })
     for (const path of [directory, join(directory, 'kustomization.yaml')])

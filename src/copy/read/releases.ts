@@ -67,10 +67,14 @@ export class RenderedObjects {
   readonly #marks = new Set<string>()
   readonly #paths = new Set<string>()
 
-  /** Takes each object as it was saved, before it gets a default namespace. */
-  add(object: UnknownObject, origin: Origin | undefined): void {
-    for (const mark of marksOf(object)) this.#marks.add(mark)
-    if (origin?.diskPath) this.#paths.add(origin.diskPath)
+  /** Takes the objects as they were saved, before they get a default namespace. */
+  constructor(objects: readonly UnknownObject[], origins: WeakMap<object, Origin>) {
+    if (!objects.some(releasePartsOf)) return
+    for (const object of objects) {
+      const { diskPath } = origins.get(object) ?? {}
+      for (const mark of marksOf(object)) this.#marks.add(mark)
+      if (diskPath) this.#paths.add(diskPath)
+    }
   }
 
   isRendered(parts: ReleaseParts): boolean {

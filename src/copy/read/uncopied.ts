@@ -32,7 +32,7 @@ const unservedVersion = [
 ] as const
 const unrendered = [
   'The input lacks the objects of these releases',
-  'Render each with a tool such as "helm template" or "argocd app manifests", and add the output with --from. Leave out an ApplicationSet.',
+  'Render each with a tool such as "helm template" or "argocd app manifests", and pass the output too. Leave out an ApplicationSet.',
 ] as const
 
 export class UncopiedObjects {
