@@ -41,6 +41,8 @@ export interface ServiceCall {
   readonly caller: { readonly kind: string; readonly namespace: string; readonly name: string }
   /** NAMESPACE/NAME of a Service of the copy. */
   readonly service: string
+  /** The pods of a headless Service that the caller names, if it never names the whole Service. */
+  readonly hostnames?: readonly string[] | undefined
 }
 
 /** A Gap is something that the source lacks, or that could not be read or loaded. It has either omissions, or a reason to only warn. */

@@ -1,5 +1,6 @@
 /** Rough checks of where pods fit. They only choose what to try and to advise: the scheduler decides every placement. */
 import { isReady } from '../api/conditions.js'
+import { labelSelectorOf } from '../api/selectors/label.js'
 import { isTolerated, requiredNodeMatcher } from '../api/selectors/node.js'
 import type { Node, Pod, PodSpec, TopologySpreadConstraint } from '../api/types/core-v1.js'
 import { amountOf, type PodRequests, podRequests } from '../scheduler/cache/requests.js'
@@ -37,4 +38,13 @@ export function shareOf(pods: readonly Pod[], node: Node): number {
   for (const pod of pods)
     for (const [resource, amount] of amountsOf(podRequests(pod))) totals.set(resource, (totals.get(resource) ?? 0) + amount)
   return Math.max(...[...totals].map(([resource, total]) => (total === 0 ? 0 : total / allocatableOf(node, resource))))
+}
+
+/** Returns whether a required anti-affinity allows only one such pod in each domain. */
+export function repelsOwnPods({ metadata, spec }: Pod, key: string): boolean {
+  const terms = spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
+  return terms.some(({ topologyKey, labelSelector, namespaces = [] }) => {
+    const coversNamespace = namespaces.length === 0 || namespaces.includes(metadata.namespace ?? '')
+    return topologyKey === key && coversNamespace && labelSelectorOf(labelSelector).matches(metadata.labels ?? {})
+  })
 }

@@ -11,6 +11,7 @@ import { isInNamespaces } from './namespaces.js'
 import type { UnfinishedRollout } from './rollouts.js'
 import { worseResultFirst } from './runs.js'
 import type { Scenario } from './scenarios.js'
+import { backendsOf } from './services/backends.js'
 import { invalidNeeds } from './services/needs.js'
 import { unknownsOf } from './unknowns/unknowns.js'
 
@@ -27,7 +28,14 @@ export function omissionsOf(
   const workloads = [...start.inventory.workloads.values()].filter(({ namespace }) => isInNamespaces(namespace, namespaces))
   const hasDrain = scenarios.some(({ type }) => type === 'drain')
   const policies = skippedPolicies(start.inventory, workloads, hasDrain)
-  const unknowns = unknownsOf({ source: start.replacements.source, inventory: start.inventory, workloads, scenarios, results })
+  const unknowns = unknownsOf({
+    source: start.replacements.source,
+    inventory: start.inventory,
+    workloads,
+    backends: backendsOf(start),
+    scenarios,
+    results,
+  })
   const ofCopy = sortGaps(gaps, scenarios.flatMap(usesOf))
   const found: Omission[] = [
     ...ofCopy.omissions,

@@ -16,6 +16,8 @@ import type { PlayOptions } from './play-scenarios.js'
 import { type ScenarioRequest, scenariosOf } from './scenarios.js'
 import { withAssumedNeeds } from './services/assumed-needs.js'
 import { withCallers } from './services/callers.js'
+import { withRebootedDaemons } from './services/daemons.js'
+import { withEntranceOutages } from './services/entrance-outages.js'
 import { withExcludedNodes } from './services/excluded-nodes.js'
 import { declaredNeeds } from './services/needs.js'
 import { withOutagesInAnyPlace } from './start/any-place.js'
@@ -78,7 +80,8 @@ async function rehearseFrom(
   const scalable = declaredScalable(options.scalable ?? [], inventory)
 
   const rehearsalOf = (played: readonly ScenarioResult[], fixes: readonly ProvenFix[] = []): Rehearsal => {
-    const results = withCallers(withStoppedWorkloads(withAssumedNeeds(withOutagesInAnyPlace(played, start)), rollouts), start, calls)
+    const ofClients = withEntranceOutages(withRebootedDaemons(played, scenarios, start), start, calls)
+    const results = withCallers(withStoppedWorkloads(withAssumedNeeds(withOutagesInAnyPlace(ofClients, start)), rollouts), start, calls)
     return withVersions({
       source,
       nodes: inventory.nodes.size,

@@ -107,6 +107,7 @@ function saveBaseline(path: string, rehearsal: Rehearsal, policy: Policy): Basel
 }
 
 async function saveFixes(directory: string, { fixes }: Rehearsal): Promise<void> {
-  for (const path of await writeFixes(directory, fixes)) console.error(escapeLine(`Wrote ${path}`))
-  if (fixes.length === 0) console.error('There is no proven fix to write.')
+  const paths = await writeFixes(directory, fixes)
+  if (fixes.length === 0) console.error(escapeLine(`There is no proven fix to write, so ${paths[0]} lists none.`))
+  else for (const path of paths) console.error(escapeLine(`Wrote ${path}`))
 }

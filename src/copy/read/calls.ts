@@ -1,9 +1,11 @@
 /** Finds the Services that containers call. It sees each object before its values are removed, and returns only names. */
-import type { UnknownObject } from '../../api/object.js'
+import { groupBy } from '../../api/lists.js'
+import { keyOf, type UnknownObject } from '../../api/object.js'
 import { controllerOf } from '../../api/owner.js'
 import { initAndRegularContainers } from '../../api/pods/containers.js'
 import { isPodFinished } from '../../api/pods/pod-state.js'
 import type { Container, Pod, Service, VolumeMount } from '../../api/types/core-v1.js'
+import { isHeadless } from '../../controllers/common/service-pods.js'
 import { possibleHosts } from '../../dependencies/calls.js'
 import { DependencyGraph } from '../../dependencies/graph.js'
 import { settingsOf } from '../../dependencies/settings.js'
@@ -54,15 +56,22 @@ export class CallFinder {
   /** Returns the calls to the Services among the objects. */
   callsTo(objects: readonly UnknownObject[]): ServiceCall[] {
     const graph = new DependencyGraph({ pods: [], services: objectsOfKind<Service>(objects, 'v1', 'Service') })
-    const calls = new Map<string, ServiceCall>()
-    for (const [hosts, callers] of this.#callers) {
+    const uses = [...this.#callers].flatMap(([hosts, callers]) => {
       const pod: Pod = { metadata: { namespace: callers[0]?.namespace } }
-      for (const { metadata } of new Set(hosts.flatMap((host) => graph.serviceAt(pod, host) ?? []))) {
-        const service = `${metadata.namespace}/${metadata.name}`
-        for (const caller of callers) calls.set(`${caller.kind} ${caller.namespace}/${caller.name} ${service}`, { caller, service })
-      }
-    }
-    return [...calls.values()]
+      return hosts.flatMap((host) => {
+        const found = graph.serviceAt(pod, host)
+        if (!found) return []
+        const [first = ''] = host.split('.')
+        const hostname = first !== found.metadata.name && isHeadless(found) ? first : undefined
+        return callers.map((caller) => ({ caller, service: keyOf(found), hostname }))
+      })
+    })
+    const byCall = groupBy(uses, ({ caller, service }) => `${caller.kind} ${caller.namespace}/${caller.name} ${service}`)
+    return [...byCall.values()].flatMap(([first, ...others]) => {
+      if (!first) return []
+      const names = [...new Set([first, ...others].map(({ hostname }) => hostname))]
+      return { caller: first.caller, service: first.service, hostnames: names.every((name) => name !== undefined) ? names : undefined }
+    })
   }
 
   #hostsInContainer(pod: Pod, container: Container): Hosts {

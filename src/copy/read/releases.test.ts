@@ -93,6 +93,15 @@ describe("KEDA's ScaledObject", () => {
     expect(manifests).toMatchObject([{ metadata: { namespace: 'shop', name: 'keda-hpa-web' }, spec: { scaleTargetRef, ...expected } }])
   })
 
+  it.each([
+    ['1', { minReplicas: 1, maxReplicas: 1 }],
+    ['0', { minReplicas: 3, maxReplicas: 100 }],
+  ])('that is paused at %s replicas has the limits %j', (count, limits) => {
+    const paused = scaledObject({ scaleTargetRef, minReplicaCount: 3 })
+    paused.metadata.annotations = { 'autoscaling.keda.sh/paused-replicas': count }
+    expect(withoutScaledObject(paused).spec).toMatchObject(limits)
+  })
+
   it('leads back to its ScaledObject, unless the autoscaler has another name', () => {
     const own = withoutScaledObject(scaledObject({ scaleTargetRef, advanced: {} }))
     const named = withoutScaledObject(scaledObject({ scaleTargetRef, advanced: { horizontalPodAutoscalerConfig: { name: 'other' } } }))

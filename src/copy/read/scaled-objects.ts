@@ -7,6 +7,8 @@ const scaledObjectType = { apiVersion: 'keda.sh/v1alpha1', kind: 'ScaledObject' 
 const nameLabel = 'scaledobject.keda.sh/name'
 const namePrefix = 'keda-hpa-'
 const defaultMaxReplicas = 100
+/** KEDA holds the workload at this number of replicas, whatever its limits. */
+const pausedAnnotation = 'autoscaling.keda.sh/paused-replicas'
 
 interface ScaledObjectSpec {
   readonly scaleTargetRef?: object
@@ -19,7 +21,9 @@ interface ScaledObjectSpec {
 export function withoutScaledObject(manifest: UnknownObject): UnknownObject {
   const { apiVersion, kind, metadata, spec } = manifest
   if (apiVersion !== scaledObjectType.apiVersion || kind !== scaledObjectType.kind || !isRecord(spec)) return manifest
-  const { scaleTargetRef, minReplicaCount, maxReplicaCount, advanced }: ScaledObjectSpec = spec
+  const paused = Number(metadata.annotations?.[pausedAnnotation])
+  const limits = paused > 0 ? { minReplicaCount: paused, maxReplicaCount: paused } : {}
+  const { scaleTargetRef, minReplicaCount, maxReplicaCount, advanced }: ScaledObjectSpec = { ...spec, ...limits }
   const { apiVersion: targetVersion = 'apps/v1', kind: targetKind = 'Deployment', name }: Record<string, unknown> = { ...scaleTargetRef }
   const defaults = {
     scaleTargetRef: { apiVersion: targetVersion, kind: decidingKindLike(String(targetKind)) ?? targetKind, name },

@@ -8,6 +8,7 @@ import type { Blocker } from '../../availability/rehearsal.js'
 import { counted } from '../../base/counted.js'
 import { resources } from '../../client/resources.js'
 import { rejectionAdvice } from '../admission/rejections.js'
+import { nodesAllowedFor } from '../fit.js'
 import { type Inventory, isEvictable, isScheduledRun, isServing } from '../inventory.js'
 import { asSentence, duration, someOf } from '../phrases.js'
 import { type Observer, unschedulableMessage } from '../play/observer.js'
@@ -29,6 +30,10 @@ interface Occupancy extends Pick<Simulation, 'inventory'> {
 type Explanation = Pick<Blocker, 'reason' | 'fix'>
 
 const selectOneWorkload = 'Narrow the selector of the budget to the pods of Deployments and StatefulSets.'
+const widenPlacement =
+  'No node accepts its new pods. Correct its node selector, node affinity or tolerations, or the labels and taints of the nodes.'
+const addNode = (surge: number): string =>
+  `Add a node that the pod can use before the drain.${surge === 0 ? ' Try that with --surge 1.' : ''}`
 const countPodsInstead = 'Use only minAvailable in the budget, with a whole number that is less than the number of its pods.'
 
 export async function explainBlocker(simulation: Simulation, leftover: Leftover, rules: DrainRules): Promise<Blocker> {
@@ -167,7 +172,7 @@ function explainBudget(simulation: Simulation, { pod, isLate }: Leftover, budget
   if (unplaced)
     return {
       reason: [has, `Another pod fits no node: ${unschedulableMessage(unplaced)}`, ...tiedTogether(simulation, unplaced)].join(' '),
-      fix: `Add a node that the pod can use before the drain.${surge === 0 ? ' Try that with --surge 1.' : ''}`,
+      fix: nodesAllowedFor(unplaced, [...inventory.nodes.values()]).length === 0 ? widenPlacement : addNode(surge),
     }
   const onWindows = windowsObstacle(simulation, pods)
   if (onWindows) return { reason: `${has} ${onWindows.reason}`, fix: onWindows.fix }

@@ -75,10 +75,11 @@ function unschedulable(played: Played, pod: Pod): Obstacle {
   const message = unschedulableMessage(pod) ?? ''
   const reason = `Its new pod fits no node: ${message}`
   const unreachable = unreachableVolume(played, pod)
+  const isLocal = played.simulation.inventory.volumesOf(pod).some(({ volume }) => volume?.spec?.local ?? volume?.spec?.hostPath)
   if (unreachable || message.includes('volume zone'))
     return {
       reason: sentences(reason, unreachable),
-      fix: `Use a volume that other ${played.zones > 1 ? 'zones' : 'nodes'} can reach. If it can replicate its data, you can instead run replicas there.`,
+      fix: `Use a volume that other ${played.zones > 1 && !isLocal ? 'zones' : 'nodes'} can reach. If it can replicate its data, you can instead run replicas there.`,
     }
   if (nodesAllowedFor(pod, played.remainingNodes).length === 0)
     return { reason, fix: 'Widen its node selector, node affinity or tolerations, or add a node that matches them elsewhere.' }

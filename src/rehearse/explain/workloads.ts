@@ -56,6 +56,7 @@ function verdictOf(played: Played, group: ReplicaGroup): Verdict {
     involved.find((member) => lastReady(timelineOf(played, member)) < member.ready) ??
     involved.find((member) => fewestReady(timelineOf(played, member)) < member.ready)
   if (!workload || outcome === 'unaffected') return unaffected
+  if (group.isNodeLocal && group.rule === 'any-replica' && played.scenario.type === 'lose' && outcome === 'down') return lostDaemon(group)
   const isRestartedJob = workload.kind === 'Job' && group.rule === 'any-replica' && outcome === 'interrupted'
   return isRestartedJob ? restartedJob(group, timeline) : observedVerdict(played, { group, workload, timeline })
 }
@@ -87,6 +88,14 @@ function restartedJob(group: ReplicaGroup, timeline: readonly ReadyCount[]): Ver
     replicas: { ...replicaCountsOf(group, 0, lastReady(timeline)), needed: 0 },
     reason: `It runs 0 of ${group.total} pods for a while. That is no outage, because the Job starts its work again in a new pod.`,
     condition: 'This holds only if its work can be repeated.',
+  }
+}
+
+function lostDaemon(group: ReplicaGroup): Verdict {
+  return {
+    outcome: 'degraded',
+    replicas: { ...replicaCountsOf(group, 0, 0), needed: 0 },
+    reason: 'All of its pods are on lost nodes. That is no outage, because no Service or host port offers them to other nodes.',
   }
 }
 

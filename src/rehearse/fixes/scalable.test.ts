@@ -32,6 +32,15 @@ test.each([
 })
 
 test.each([
+  ['requiredDuringSchedulingIgnoredDuringExecution', true],
+  ['preferredDuringSchedulingIgnoredDuringExecution', false],
+])('a single replica that repels its own pods with %s is scalable: %s', (field, expected) => {
+  const [deployment, pod] = objectsOf()
+  const spec = { affinity: { podAntiAffinity: { [field]: [{ topologyKey: 'kubernetes.io/hostname', labelSelector: {} }] } } }
+  expect(isScalable(new Inventory([deployment, { ...pod, spec }]).workloads.get(id), undefined, new Set())).toBe(expected)
+})
+
+test.each([
   ['a/b/c', 'Deployment', 'names no Deployment'],
   ['other/web', 'Deployment', '--scalable other/web matches no workload'],
   ['web', 'StatefulSet', 'names no Deployment'],

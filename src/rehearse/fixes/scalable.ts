@@ -1,7 +1,9 @@
 /** Decides whether an application may get a second replica. A simulation cannot show that, so it takes evidence. */
 import type { HorizontalPodAutoscaler } from '../../api/types/autoscaling-v2.js'
+import { hostnameLabel } from '../../api/well-known.js'
 import type { Advice, ScenarioResult } from '../../availability/rehearsal.js'
 import { QuorateError } from '../../base/errors.js'
+import { repelsOwnPods } from '../fit.js'
 import { type Inventory, type Workload, workloadId } from '../inventory.js'
 import { sentences } from '../phrases.js'
 import { autoscalersOf } from '../services/autoscaled.js'
@@ -27,13 +29,14 @@ export function declaredScalable(flagValues: readonly string[], inventory: Inven
   )
 }
 
-/** Returns whether the workload already runs several replicas, its autoscaler may do so, or the user allows it. */
+/** Returns whether the workload already runs several replicas, its autoscaler or its own anti-affinity expects them, or the user allows it. */
 export function isScalable(
-  { id, object }: Workload,
+  { id, object, pods: [pod] }: Workload,
   autoscaler: HorizontalPodAutoscaler | undefined,
   declared: ReadonlySet<string>,
 ): boolean {
   if ((object?.spec?.replicas ?? 1) > 1 || (autoscaler?.spec?.maxReplicas ?? 1) > 1 || declared.has(id)) return true
+  if (pod && repelsOwnPods(pod, hostnameLabel)) return true
   return [object, object?.spec?.template].some((each) => each?.metadata?.annotations?.[scalableAnnotation] === 'true')
 }
 

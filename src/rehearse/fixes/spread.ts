@@ -2,12 +2,12 @@
 import { sameJson } from '../../api/same-json.js'
 import type { TopologySpreadConstraint } from '../../api/types/core-v1.js'
 import { isOlderThan } from '../control-plane.js'
-import { isRequiredSpread } from '../fit.js'
+import { isRequiredSpread, repelsOwnPods } from '../fit.js'
 import { sentences } from '../phrases.js'
 import { type Change, patchOf } from './change.js'
 import { canRollOut, rolloutCaveat } from './rollout.js'
 import { type Subject, selectsOthers } from './subjects.js'
-import { repelsOwnPods, type Topology } from './topology.js'
+import type { Topology } from './topology.js'
 
 /** Returns no change if the template already spreads new pods evenly, and undefined if no change is safe. */
 export function spreadChanges(subject: Subject, { key, excludesNodes }: Topology, replicas: number): Change[] | undefined {

@@ -1,10 +1,9 @@
 /** Computes what an even spread guarantees, wherever the scheduler's ties put the pods. One run on a copy shows only one placement. */
 import { groupBy } from '../../api/lists.js'
 import { keyOf } from '../../api/object.js'
-import { labelSelectorOf } from '../../api/selectors/label.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import { hostnameLabel } from '../../api/well-known.js'
-import { nodesAllowedFor, shareOf } from '../fit.js'
+import { nodesAllowedFor, repelsOwnPods, shareOf } from '../fit.js'
 import type { Inventory } from '../inventory.js'
 import { isReinstalled } from '../start/reinstall.js'
 import { isLinuxPod, isWindowsNode } from '../windows.js'
@@ -89,13 +88,4 @@ export class Topology {
     }
     return room
   }
-}
-
-/** Returns whether a required anti-affinity allows only one such pod in each domain. */
-export function repelsOwnPods({ metadata, spec }: Pod, key: string): boolean {
-  const terms = spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
-  return terms.some(({ topologyKey, labelSelector, namespaces = [] }) => {
-    const coversNamespace = namespaces.length === 0 || namespaces.includes(metadata.namespace ?? '')
-    return topologyKey === key && coversNamespace && labelSelectorOf(labelSelector).matches(metadata.labels ?? {})
-  })
 }

@@ -1,6 +1,9 @@
 /** Remembers the contents of a store, and undoes later changes with ordinary writes, which every watch reports. */
 import type { Entry, Store } from '../../storage/store.js'
 
+/** No update can undo a pod's termination or binding, or the back-off that a controller remembers for a Job. So these are added again. */
+const recreated = /^\/registry\/(?:pods|jobs)\//
+
 export class Checkpoint {
   readonly #store: Store
   readonly #saved: ReadonlyMap<string, Entry>
@@ -22,8 +25,7 @@ export class Checkpoint {
     const store = this.#store
     const current = await entriesOf(store)
     const isChanged = (key: string): boolean => (current.get(key)?.revision ?? Number.POSITIVE_INFINITY) > this.#revision
-    // No update can undo a pod's termination or binding, so a changed pod is deleted and then added again.
-    const deleted = [...current.keys()].filter((key) => isChanged(key) && (!this.#saved.has(key) || key.startsWith('/registry/pods/')))
+    const deleted = [...current.keys()].filter((key) => isChanged(key) && (!this.#saved.has(key) || recreated.test(key)))
     await Promise.all(deleted.map((key) => store.commit({ key, expect: 'any' })))
     await settle()
     const restored = [...this.#saved.values()].filter(({ key }) => isChanged(key))

@@ -50,7 +50,7 @@ export interface Start {
   readonly selections: Selections
 }
 
-/** Longer than the scheduler's retry of five minutes, and the six minutes of a forced detach and of a Job's back-off. */
+/** Longer than the scheduler's retry of five minutes, the six minutes of a forced detach, and a Job's first six back-offs. */
 const restAfterMs = 400_000
 /** The longest back-off of a controller whose pods were rejected. */
 const retryMsMax = 1_000_000

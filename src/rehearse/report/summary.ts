@@ -2,7 +2,7 @@
 import { groupBy } from '../../api/lists.js'
 import { type Outcome, outcomes, type Rehearsal, worseFirst } from '../../availability/rehearsal.js'
 import { counted } from '../../base/counted.js'
-import { distinctRisks, type Evaluation, omitsEverything, thresholdOf } from '../gate/evaluate.js'
+import { distinctRisks, type Evaluation, omitsEverything, type RatedRisk, thresholdOf } from '../gate/evaluate.js'
 import { workloadId } from '../inventory.js'
 import { sentences, someOf } from '../phrases.js'
 import { coverageText } from './coverage.js'
@@ -38,8 +38,17 @@ export function verdictText(evaluation: Evaluation): string {
   return `${verdict.toUpperCase()}: ${groundsOf(evaluation)}. ${details}`
 }
 
-export function passCaveats({ rehearsal, verdict }: Evaluation): string[] {
-  return verdict === 'passed' ? [...(rehearsal.placementCaveats ?? []), ...openNotesCaveat(rehearsal)] : []
+export function passCaveats({ rehearsal, verdict, risks }: Evaluation): string[] {
+  return verdict === 'passed' ? [...(rehearsal.placementCaveats ?? []), ...shardsCaveat(risks), ...openNotesCaveat(rehearsal)] : []
+}
+
+/** No object shows whether the data of one peer also exists on the others. */
+function shardsCaveat(risks: readonly RatedRisk[]): string[] {
+  const isAssumed = ({ outcome, replicas }: RatedRisk): boolean =>
+    outcome === 'degraded' && ['peers', 'majority-budget', 'minority-budget'].includes(replicas?.rule ?? '')
+  const titles = [...new Set(risks.filter(isAssumed).map(({ title }) => title))]
+  if (titles.length === 0) return []
+  return [`It assumes that no replica of ${someOf(titles)} has the only copy of its data. Otherwise, declare the need with --needs.`]
 }
 
 function groundsOf(evaluation: Evaluation): string {

@@ -58,6 +58,7 @@ export function reportText(evaluation: Evaluation, isComplete: boolean): string 
     ...versionLines(rehearsal, all, limit),
     ...upgradeNotes(rehearsal).flatMap((note) => [...paragraph(note), '']),
     ...lines,
+    ...(shownNotes.length > 0 && lines.at(-1) ? [''] : []),
     ...shownNotes.flatMap((note) => paragraph(note)),
     ...warnings.map(warningLine),
     ...(isComplete ? [] : [restLine(results, [...shown, ...unknown], hiddenNotes)]),

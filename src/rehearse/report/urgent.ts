@@ -14,6 +14,9 @@ const unexposedAdvice =
   'The source shows no Service, Ingress, webhook or caller for the interrupted workloads, so clients may not notice. To accept them, ' +
   'save them with --write-baseline FILE, and pass that file with --baseline. --fail-on down tolerates every interruption.'
 
+const unfixedAdvice =
+  'To accept a risk that you cannot fix, such as a single replica, save it with --write-baseline FILE, and pass that file with --baseline.'
+
 export function urgentOf(findings: readonly Finding[]): Urgent {
   const open = findings.filter(({ status }) => status !== 'accepted')
   const failing = open.filter(({ status, topic }) => status === 'new' && topic !== 'omitted')
@@ -24,6 +27,13 @@ export function urgentOf(findings: readonly Finding[]): Urgent {
   return {
     blocked: withReasons.length > 0 ? withReasons : blocked,
     outages: [...open.filter(({ topic }) => topic === 'outage'), ...causes],
-    advice: causes.some(({ outcome }) => outcome === 'interrupted') ? [unexposedAdvice] : [],
+    advice: causes.some(({ outcome }) => outcome === 'interrupted') ? [unexposedAdvice] : failing.some(isLoneMember) ? [unfixedAdvice] : [],
   }
+}
+
+/** No patch adds a replica to a StatefulSet. */
+function isLoneMember({ risks }: Finding): boolean {
+  return risks.some(
+    ({ subject, replicas, fixId }) => subject.startsWith('StatefulSet ') && replicas?.total === 1 && !replicas.service && !fixId,
+  )
 }

@@ -24,9 +24,7 @@ export function withCallers(results: readonly ScenarioResult[], start: Start, ca
 function calledServices(start: Start, calls: readonly ServiceCall[]): CalledService[] {
   if (calls.length === 0) return []
   const { inventory } = start
-  const owners = workloadIdsByObject(inventory)
-  const callerOf = ({ caller }: ServiceCall): string | undefined =>
-    caller.kind === 'CronJob' ? workloadId(caller) : owners.get(workloadId(caller))
+  const callerOf = callerIds(inventory)
   const callsByService = groupBy(calls, ({ service }) => service)
   return backendsOf(start).flatMap(({ key, pods, workloads }) => {
     const callers = new Set(callsByService.get(key)?.flatMap((call) => callerOf(call) ?? []))
@@ -35,6 +33,12 @@ function calledServices(start: Start, calls: readonly ServiceCall[]): CalledServ
     const servers = inventory.workloadsOf(pods.filter(isServing)).filter(({ kind }) => kind !== 'Job')
     return callers.size > 0 && servers.length > 0 ? [{ key, servers: servers.map(({ id }) => id), callers: [...callers] }] : []
   })
+}
+
+/** Returns a function that finds the ID of the workload that makes a call, if it runs. */
+export function callerIds(inventory: Inventory): (call: ServiceCall) => string | undefined {
+  const owners = workloadIdsByObject(inventory)
+  return ({ caller }) => (caller.kind === 'CronJob' ? workloadId(caller) : owners.get(workloadId(caller)))
 }
 
 /** Maps each pod, its controller and its workload to the workload. A revision without pods calls nothing, and is left out. */

@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { hostnameLabel } from '../../api/well-known.js'
-import { app, exportOf, node, play, service, sharedBudget } from '../testdata/clusters.js'
+import { hostnameLabel, zoneLabel } from '../../api/well-known.js'
+import { readFileCopy } from '../../copy/read/files.js'
+import { fileWith } from '../../copy/read/testdata/files.js'
+import { rehearse } from '../rehearse.js'
+import { apart, app, copyOf, exportOf, node, play, service, sharedBudget } from '../testdata/clusters.js'
 
 const nodes = ['a1', 'b1', 'c1'].map((name) => node(name))
 const loss = { lose: ['zone=a'] }
@@ -107,7 +110,28 @@ describe('a Service for one pod of a StatefulSet', () => {
     ['it is headless', addresses({ clusterIP: 'None' }), 'degraded'],
     ['clients have no other way', [service('db', { clusterIP: 'None' }), ...addresses()], 'down'],
   ])('that every pod has depends on whether %s', async (_, services, outcome) => {
-    expect((await play([...db, ...services], loss)).of.db.outcome).toBe(outcome)
+    const { of, effects } = await play([...db, ...services], loss)
+    expect([of.db.outcome, effects]).toEqual([outcome, []])
+  })
+
+  it.each([
+    ['Deployment', ['db-0.db'], 'down'],
+    ['Deployment', ['db-1.db'], 'degraded'],
+    ['Deployment', ['db-0.db', 'db-1.db'], 'degraded'],
+    ['Deployment', ['db-0.db', 'db'], 'degraded'],
+    ['Job', ['db-0.db'], 'degraded'],
+    ['StatefulSet', ['db-0.db'], 'degraded'],
+  ])('is implied by a %s that calls %j', async (kind, hosts, outcome) => {
+    const containers = [{ name: 'main', image: 'main', env: hosts.map((value, at) => ({ name: `DB${at}_HOST`, value })) }]
+    const { spec } = app('web', { containers, zone: 'b', restartPolicy: 'Never' })
+    const caller = {
+      Deployment: [app('web', { containers, zone: 'b' })],
+      Job: [{ apiVersion: 'batch/v1', kind, metadata: { name: 'web' }, spec: { template: spec.template } }],
+      StatefulSet: [],
+    }[kind]
+    const members = app('db', { kind: 'StatefulSet', replicas: 3, affinity, ...(kind === 'StatefulSet' && { containers }) })
+    const copy = await readFileCopy([fileWith([...nodes, members, service('db', { clusterIP: 'None' }), ...caller])])
+    expect((await play(copy, loss)).of.db.outcome).toBe(outcome)
   })
 })
 
@@ -134,4 +158,125 @@ describe("the budget of an operator's primary", () => {
   ])('with the pods %j blocks the drain: %s', async (roles, isBlocked) => {
     expect((await play(await database(roles), { drain: ['node=a1'] })).blockers.length > 0).toBe(isBlocked)
   })
+})
+
+describe('a canary without a shared budget', () => {
+  function release(name, zone, { image = 'web:1', ports = [{ containerPort: 80 }], ...more } = {}) {
+    const workload = app(name, { zone, containers: [{ name: 'main', image, ports }], ...more })
+    workload.spec.template.metadata.labels = { 'k8s-app': name, tier: 'parts' }
+    return workload
+  }
+
+  it.each([
+    [{ image: 'web:2' }, {}, 'degraded'],
+    [{ image: 'worker:1' }, {}, 'interrupted'],
+    [{ ports: [] }, {}, 'interrupted'],
+    [{ volumes: [{ name: 'data', hostPath: { path: '/data' } }] }, {}, 'interrupted'],
+    [{}, { clusterIP: 'None' }, 'interrupted'],
+  ])('with %j behind a Service with %j is %s', async (canary, spec, outcome) => {
+    const manifests = [...nodes, release('stable', 'b'), release('canary', 'a', canary), shared(spec)]
+    expect((await play(manifests, loss)).of.canary.outcome).toBe(outcome)
+  })
+
+  it('starts together with its stable release', async () => {
+    const { scenarios } = await rehearse(copyOf([...nodes, release('stable', 'b'), release('canary'), shared()]), { runs: 1 })
+    expect(scenarios[0].workloads.map(({ replicas }) => replicas)).toMatchObject([{ fewest: 0 }, { fewest: 0 }])
+  })
+})
+
+describe('a Service for one revision', () => {
+  async function rollout(...more) {
+    const revision = (name, zone) => app(name, { kind: 'ReplicaSet', replicas: 2, nodeSelector: zone && { [zoneLabel]: zone } })
+    const exported = await exportOf([...nodes, node('a2'), revision('blue'), revision('green', 'b'), ...more])
+    const owner = { apiVersion: 'example.com/v1', kind: 'Rollout', name: 'web', uid: '1', controller: true }
+    for (const { kind, metadata } of exported.objects) if (kind === 'ReplicaSet') metadata.ownerReferences = [owner]
+    return [exported, exported.objects.find(({ metadata }) => metadata.name.startsWith('blue-')).spec.nodeName]
+  }
+
+  it.each([
+    ['lose', [], 'interrupted'],
+    ['drain', [], 'interrupted'],
+    ['drain', [sharedBudget(['blue'], { minAvailable: 1 })], 'degraded'],
+  ])('in a %s of its node, with the budgets %j, is %s', async (type, budgets, outcome) => {
+    const [exported, name] = await rollout(...budgets)
+    expect((await play(exported, { [type]: [`node=${name}`], changes: [service('blue')] })).of.web.outcome).toBe(outcome)
+  })
+})
+
+it.each([
+  ['Local', 'LoadBalancer', 'interrupted'],
+  ['Cluster', 'LoadBalancer', 'degraded'],
+  ['Local', 'NodePort', 'degraded'],
+])('counts no pod on an excluded node for the policy %s of a %s', async (externalTrafficPolicy, type, outcome) => {
+  const excluded = ['b1', 'b2'].map((name) => node(name, { 'node.kubernetes.io/exclude-from-external-load-balancers': '' }))
+  const manifests = [node('a1'), ...excluded, app('web', { replicas: 2, ...apart('web') }), service('web', { type, externalTrafficPolicy })]
+  expect((await play(manifests, loss)).of.web.outcome).toBe(outcome)
+})
+
+describe('a Job', () => {
+  const { template } = app('task', { restartPolicy: 'OnFailure' }).spec
+  const job = { apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'task' }, spec: { template } }
+
+  it.each([
+    [[], 'degraded'],
+    [[service('task', { clusterIP: 'None' })], 'degraded'],
+    [[service('task')], 'interrupted'],
+  ])('with the Services %j is %s', async (services, outcome) => {
+    expect((await play([...nodes, job, ...services], loss)).of.task.outcome).toBe(outcome)
+  })
+
+  it('does not carry its back-off into the next run', async () => {
+    expect((await play([...nodes, job], { drain: ['all'], runs: 10 })).of.task.outcome).toBe('degraded')
+  })
+})
+
+describe('a DaemonSet on one node', () => {
+  const daemon = (more) => app('agent', { kind: 'DaemonSet', nodeSelector: { [zoneLabel]: 'a' }, ...more })
+  const onHost = { containers: [{ name: 'main', image: 'main', ports: [{ containerPort: 80, hostPort: 80 }] }] }
+
+  it.each([
+    [[daemon()], 'degraded', 'unaffected'],
+    [[daemon(), service('agent', { internalTrafficPolicy: 'Local' })], 'degraded', 'unaffected'],
+    [[daemon(), service('agent', { clusterIP: 'None' })], 'degraded', 'unaffected'],
+    [[daemon(), service('agent')], 'down', 'interrupted'],
+    [[daemon(onHost)], 'down', 'interrupted'],
+  ])('has an outage only if other nodes can reach it: %#', async (manifests, ...outcomes) => {
+    const scenarios = [loss, { upgrade: ['all'], provider: 'openshift' }]
+    const results = await Promise.all(scenarios.map((options) => play([...nodes, ...manifests], options)))
+    expect(results.map(({ of }) => of.agent.outcome)).toEqual(outcomes)
+  })
+
+  it.each([
+    [[], { provider: 'kubeadm' }, 'unaffected'],
+    [[], { provider: 'aks' }, 'unaffected'],
+    [[], { provider: 'aks', maxSurge: '0', maxUnavailable: '1' }, 'interrupted'],
+    [[], { provider: 'openshift', upgrade: ['zone=b'] }, 'unaffected'],
+    [[node('a2')], { provider: 'openshift' }, 'unaffected'],
+    [[node('a2')], { provider: 'openshift', maxUnavailable: '2' }, 'interrupted'],
+  ])('stops only if an upgrade reboots all of its nodes together: %#', async (more, options, outcome) => {
+    const { of } = await play([...nodes, ...more, daemon(), service('agent')], { upgrade: ['all'], ...options })
+    expect(of.agent.outcome.replace('degraded', 'unaffected')).toBe(outcome)
+  })
+})
+
+it.each([
+  [-1, 'registry.k8s.io/pause:3.10', 'degraded'],
+  [-1, 'worker', 'interrupted'],
+  [0, 'registry.k8s.io/pause:3.10', 'interrupted'],
+])('takes a pod with the priority %d and the image %s for a placeholder only if both show it', async (value, image, outcome) => {
+  const priority = { apiVersion: 'scheduling.k8s.io/v1', kind: 'PriorityClass', metadata: { name: 'low' }, value }
+  const spare = app('spare', { priorityClassName: 'low', containers: [{ name: 'main', image }] })
+  expect((await play([...nodes, priority, spare], loss)).of.spare.outcome).toBe(outcome)
+})
+
+it.each([
+  ['Deployment', 'Local', ['Deployment default/web (local traffic)']],
+  ['Deployment', 'Cluster', []],
+  ['DaemonSet', 'Local', []],
+])('cannot tell where the clients of a %s with internalTrafficPolicy %s run', async (kind, internalTrafficPolicy, subjects) => {
+  const { omissions } = await rehearse(copyOf([...nodes, app('web', { kind }), service('web', { internalTrafficPolicy })]), {
+    ...loss,
+    runs: 1,
+  })
+  expect(omissions.map(({ subject }) => subject)).toEqual(subjects)
 })

@@ -12,10 +12,11 @@ import type { Inventory, Workload } from '../inventory.js'
 import type { Start } from '../play/simulation.js'
 import { autoscalersOf, hasRange } from './autoscaled.js'
 import { type Backends, backendsOf } from './backends.js'
+import { servesOnlyItsNode } from './daemons.js'
 import { annotatedNeed, needsAnnotation } from './needs.js'
 import { hasIdentities, hasOneReplica, hasStorage, numberedSets, peersMin } from './peers.js'
 import { ServedPorts } from './ports.js'
-import { componentLabel, isGossipSystem, membershipOf, serverImagesOf, votingEvidenceOf } from './quorum-systems.js'
+import { componentLabel, isIndependentSystem, membershipOf, serverImagesOf, votingEvidenceOf } from './quorum-systems.js'
 
 /** A service in the sense of the report. Most have one workload. */
 export interface ReplicaGroup extends Need {
@@ -27,6 +28,8 @@ export interface ReplicaGroup extends Need {
   /** The desired number of replicas. A member that is not ready still counts in the size of a quorum. */
   readonly total: number
   readonly ready: number
+  /** True for a DaemonSet that nothing misses once its nodes are lost. */
+  readonly isNodeLocal: boolean
 }
 
 interface Need extends Pick<ReplicaCounts, 'needed' | 'rule'> {
@@ -61,7 +64,7 @@ export function replicaGroupsOf(
   const servicesOf = indexByWorkload(backends)
   const coveragesOf = indexByWorkload(listCoverages(inventory))
   const ports = new ServedPorts(backends, inventory)
-  const shared = backends.flatMap((each) => sharingBudget(each, coveragesOf, ports)).toSorted((a, b) => b.length - a.length)
+  const shared = backends.flatMap((each) => standingIn(each, coveragesOf, ports)).toSorted((a, b) => b.length - a.length)
   const joined = [...labeledQuorums(workloads), ...shared.filter(({ length }) => length > 1)]
   const taken = new Set(joined.flat())
   const others = workloads.filter((workload) => !taken.has(workload))
@@ -86,6 +89,7 @@ export function replicaGroupsOf(
       budgets: coverages.map(({ budget }) => budget),
       total,
       ready: members.reduce((sum, { ready }) => sum + ready, 0),
+      isNodeLocal: servesOnlyItsNode(first, services),
       ...(declaredNeed(members, needs) ?? inferredNeed(members, total, signs)),
     }
     for (const { id } of members) groups.set(id, group)
@@ -129,21 +133,31 @@ function labeledQuorums(workloads: readonly Workload[]): Workload[][] {
   return [...quorums.values()]
 }
 
-/** A Service and a budget can cover a whole chart, whose components do not stand in for each other. Those stay apart. */
-function sharingBudget(
-  { service, workloads }: Backends,
-  coveragesOf: (workload: Workload) => Coverage[],
-  ports: ServedPorts,
-): Workload[][] {
-  const pairs = workloads.flatMap((workload) => coveragesOf(workload).map(({ budget }) => ({ workload, budget })))
-  const sets = groupBy(pairs, ({ workload, budget }) => {
+/**
+ * Returns the sets of a Service's workloads that share a budget or, like a canary and its stable release, run the same server. A Service
+ * and a budget can cover a whole chart, whose components do not stand in for each other. Those stay apart.
+ */
+function standingIn({ service, workloads }: Backends, coveragesOf: (workload: Workload) => Coverage[], ports: ServedPorts): Workload[][] {
+  const bondsOf = (workload: Workload): string[] => [
+    ...coveragesOf(workload).map(({ budget }) => keyOf(budget)),
+    ...(isHeadless(service) ? [] : statelessServerOf(workload)),
+  ]
+  const pairs = workloads.flatMap((workload) => bondsOf(workload).map((bond) => ({ workload, bond })))
+  const sets = groupBy(pairs, ({ workload, bond }) => {
     const [pod] = workload.pods
     // A headless Service can serve only for discovery, so it does not show that different programs handle the same requests.
     const program = isHeadless(service) ? serverImagesOf(pod?.spec?.containers ?? [])[0] : ''
     const role = [pod?.metadata.labels?.[componentLabel], ports.roleOf(workload, { sharesService: true })]
-    return [keyOf(budget), role, membershipOf(workload)?.system, program].join('\n')
+    return [bond, role, membershipOf(workload)?.system, program].join('\n')
   })
   return [...sets.values()].map((set) => set.map(({ workload }) => workload))
+}
+
+/** Returns a text that is equal for Deployments with the same images and ports, or nothing for any other workload. */
+function statelessServerOf(workload: Workload): string[] {
+  const containers = workload.pods[0]?.spec?.containers ?? []
+  const ports = containers.flatMap(({ ports = [] }) => ports.map(({ containerPort }) => containerPort))
+  return workload.kind === 'Deployment' && !hasStorage(workload) && ports.length > 0 ? [[serverImagesOf(containers), ports].join(' ')] : []
 }
 
 function declaredNeed(members: readonly Workload[], needs: ReadonlyMap<string, number>): Need | undefined {
@@ -165,6 +179,7 @@ function inferredNeed(members: readonly Workload[], total: number, { hasPeers, i
   const majority = quorumOf(total)
   const system = members[0] && membershipOf(members[0])?.system
   if (system) return { needed: majority, rule: 'quorum-system', basis: `${system} needs a majority` }
+  if (members.every(isPlaceholder)) return { needed: 0, rule: 'any-replica', basis: 'its pods only hold room for others' }
   if (!hasPeers) return anyReplica
   const evidence = members.map(votingEvidenceOf).find(Boolean)
   if (evidence) return { needed: majority, rule: 'quorum-system', basis: evidence }
@@ -173,13 +188,19 @@ function inferredNeed(members: readonly Workload[], total: number, { hasPeers, i
     .filter(({ workloads }) => workloads.length === members.length && workloads.every((each) => memberSet.has(each)))
     .map(({ budget }) => ({ name: `PodDisruptionBudget ${keyOf(budget)}`, kept: replicasKept(budget, total) }))
   const exact = own.find(({ kept }) => kept === majority)
-  if (exact && !members.every(isGossipSystem))
+  if (exact && !members.every(isIndependentSystem))
     return { needed: majority, rule: 'majority-budget', basis: `${exact.name} keeps exactly a majority` }
   // A majority is counted among fixed members.
   if (isAutoscaled) return anyReplica
   // A budget that keeps no replica only allows evictions, and one that keeps more than a majority leaves the need open.
   const loose = own.find(({ kept }) => kept > 0 && kept < majority)
   return loose ? { needed: loose.kept, rule: 'minority-budget', basis: `${loose.name} keeps that many` } : unknownNeed
+}
+
+/** Overprovisioning runs pods that do nothing, and that any other pod preempts. */
+function isPlaceholder({ pods: [pod] }: Workload): boolean {
+  const { priority = 0, containers = [] } = pod?.spec ?? {}
+  return priority < 0 && serverImagesOf(containers).join() === 'pause'
 }
 
 /** Returns how many of `total` replicas a budget keeps. The disruption controller rounds both kinds of percentages up. */

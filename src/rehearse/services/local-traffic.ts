@@ -7,8 +7,6 @@ import type { Scenario } from '../scenarios.js'
 import type { Backends } from './backends.js'
 import { fewestReady } from './timelines.js'
 
-const excludedLabel = 'node.kubernetes.io/exclude-from-external-load-balancers'
-
 export class LocalTraffic {
   readonly #inventory: Inventory
   readonly #backends: readonly Backends[]
@@ -30,18 +28,15 @@ export class LocalTraffic {
       if (emptied.length === 0) return []
       const cause = `Service ${key} has externalTrafficPolicy: Local, and loses its pods on ${someOf(emptied)}.`
       const isBalanced = service.spec?.type === 'LoadBalancer'
-      const effect = isBalanced ? this.#atLoadBalancer(scenario, [...kept]) : 'External clients must switch to a node that has one.'
+      const effect = isBalanced ? atLoadBalancer(scenario) : 'External clients must switch to a node that has one.'
       return [`${cause} ${effect}`]
     })
   }
+}
 
-  #atLoadBalancer({ type }: Scenario, keptNodes: readonly string[]): string {
-    const isExcluded = (name: string): boolean => this.#inventory.nodes.get(name)?.metadata.labels?.[excludedLabel] !== undefined
-    if (keptNodes.length > 0 && keptNodes.every(isExcluded))
-      return `Its other pods get no external traffic, because their nodes have the label ${excludedLabel}.`
-    const dropped = "Traffic sent there is dropped until the load balancer's health check fails"
-    return type === 'lose' ? `${dropped}.` : `${dropped}, unless the pods keep serving that long while they terminate.`
-  }
+function atLoadBalancer({ type }: Scenario): string {
+  const dropped = "Traffic sent there is dropped until the load balancer's health check fails"
+  return type === 'lose' ? `${dropped}.` : `${dropped}, unless the pods keep serving that long while they terminate.`
 }
 
 function losesReplicas({ timeline = [] }: WorkloadResult): boolean {

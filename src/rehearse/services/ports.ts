@@ -41,6 +41,6 @@ function declaredPorts({ spec }: Pod): number[] {
   return spec?.containers.flatMap(({ ports = [] }) => ports.map(({ containerPort }) => containerPort)) ?? []
 }
 
-function selectsZone({ spec }: Service): boolean {
+export function selectsZone({ spec }: Service): boolean {
   return Object.keys(spec?.selector ?? {}).some((key) => /(?:^|[/-])zone$/.test(key))
 }

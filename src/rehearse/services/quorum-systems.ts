@@ -103,7 +103,10 @@ const peerSystems: readonly QuorumSystem[] = [
 ]
 
 /** Any one replica of these does all the work, so a budget that keeps a majority is no sign of votes. */
-const gossipSystems: readonly QuorumSystem[] = [{ name: 'Alertmanager', images: ['alertmanager'] }]
+const independentSystems: readonly QuorumSystem[] = [
+  { name: 'Alertmanager', images: ['alertmanager'] },
+  { name: 'a cache', images: ['memcached', 'varnish'] },
+]
 
 /** The names of the containers and workloads that can have a server's image without being a server. */
 const auxiliary = /\b(agent|backup|client|exporter|gateway|injector|metrics|mongos|operator|proxy|sidecar)$/
@@ -129,8 +132,8 @@ export function isVoting(workload: Workload): boolean {
   return membershipOf(workload) !== undefined || votingEvidenceOf(workload) !== undefined
 }
 
-export function isGossipSystem(workload: Workload): boolean {
-  return systemAmong(gossipSystems, workload) !== undefined
+export function isIndependentSystem(workload: Workload): boolean {
+  return systemAmong(independentSystems, workload) !== undefined
 }
 
 function systemAmong(rows: readonly QuorumSystem[], { name, pods: [pod] }: Workload): QuorumSystem | undefined {

@@ -6,7 +6,6 @@ import { podSpecOf } from '../../copy/seed/templates.js'
 import { isWebhookConfiguration } from '../explain/shared-services.js'
 import type { PodController } from '../inventory.js'
 import type { Simulation } from '../play/simulation.js'
-import { targetOf } from '../rollouts.js'
 import { applyAutoscalerLimits } from './autoscaler-limits.js'
 import { reinstallIfMoved } from './reinstall.js'
 import { startScheduledRuns } from './scheduled-runs.js'
@@ -19,7 +18,7 @@ const creationMs = 2_000
 export async function install(simulation: Simulation, manifests: readonly UnknownObject[]): Promise<Gap[]> {
   const { client, inventory } = simulation
   const [webhooks, others] = [manifests.filter(isWebhookConfiguration), manifests.filter((each) => !isWebhookConfiguration(each))]
-  simulation.shortlist = worstPlacement(simulation, new Set(others.map(targetOf)))
+  simulation.shortlist = worstPlacement(simulation, others)
   // Workloads take turns. Otherwise the first replicas of all would fill a node, and spread the later ones.
   const onApplied = async (manifest: UnknownObject): Promise<void> => {
     if (!podSpecOf(manifest)) return

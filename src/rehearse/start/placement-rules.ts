@@ -61,6 +61,6 @@ export function placementCaveats(inventory: Inventory, source: Inventory, namesp
   return [
     preferring.length > 0 && `The pass rests on preferred rules, which the scheduler can override, for ${someOf(preferring, namesMax)}.`,
     withoutRule.length > 0 &&
-      `With more or larger nodes in a zone, no rule would keep the replicas of ${someOf(withoutRule, namesMax)} from all starting there.`,
+      `No rule spreads ${someOf(withoutRule, namesMax)} over zones, so a zone with more nodes could get all replicas.`,
   ].filter((sentence) => sentence !== false)
 }

@@ -150,7 +150,7 @@ describe('the replicas of a manifest', () => {
     expect(text).toContain(
       'The pass rests on preferred rules, which the scheduler can override, for Deployment default/one and Deployment default/two.',
     )
-    expect(text).toContain('no rule would keep the replicas of Deployment default/hosts from')
+    expect(text).toContain('No rule spreads Deployment default/hosts over zones')
     expect(text).not.toContain('firm')
   })
 })

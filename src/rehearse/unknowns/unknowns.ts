@@ -7,6 +7,7 @@ import { subjectOf } from '../gate/risks.js'
 import { type Inventory, isDaemonPod, nodeNameOf, type Workload, workloadId } from '../inventory.js'
 import { duration, someOf } from '../phrases.js'
 import type { Scenario } from '../scenarios.js'
+import type { Backends } from '../services/backends.js'
 import { graceSecondsOf, shutdownSeconds } from '../shutdown.js'
 import { DrainedNodes } from './drained-nodes.js'
 import { NodeNeeds } from './node-needs.js'
@@ -20,12 +21,13 @@ export interface UnknownsRequest {
   readonly inventory: Inventory
   /** The workloads that the user asks about. */
   readonly workloads: readonly Workload[]
+  readonly backends: readonly Backends[]
   readonly scenarios: readonly Scenario[]
   readonly results: readonly ScenarioResult[]
 }
 
 export function unknownsOf(request: UnknownsRequest): Omission[] {
-  const { inventory, workloads, scenarios } = request
+  const { inventory, workloads, backends, scenarios } = request
   const drains = new Map(scenarios.filter(({ type }) => type === 'drain').map((each) => [each.name, new DrainedNodes(each, inventory)]))
   const all = [...drains.values()]
   const evicted = workloads.filter(({ pods }) => pods.some((pod) => all.some((drain) => drain.evictionOf(pod))))
@@ -37,6 +39,7 @@ export function unknownsOf(request: UnknownsRequest): Omission[] {
   return [
     ...evictionWebhooks(inventory, evicted),
     ...unlocatedWebhooks(inventory, displaced),
+    ...localTrafficOmissions(backends, displaced),
     ...revisionOmissions(request, all),
     ...new Map(ofDrains.map((each) => [each.subject, each])).values(),
   ]
@@ -45,6 +48,16 @@ export function unknownsOf(request: UnknownsRequest): Omission[] {
 /** The topic keeps a baseline's entry from accepting any other omission of the workload. */
 function omissionOf({ id, namespace }: Workload, topic: string, message: string): Omission {
   return { subject: `${subjectOf(id)} (${topic})`, namespace, message }
+}
+
+function localTrafficOmissions(backends: readonly Backends[], displaced: readonly Workload[]): Omission[] {
+  return backends
+    .filter(({ service: { spec } }) => spec?.internalTrafficPolicy === 'Local' && spec.type === 'ClusterIP')
+    .flatMap(({ key, workloads }) => {
+      const cause = `Service ${key} has internalTrafficPolicy: Local, so it serves only the clients on the nodes of its pods, and those move.`
+      const remedy = 'Serve it with a DaemonSet, or remove that policy. If its clients follow the pods, accept the risk in a baseline.'
+      return workloads.filter((each) => displaced.includes(each)).map((each) => omissionOf(each, 'local traffic', `${cause} ${remedy}`))
+    })
 }
 
 function revisionOmissions({ source, inventory, workloads, scenarios }: UnknownsRequest, drains: readonly DrainedNodes[]): Omission[] {

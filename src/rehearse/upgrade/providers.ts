@@ -14,6 +14,8 @@ export interface Provider {
   readonly poolOf: (node: Node) => string | undefined
   /** A reimaged node returns, and the surge nodes are drained at the end. A kept node returns unless a surge node replaces it. */
   readonly oldNodes: 'deleted' | 'reimaged' | 'kept'
+  /** A node that returns has stopped all of its pods, including those of DaemonSets. */
+  readonly reboots?: boolean
   /** Each surge node allows one more drain at a time. Without this setting, every drained node gets a new one ahead. */
   readonly maxSurge?: NodeCount
   readonly maxUnavailable: NodeCount
@@ -111,6 +113,7 @@ export const providers: readonly Provider[] = [
     title: 'AKS',
     poolOf: label('kubernetes.azure.com/agentpool'),
     oldNodes: 'reimaged',
+    reboots: true,
     maxSurge: '10%',
     maxUnavailable: 0,
     isUnavailableFallback: true,
@@ -124,6 +127,7 @@ export const providers: readonly Provider[] = [
     title: 'OpenShift',
     poolOf: machineConfigPoolOf,
     oldNodes: 'kept',
+    reboots: true,
     maxSurge: 0,
     maxUnavailable: 1,
     roundsDown: true,

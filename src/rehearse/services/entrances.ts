@@ -1,0 +1,108 @@
+/**
+ * Finds the ways by which clients reach only some pods of a workload. Its other replicas cannot take over there, so the number of ready
+ * replicas does not show such an outage.
+ */
+import { groupBy } from '../../api/lists.js'
+import type { Pod, Service } from '../../api/types/core-v1.js'
+import { isHeadless } from '../../controllers/common/service-pods.js'
+import { podIndexLabel, podNameLabel } from '../../controllers/statefulset/identity.js'
+import type { ServiceCall } from '../../copy/copy.js'
+import { type Inventory, isServing, nodeNameOf, type Workload } from '../inventory.js'
+import { someOf } from '../phrases.js'
+import type { Backends } from './backends.js'
+import { callerIds } from './callers.js'
+import { selectsZone } from './ports.js'
+import { isVoting } from './quorum-systems.js'
+
+/** The StatefulSet controller gives each pod its own values of these labels. */
+export const identityLabels: readonly string[] = [podNameLabel, podIndexLabel]
+const excludedLabel = 'node.kubernetes.io/exclude-from-external-load-balancers'
+
+export interface Entrance {
+  /** NAMESPACE/NAME of the Service. */
+  readonly key: string
+  readonly workload: Workload
+  /** The ready pods that can serve it. */
+  readonly pods: readonly Pod[]
+  /** The explanation of an outage without those pods. Undefined if an operator or the application can move it to another pod. */
+  readonly outage: { readonly reason: string; readonly fix: string } | undefined
+}
+
+const namesOf = (pods: readonly Pod[]): string => someOf(pods.map(({ metadata }) => metadata.name ?? ''))
+const selectsIdentity = ({ spec }: Service): boolean => identityLabels.some((label) => spec?.selector?.[label] !== undefined)
+
+export function entrancesOf(inventory: Inventory, backends: readonly Backends[], calls: readonly ServiceCall[]): Entrance[] {
+  const ofOneWorkload = backends.filter(({ pods, workloads }) => workloads.length === 1 && pods.some(isServing))
+  const addresses = memberAddresses(ofOneWorkload)
+  const selected = ofOneWorkload
+    .filter((each) => !addresses.has(each))
+    .flatMap(({ key, service, pods, workloads: [workload] }) => (workload ? { key, service, workload, pods: pods.filter(isServing) } : []))
+  return [
+    ...selected.flatMap((each) => [...bySelector(each, inventory), ...byLoadBalancer(each, inventory)]),
+    ...byPodName(ofOneWorkload, calls, inventory),
+  ]
+}
+
+type Selected = Omit<Entrance, 'outage'> & { readonly service: Service }
+
+function bySelector({ service, ...entrance }: Selected, inventory: Inventory): Entrance[] {
+  const { key, workload, pods } = entrance
+  const isPinned = selectsIdentity(service)
+  if ((isHeadless(service) && !isPinned) || service.spec?.internalTrafficPolicy === 'Local') return []
+  const isFromTemplate = (pod: Pod): boolean => {
+    const labels = inventory.controllerOf(pod)?.spec?.template?.metadata?.labels ?? {}
+    return Object.keys(service.spec?.selector ?? {}).every((label) => label in labels)
+  }
+  // An operator can point its own Service at other pods. Clients expect the Service of a zone or of a voter to fail.
+  const isFixed = isPinned || (pods.every(isFromTemplate) && !selectsZone(service) && !isVoting(workload))
+  if (!isFixed || service.metadata.ownerReferences?.length) return [{ ...entrance, outage: undefined }]
+  const [noun, pronoun] = pods.length > 1 ? ['pods', 'them'] : ['pod', 'it']
+  const reason = `Service ${key} selects only the ${noun} ${namesOf(pods)}, and has no endpoint without ${pronoun}.`
+  const fix = isPinned
+    ? 'Let the Service select all replicas, or a label that the application or its operator moves to another one.'
+    : 'Run several pods that the Service selects, with a topology spread constraint for exactly those.'
+  return [{ ...entrance, outage: { reason, fix } }]
+}
+
+function byLoadBalancer({ service: { spec }, ...entrance }: Selected, { nodes }: Inventory): Entrance[] {
+  if (spec?.type !== 'LoadBalancer' || spec.externalTrafficPolicy !== 'Local') return []
+  const pods = entrance.pods.filter((pod) => nodes.get(nodeNameOf(pod))?.metadata.labels?.[excludedLabel] === undefined)
+  if (pods.length === 0 || pods.length === entrance.pods.length) return []
+  const reason = `Service ${entrance.key} has externalTrafficPolicy: Local, and its other pods get no external traffic, because their nodes have the label ${excludedLabel}.`
+  return [{ ...entrance, pods, outage: { reason, fix: 'Keep its pods off those nodes, or use externalTrafficPolicy: Cluster.' } }]
+}
+
+/** The members of a cluster name each other, a client that names several can use any, and a Job can run again. */
+function byPodName(backends: readonly Backends[], calls: readonly ServiceCall[], inventory: Inventory): Entrance[] {
+  const named = calls.filter(({ hostnames }) => hostnames?.length === 1)
+  if (named.length === 0) return []
+  const callerOf = callerIds(inventory)
+  const byKey = new Map(backends.map((each) => [each.key, each]))
+  return named.flatMap((call) => {
+    const { service: key, hostnames: [hostname] = [] } = call
+    const [workload] = byKey.get(key)?.workloads ?? []
+    const pod = workload?.pods.find((each) => isServing(each) && each.metadata.name === hostname)
+    const caller = callerOf(call)
+    if (!workload || !pod || !caller || caller === workload.id || /^(?:Cron)?Job /.test(caller)) return []
+    const reason = `The settings of ${caller} name only its pod ${hostname}.`
+    return { key, workload, pods: [pod], outage: { reason, fix: 'Let that client name all replicas, or a Service that fails over.' } }
+  })
+}
+
+/** Returns the Services of which each replica has one as its address, if clients can do without any one of them. */
+function memberAddresses(backends: readonly Backends[]): ReadonlySet<Backends> {
+  const pinned = backends.filter(({ service }) => selectsIdentity(service))
+  const families = groupBy(pinned, ({ key, workloads }) => `${workloads[0]?.id} ${key.replace(/\d+/g, '')}`)
+  const addressesMembers = (family: readonly Backends[]): boolean => {
+    const [
+      {
+        service,
+        workloads: [workload],
+      },
+    ] = family as [Backends]
+    if (!workload || family.length < workload.pods.length) return false
+    if (isHeadless(service) || service.spec?.publishNotReadyAddresses || isVoting(workload)) return true
+    return backends.some((each) => each.pods.length > 1 && each.workloads.includes(workload) && !isHeadless(each.service))
+  }
+  return new Set([...families.values()].filter(addressesMembers).flat())
+}
