@@ -23,8 +23,8 @@ export interface Rehearsal {
   readonly warnings: readonly Warning[]
   /** The parts of the input that were not rehearsed. A rehearsal with an omission does not pass. */
   readonly omissions: readonly Omission[]
-  /** The sentences about the replicas of manifests that start apart without a guarantee. They concern only a pass. */
-  readonly placementCaveats?: readonly string[]
+  /** The sentences about the things on which a pass rests without a guarantee, such as a preferred rule. */
+  readonly passCaveats?: readonly string[]
   /** The changes that removed a failure on the copy, and caused no new one. */
   readonly fixes: readonly ProvenFix[]
   /** Present if a scenario is an upgrade. */

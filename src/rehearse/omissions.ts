@@ -2,7 +2,7 @@
 import { isReady } from '../api/conditions.js'
 import type { Omission, Rehearsal, ScenarioResult, WorkloadResult } from '../availability/rehearsal.js'
 import { warning } from '../base/warning.js'
-import type { Use } from '../copy/copy.js'
+import type { ServiceCall, Use } from '../copy/copy.js'
 import { sortGaps } from '../copy/sort-gaps.js'
 import { skippedPolicies } from './admission/skipped-policies.js'
 import type { Baseline } from './baseline.js'
@@ -19,7 +19,7 @@ import { unknownsOf } from './unknowns/unknowns.js'
 export const allWorkloads = 'all workloads'
 
 export function omissionsOf(
-  { start, gaps, rollouts }: Baseline,
+  { start, gaps, rollouts, calls }: Baseline & { readonly calls: readonly ServiceCall[] },
   scenarios: readonly Scenario[],
   namespaces: readonly string[],
   needs: ReadonlyMap<string, number>,
@@ -33,6 +33,7 @@ export function omissionsOf(
     inventory: start.inventory,
     workloads,
     backends: backendsOf(start),
+    calls,
     scenarios,
     results,
   })

@@ -20,6 +20,7 @@ import { withRebootedDaemons } from './services/daemons.js'
 import { withEntranceOutages } from './services/entrance-outages.js'
 import { withExcludedNodes } from './services/excluded-nodes.js'
 import { declaredNeeds } from './services/needs.js'
+import { readinessCaveats } from './services/readiness.js'
 import { withOutagesInAnyPlace } from './start/any-place.js'
 import { placementCaveats } from './start/placement-rules.js'
 import { type VersionOptions, versionCheckOf } from './versions/check.js'
@@ -90,8 +91,11 @@ async function rehearseFrom(
         .map((result) => withoutFixTypes(onlyNamespaces(result, namespaces)))
         .toSorted(worseScenarioFirst),
       assumptions: [...assumptions, ...assumptionsOf(start, scenarios, played)],
-      ...omissionsOf(baseline, scenarios, namespaces, needs, results),
-      placementCaveats: placementCaveats(inventory, start.replacements.source, namespaces),
+      ...omissionsOf({ ...baseline, calls }, scenarios, namespaces, needs, results),
+      passCaveats: [
+        ...placementCaveats(inventory, start.replacements.source, namespaces),
+        ...readinessCaveats(start, scenarios, namespaces),
+      ],
       fixes,
       ...(input ? { input } : {}),
     })

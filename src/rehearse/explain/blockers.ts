@@ -1,5 +1,6 @@
 /** Explains why a node cannot be drained. */
 import { keyOf, type KubeObject } from '../../api/object.js'
+import { controllerOf } from '../../api/owner.js'
 import { isPodActive } from '../../api/pods/pod-state.js'
 import { labelSelectorOf } from '../../api/selectors/label.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
@@ -34,6 +35,7 @@ const widenPlacement =
   'No node accepts its new pods. Correct its node selector, node affinity or tolerations, or the labels and taints of the nodes.'
 const addNode = (surge: number): string =>
   `Add a node that the pod can use before the drain.${surge === 0 ? ' Try that with --surge 1.' : ''}`
+const waitForJob = 'Let the Job finish before the drain. If its work can be repeated, delete the budget instead.'
 const countPodsInstead = 'Use only minAvailable in the budget, with a whole number that is less than the number of its pods.'
 
 export async function explainBlocker(simulation: Simulation, leftover: Leftover, rules: DrainRules): Promise<Blocker> {
@@ -166,7 +168,10 @@ function explainBudget(simulation: Simulation, { pod, isLate }: Leftover, budget
     return { reason: `${has} ${reason}`, fix }
   }
   if (desiredHealthy >= expectedPods) {
-    return { reason: `${needs}, so it never allows an eviction.`, fix: allowOneEviction(budget) }
+    return {
+      reason: `${needs}, so it never allows an eviction.`,
+      fix: controllerOf(pod)?.kind === 'Job' ? waitForJob : allowOneEviction(budget),
+    }
   }
   const unplaced = pods.find(unschedulableMessage)
   if (unplaced)

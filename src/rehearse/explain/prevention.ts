@@ -7,6 +7,7 @@ import { isInferred } from '../../copy/seed/inferred.js'
 import type { Workload } from '../inventory.js'
 import { asSentence, sentences } from '../phrases.js'
 import { needsMajority, type ReplicaGroup, replicasKept } from '../services/groups.js'
+import { hasLoneShards } from '../services/quorum-systems.js'
 import { adviceAgainstJobs, budgetAdvice, hasOmittedBudget } from './budget-advice.js'
 import type { Played } from './played.js'
 import { operatorKindOf } from './unknowns.js'
@@ -16,17 +17,16 @@ export const unreadyAdvice = 'First fix its replicas that are not ready. "quorat
 /** `workload` is the member of the group that the scenario affects. */
 export function preventionOf(played: Played, group: ReplicaGroup, workload: Workload): Pick<WorkloadResult, 'fix' | 'fixType'> {
   const { scenario, simulation, remainingNodes } = played
-  if (workload.kind === 'DaemonSet') {
-    // An agent that serves only its own node is not missed once that node is lost.
+  if (workload.kind === 'DaemonSet')
     return {
-      fix: group.service && remainingNodes.length > 0 ? 'Let it also run on nodes that do not fail together with these.' : undefined,
+      fix: !group.isNodeLocal && remainingNodes.length > 0 ? 'Let it also run on nodes that do not fail together with these.' : undefined,
     }
-  }
   if (simulation.inventory.nodes.size === 1) return { fix: 'The cluster has one node. Add nodes, and then spread replicas over them.' }
   if (remainingNodes.length === 0)
     return { fix: played.zones > 1 ? undefined : 'Add nodes in other zones, and then spread replicas over the zones.' }
   if (simulation.observer.histories.get(workload.id)?.wasPreempted) return { fix: 'Raise its priority, or add a node.' }
   if (workload.kind === 'Job') return { fix: 'Make sure that its work can be repeated.' }
+  if (hasLoneShards(workload, group.total)) return { fix: 'Give each of its shards a replica on another node, which takes six pods.' }
   if (group.ready < group.total) return { fix: unreadyAdvice }
   const claims = workload.pods.flatMap((pod) => simulation.inventory.volumesOf(pod))
   // The access mode of an inferred claim is only a guess.

@@ -192,3 +192,11 @@ test('only a Linux pod that could land on Windows, and can be rolled out, gets a
     windows: undefined,
   })
 })
+
+test('a spread constraint that does not free a drain leaves the advice for its real blocker', async () => {
+  const web = app('web', { replicas: 2, ...spread('web') })
+  web.spec.template.metadata.annotations = { 'karpenter.sh/do-not-disrupt': 'true' }
+  const cluster = [node('a1'), node('b1'), web, budget('web', { maxUnavailable: 1 })]
+  const { scenarios } = await prove(cluster, { upgrade: ['all'], provider: 'karpenter' })
+  expect(scenarios[0].blockers[0].fix).toMatch(/^Let the pod finish first, .* is not recommended/)
+})

@@ -21,6 +21,8 @@ interface Verdict {
   readonly type: 'proven' | 'failed' | 'unplayed'
   readonly text: string
   readonly fixId?: string
+  /** True if a patch that failed has changed the budget or the number of replicas, as the advice for a blocked drain does. */
+  readonly changesLimits?: boolean
 }
 
 const skippedNodes = "Because of the cluster's size, the proof did not lose the single nodes that have no changed pod."
@@ -43,7 +45,10 @@ export async function proveFixes(options: ProofOptions): Promise<{ results: Scen
       workloads: scenario.workloads.map((result) =>
         isOutage(result.outcome) ? advised(result, verdictFor(workloadId(result)), result.fixType === 'redundancy') : result,
       ),
-      blockers: scenario.blockers.map((blocker) => advised(blocker, verdictFor(blocker.workload), hasOneBudget(blocker))),
+      blockers: scenario.blockers.map((blocker) => {
+        const verdict = verdictFor(blocker.workload)
+        return advised(blocker, verdict, hasOneBudget(blocker) && verdict?.changesLimits === true)
+      }),
     }
   }
   return { results: withScalingHints(results.map(withVerdicts), start.inventory, scalable), fixes: findings.accepted.map(fixOf) }
@@ -57,14 +62,21 @@ function verdictOf(candidates: readonly Candidate[], findings: Findings, partner
     return { type: 'proven', text, fixId: fixOf(proven).id }
   }
   const failed = candidates.findLast((candidate) => rejected.has(candidate))
-  if (failed) return { type: 'failed', text: `${patchWith(failed)} was simulated, and is not recommended. ${rejected.get(failed)}` }
+  if (failed) {
+    const text = `${patchWith(failed)} was simulated, and is not recommended. ${rejected.get(failed)}`
+    return { type: 'failed', text, changesLimits: changesLimits(failed) }
+  }
   const suspect = candidates.find((candidate) => suspected.has(candidate))
   if (suspect) {
     const text = `${patchWith(suspect)} was simulated only together with others, and they are not recommended. ${suspected.get(suspect)}`
-    return { type: 'failed', text }
+    return { type: 'failed', text, changesLimits: changesLimits(suspect) }
   }
   const next = isOutOfRounds ? 'Use --namespace to prove fewer at a time.' : '--write-fixes allows them more work.'
   return { type: 'unplayed', text: `Proofs reached their limit before this one was done. ${next}` }
+}
+
+function changesLimits({ changes, replicas, subject }: Candidate): boolean {
+  return replicas > subject.fewest || changes.some(({ manifest }) => manifest.kind === 'PodDisruptionBudget')
 }
 
 function patchWith({ changes }: Candidate): string {

@@ -14,7 +14,7 @@ export function reportJson(evaluation: Evaluation): string {
     acceptedReason: acceptedBy?.reason,
   }))
   // `gaps` and `caveats` have these already.
-  const { warnings: _, placementCaveats: _caveats, ...rest } = rehearsal
+  const { warnings: _, passCaveats: _caveats, ...rest } = rehearsal
   const caveats = [...omissionMessages(rehearsal), ...passCaveats(evaluation)]
   return JSON.stringify({ verdict, ...rest, caveats, risks, staleEntries })
 }

@@ -39,7 +39,7 @@ export function verdictText(evaluation: Evaluation): string {
 }
 
 export function passCaveats({ rehearsal, verdict, risks }: Evaluation): string[] {
-  return verdict === 'passed' ? [...(rehearsal.placementCaveats ?? []), ...shardsCaveat(risks), ...openNotesCaveat(rehearsal)] : []
+  return verdict === 'passed' ? [...(rehearsal.passCaveats ?? []), ...shardsCaveat(risks), ...openNotesCaveat(rehearsal)] : []
 }
 
 /** No object shows whether the data of one peer also exists on the others. */

@@ -14,8 +14,7 @@ const unexposedAdvice =
   'The source shows no Service, Ingress, webhook or caller for the interrupted workloads, so clients may not notice. To accept them, ' +
   'save them with --write-baseline FILE, and pass that file with --baseline. --fail-on down tolerates every interruption.'
 
-const unfixedAdvice =
-  'To accept a risk that you cannot fix, such as a single replica, save it with --write-baseline FILE, and pass that file with --baseline.'
+const unfixedAdvice = 'To accept a risk that you cannot fix, save it with --write-baseline, and pass --baseline.'
 
 export function urgentOf(findings: readonly Finding[]): Urgent {
   const open = findings.filter(({ status }) => status !== 'accepted')

@@ -1,6 +1,7 @@
 /** Tells a DaemonSet that serves only the node of each pod from one that clients reach on any node, such as an ingress controller. */
 import type { ScenarioResult } from '../../availability/rehearsal.js'
 import { isHeadless } from '../../controllers/common/service-pods.js'
+import { imageParts } from '../../copy/version-facts.js'
 import { isServing, nodeNameOf, type Workload, workloadId } from '../inventory.js'
 import type { Start } from '../play/simulation.js'
 import { worseResultFirst } from '../runs.js'
@@ -12,7 +13,9 @@ import { type Backends, backendsOf } from './backends.js'
 export function servesOnlyItsNode({ kind, pods }: Workload, services: readonly Backends[]): boolean {
   const hasHostPort = pods.some(({ spec }) => spec?.containers.some(({ ports }) => ports?.some(({ hostPort }) => hostPort)))
   const isShared = ({ service }: Backends): boolean => !isHeadless(service) && service.spec?.internalTrafficPolicy !== 'Local'
-  return kind === 'DaemonSet' && !hasHostPort && !services.some(isShared)
+  // An exporter has a Service or a host port only so that each of its pods can be scraped.
+  const isExporter = imageParts(pods[0]?.spec?.containers[0]?.image).name.endsWith('exporter')
+  return kind === 'DaemonSet' && (isExporter || (!hasHostPort && !services.some(isShared)))
 }
 
 /** No drain evicts the pods of a DaemonSet, but they stop while their node reboots. A new node that is added ahead has such a pod. */

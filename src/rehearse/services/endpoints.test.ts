@@ -3,7 +3,7 @@ import { hostnameLabel, zoneLabel } from '../../api/well-known.js'
 import { readFileCopy } from '../../copy/read/files.js'
 import { fileWith } from '../../copy/read/testdata/files.js'
 import { rehearse } from '../rehearse.js'
-import { apart, app, copyOf, exportOf, node, play, service, sharedBudget } from '../testdata/clusters.js'
+import { apart, app, copyOf, exportOf, node, play, service, sharedBudget, slow, spread } from '../testdata/clusters.js'
 
 const nodes = ['a1', 'b1', 'c1'].map((name) => node(name))
 const loss = { lose: ['zone=a'] }
@@ -240,6 +240,7 @@ describe('a DaemonSet on one node', () => {
     [[daemon(), service('agent', { clusterIP: 'None' })], 'degraded', 'unaffected'],
     [[daemon(), service('agent')], 'down', 'interrupted'],
     [[daemon(onHost)], 'down', 'interrupted'],
+    [[daemon({ containers: [{ name: 'main', image: 'gpu-exporter' }] }), service('agent')], 'degraded', 'unaffected'],
   ])('has an outage only if other nodes can reach it: %#', async (manifests, ...outcomes) => {
     const scenarios = [loss, { upgrade: ['all'], provider: 'openshift' }]
     const results = await Promise.all(scenarios.map((options) => play([...nodes, ...manifests], options)))
@@ -261,6 +262,7 @@ describe('a DaemonSet on one node', () => {
 
 it.each([
   [-1, 'registry.k8s.io/pause:3.10', 'degraded'],
+  [-1, 'busybox', 'degraded'],
   [-1, 'worker', 'interrupted'],
   [0, 'registry.k8s.io/pause:3.10', 'interrupted'],
 ])('takes a pod with the priority %d and the image %s for a placeholder only if both show it', async (value, image, outcome) => {
@@ -279,4 +281,40 @@ it.each([
     runs: 1,
   })
   expect(omissions.map(({ subject }) => subject)).toEqual(subjects)
+})
+
+it.each([
+  [{}, ['Deployment default/web (local traffic)']],
+  [{ nodeSelector: { [zoneLabel]: 'a' } }, []],
+])('cannot tell whether a client with %j keeps its node-local server', async (placement, subjects) => {
+  const proxy = app('proxy', { kind: 'DaemonSet', nodeSelector: { [zoneLabel]: 'a' } })
+  const copy = copyOf([
+    ...nodes,
+    node('a2'),
+    proxy,
+    service('proxy', { internalTrafficPolicy: 'Local' }),
+    app('web', placement),
+    app('other'),
+  ])
+  const calls = [{ caller: { kind: 'Deployment', namespace: 'default', name: 'web' }, service: 'default/proxy' }]
+  const { omissions } = await rehearse({ ...copy, calls }, { drain: ['all'], runs: 1 })
+  expect(omissions.map(({ subject }) => subject)).toEqual(subjects)
+})
+
+it.each([
+  [{ drain: ['all'] }, ['It assumes that new pods of Deployment default/bare serve at once, because they have no readiness probe.']],
+  [loss, []],
+])('names the servers without a readiness probe for %j', async (options, caveats) => {
+  const manifests = [...nodes, app('bare'), service('bare'), app('probed', slow('probed', 1)), service('probed'), app('worker')]
+  expect((await rehearse(copyOf(manifests), { ...options, runs: 1 })).passCaveats).toEqual(caveats)
+})
+
+it.each([
+  [3, 'down'],
+  [6, 'degraded'],
+])('knows whether a Redis Cluster of %d pods has a replica for each shard', async (replicas, outcome) => {
+  const containers = [{ name: 'main', image: 'redis-cluster' }]
+  expect(
+    (await play([...nodes, app('cache', { kind: 'StatefulSet', replicas, containers, ...spread('cache') })], loss)).of.cache.outcome,
+  ).toBe(outcome)
 })

@@ -11,6 +11,7 @@ import { type Inventory, isServing, nodeNameOf, type Workload } from '../invento
 import { someOf } from '../phrases.js'
 import type { Backends } from './backends.js'
 import { callerIds } from './callers.js'
+import { hasLocalTraffic } from './local-traffic.js'
 import { selectsZone } from './ports.js'
 import { isVoting } from './quorum-systems.js'
 
@@ -48,7 +49,7 @@ type Selected = Omit<Entrance, 'outage'> & { readonly service: Service }
 function bySelector({ service, ...entrance }: Selected, inventory: Inventory): Entrance[] {
   const { key, workload, pods } = entrance
   const isPinned = selectsIdentity(service)
-  if ((isHeadless(service) && !isPinned) || service.spec?.internalTrafficPolicy === 'Local') return []
+  if ((isHeadless(service) && !isPinned) || workload.kind === 'DaemonSet') return []
   const isFromTemplate = (pod: Pod): boolean => {
     const labels = inventory.controllerOf(pod)?.spec?.template?.metadata?.labels ?? {}
     return Object.keys(service.spec?.selector ?? {}).every((label) => label in labels)
@@ -64,8 +65,8 @@ function bySelector({ service, ...entrance }: Selected, inventory: Inventory): E
   return [{ ...entrance, outage: { reason, fix } }]
 }
 
-function byLoadBalancer({ service: { spec }, ...entrance }: Selected, { nodes }: Inventory): Entrance[] {
-  if (spec?.type !== 'LoadBalancer' || spec.externalTrafficPolicy !== 'Local') return []
+function byLoadBalancer({ service, ...entrance }: Selected, { nodes }: Inventory): Entrance[] {
+  if (service.spec?.type !== 'LoadBalancer' || !hasLocalTraffic(service)) return []
   const pods = entrance.pods.filter((pod) => nodes.get(nodeNameOf(pod))?.metadata.labels?.[excludedLabel] === undefined)
   if (pods.length === 0 || pods.length === entrance.pods.length) return []
   const reason = `Service ${entrance.key} has externalTrafficPolicy: Local, and its other pods get no external traffic, because their nodes have the label ${excludedLabel}.`

@@ -11,8 +11,8 @@ import { worseResultFirst } from '../runs.js'
 import type { Scenario } from '../scenarios.js'
 import type { Pool } from '../upgrade/pools.js'
 import { type Backends, backendsOf } from './backends.js'
+import { hasLocalTraffic } from './local-traffic.js'
 
-const annotationPrefix = 'service.beta.kubernetes.io/aws-load-balancer-'
 const fix = 'Use a load balancer with IP targets, a DaemonSet, or externalTrafficPolicy: Cluster, which hides the addresses of clients.'
 
 /** Returns the results with the workloads behind those Services as interrupted. */
@@ -31,9 +31,8 @@ export function withExcludedNodes(
   })
 }
 
-function targetsOwnNodes({ metadata: { annotations = {} }, spec }: Service): boolean {
-  const hasIpTargets = annotations[`${annotationPrefix}nlb-target-type`] === 'ip' || annotations[`${annotationPrefix}type`] === 'nlb-ip'
-  return spec?.type === 'LoadBalancer' && spec.externalTrafficPolicy === 'Local' && !hasIpTargets
+function targetsOwnNodes(service: Service): boolean {
+  return service.spec?.type === 'LoadBalancer' && hasLocalTraffic(service)
 }
 
 function reasonsFor({ key, pods, workloads }: Backends, { provider, surge, nodes, title }: Pool): [id: string, reason: string][] {

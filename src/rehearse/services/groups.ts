@@ -16,7 +16,7 @@ import { servesOnlyItsNode } from './daemons.js'
 import { annotatedNeed, needsAnnotation } from './needs.js'
 import { hasIdentities, hasOneReplica, hasStorage, numberedSets, peersMin } from './peers.js'
 import { ServedPorts } from './ports.js'
-import { componentLabel, isIndependentSystem, membershipOf, serverImagesOf, votingEvidenceOf } from './quorum-systems.js'
+import { componentLabel, hasLoneShards, isIndependentSystem, membershipOf, serverImagesOf, votingEvidenceOf } from './quorum-systems.js'
 
 /** A service in the sense of the report. Most have one workload. */
 export interface ReplicaGroup extends Need {
@@ -181,6 +181,8 @@ function inferredNeed(members: readonly Workload[], total: number, { hasPeers, i
   if (system) return { needed: majority, rule: 'quorum-system', basis: `${system} needs a majority` }
   if (members.every(isPlaceholder)) return { needed: 0, rule: 'any-replica', basis: 'its pods only hold room for others' }
   if (!hasPeers) return anyReplica
+  if (members.every((member) => hasLoneShards(member, total)))
+    return { needed: total, rule: 'quorum-system', basis: 'a Redis Cluster of that size has a shard without a replica' }
   const evidence = members.map(votingEvidenceOf).find(Boolean)
   if (evidence) return { needed: majority, rule: 'quorum-system', basis: evidence }
   const memberSet = new Set(members)
@@ -200,7 +202,7 @@ function inferredNeed(members: readonly Workload[], total: number, { hasPeers, i
 /** Overprovisioning runs pods that do nothing, and that any other pod preempts. */
 function isPlaceholder({ pods: [pod] }: Workload): boolean {
   const { priority = 0, containers = [] } = pod?.spec ?? {}
-  return priority < 0 && serverImagesOf(containers).join() === 'pause'
+  return priority < 0 && !containers[0]?.ports?.length && /^(?:pause|busybox|alpine)$/.test(serverImagesOf(containers).join())
 }
 
 /** Returns how many of `total` replicas a budget keeps. The disruption controller rounds both kinds of percentages up. */

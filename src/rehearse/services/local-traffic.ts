@@ -1,5 +1,5 @@
 /** Reports the external traffic that a Service with `externalTrafficPolicy: Local` drops, even while it has ready pods on other nodes. */
-import type { Pod } from '../../api/types/core-v1.js'
+import type { Pod, Service } from '../../api/types/core-v1.js'
 import type { WorkloadResult } from '../../availability/rehearsal.js'
 import { type Inventory, isServing, nodeNameOf, workloadId } from '../inventory.js'
 import { someOf } from '../phrases.js'
@@ -7,13 +7,21 @@ import type { Scenario } from '../scenarios.js'
 import type { Backends } from './backends.js'
 import { fewestReady } from './timelines.js'
 
+const annotationPrefix = 'service.beta.kubernetes.io/aws-load-balancer-'
+
+/** A load balancer of AWS with IP targets sends traffic to the pods directly, whatever the policy. */
+export function hasLocalTraffic({ metadata: { annotations = {} }, spec }: Service): boolean {
+  const hasIpTargets = annotations[`${annotationPrefix}nlb-target-type`] === 'ip' || annotations[`${annotationPrefix}type`] === 'nlb-ip'
+  return spec?.externalTrafficPolicy === 'Local' && !hasIpTargets
+}
+
 export class LocalTraffic {
   readonly #inventory: Inventory
   readonly #backends: readonly Backends[]
 
   constructor(inventory: Inventory, backends: readonly Backends[]) {
     this.#inventory = inventory
-    this.#backends = backends.filter(({ service }) => service.spec?.externalTrafficPolicy === 'Local')
+    this.#backends = backends.filter(({ service }) => hasLocalTraffic(service))
   }
 
   effects(scenario: Scenario, results: readonly WorkloadResult[]): string[] {

@@ -44,7 +44,7 @@ test('a service is measured against its need, and its callers are named', async 
       fix: expect.stringMatching(/Run 5 .*matchLabelKeys/),
     },
     short: { outcome: 'down', reason: having('even before') },
-    agent: { fix: undefined },
+    agent: { outcome: 'degraded', replicas: { needed: 0 } },
     report: { outcome: 'degraded' },
   })
   expect(twoZones['writer-c']).toMatchObject({

@@ -106,7 +106,15 @@ const peerSystems: readonly QuorumSystem[] = [
 const independentSystems: readonly QuorumSystem[] = [
   { name: 'Alertmanager', images: ['alertmanager'] },
   { name: 'a cache', images: ['memcached', 'varnish'] },
+  { name: 'Keycloak', images: ['keycloak', 'keycloak-rhel9'] },
 ]
+
+/** It has at least three primaries, and stops serving without any one that has no replica. 16379 is the port of its cluster bus. */
+const redisCluster: readonly QuorumSystem[] = [
+  { name: 'Redis Cluster', images: ['redis-cluster', 'valkey-cluster'] },
+  { name: 'Redis Cluster', port: 16379 },
+]
+const redisClusterWithReplicas = 6
 
 /** The names of the containers and workloads that can have a server's image without being a server. */
 const auxiliary = /\b(agent|backup|client|exporter|gateway|injector|metrics|mongos|operator|proxy|sidecar)$/
@@ -130,6 +138,10 @@ export function votingEvidenceOf(workload: Workload): string | undefined {
 
 export function isVoting(workload: Workload): boolean {
   return membershipOf(workload) !== undefined || votingEvidenceOf(workload) !== undefined
+}
+
+export function hasLoneShards(workload: Workload, total: number): boolean {
+  return total < redisClusterWithReplicas && systemAmong(redisCluster, workload) !== undefined
 }
 
 export function isIndependentSystem(workload: Workload): boolean {

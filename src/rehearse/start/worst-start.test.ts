@@ -98,7 +98,7 @@ describe('the replicas of a manifest', () => {
     const changes = rehearsal.fixes.flatMap(({ patches, resources }) => [...patches, ...resources])
     const fixed = await rehearse(copy, { runs: 1, changes })
     expect(textOf(fixed)).toContain('PASSED')
-    expect(fixed.placementCaveats).toEqual([])
+    expect(fixed.passCaveats).toEqual([expect.stringContaining('no readiness probe')])
   })
 
   it('get a spread constraint with new volumes if they are a StatefulSet', async () => {

@@ -1,13 +1,17 @@
 /** Names the things on which the results depend, and that no copy can test. They follow from the objects, so no scenario has to run. */
 import { groupBy } from '../../api/lists.js'
+import { keyOf } from '../../api/object.js'
 import { controllerOf } from '../../api/owner.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import type { Omission, ScenarioResult } from '../../availability/rehearsal.js'
+import type { ServiceCall } from '../../copy/copy.js'
+import { nodesAllowedFor } from '../fit.js'
 import { subjectOf } from '../gate/risks.js'
 import { type Inventory, isDaemonPod, nodeNameOf, type Workload, workloadId } from '../inventory.js'
 import { duration, someOf } from '../phrases.js'
 import type { Scenario } from '../scenarios.js'
 import type { Backends } from '../services/backends.js'
+import { callerIds } from '../services/callers.js'
 import { graceSecondsOf, shutdownSeconds } from '../shutdown.js'
 import { DrainedNodes } from './drained-nodes.js'
 import { NodeNeeds } from './node-needs.js'
@@ -22,12 +26,13 @@ export interface UnknownsRequest {
   /** The workloads that the user asks about. */
   readonly workloads: readonly Workload[]
   readonly backends: readonly Backends[]
+  readonly calls: readonly ServiceCall[]
   readonly scenarios: readonly Scenario[]
   readonly results: readonly ScenarioResult[]
 }
 
 export function unknownsOf(request: UnknownsRequest): Omission[] {
-  const { inventory, workloads, backends, scenarios } = request
+  const { inventory, workloads, scenarios } = request
   const drains = new Map(scenarios.filter(({ type }) => type === 'drain').map((each) => [each.name, new DrainedNodes(each, inventory)]))
   const all = [...drains.values()]
   const evicted = workloads.filter(({ pods }) => pods.some((pod) => all.some((drain) => drain.evictionOf(pod))))
@@ -39,7 +44,7 @@ export function unknownsOf(request: UnknownsRequest): Omission[] {
   return [
     ...evictionWebhooks(inventory, evicted),
     ...unlocatedWebhooks(inventory, displaced),
-    ...localTrafficOmissions(backends, displaced),
+    ...localTrafficOmissions(request, displaced),
     ...revisionOmissions(request, all),
     ...new Map(ofDrains.map((each) => [each.subject, each])).values(),
   ]
@@ -50,14 +55,25 @@ function omissionOf({ id, namespace }: Workload, topic: string, message: string)
   return { subject: `${subjectOf(id)} (${topic})`, namespace, message }
 }
 
-function localTrafficOmissions(backends: readonly Backends[], displaced: readonly Workload[]): Omission[] {
-  return backends
-    .filter(({ service: { spec } }) => spec?.internalTrafficPolicy === 'Local' && spec.type === 'ClusterIP')
-    .flatMap(({ key, workloads }) => {
-      const cause = `Service ${key} has internalTrafficPolicy: Local, so it serves only the clients on the nodes of its pods, and those move.`
-      const remedy = 'Serve it with a DaemonSet, or remove that policy. If its clients follow the pods, accept the risk in a baseline.'
-      return workloads.filter((each) => displaced.includes(each)).map((each) => omissionOf(each, 'local traffic', `${cause} ${remedy}`))
-    })
+/** Such a Service drops a client's traffic on a node without one of its pods. Either of them can move. */
+function localTrafficOmissions({ inventory, backends, calls }: UnknownsRequest, displaced: readonly Workload[]): Omission[] {
+  const local = backends.filter(({ service: { spec } }) => spec?.internalTrafficPolicy === 'Local' && spec.type === 'ClusterIP')
+  if (local.length === 0) return []
+  const callerOf = callerIds(inventory)
+  return local.flatMap(({ key, pods, workloads }) => {
+    const served = new Set(pods.map(nodeNameOf))
+    const unserved = [...inventory.nodes.values()].filter((node) => !served.has(keyOf(node)))
+    const callers = new Set(calls.filter(({ service }) => service === key).map(callerOf))
+    const canStray = ({ id, pods: [pod] }: Workload): boolean =>
+      callers.has(id) && pod !== undefined && nodesAllowedFor(pod, unserved).length > 0
+    const remedy = 'Serve it with a DaemonSet on all nodes that its clients can use, or remove that policy.'
+    return displaced
+      .filter((each) => workloads.includes(each) || canStray(each))
+      .map((each) => {
+        const cause = `Service ${key} has internalTrafficPolicy: Local, so it serves only the clients on the nodes of its pods`
+        return omissionOf(each, 'local traffic', `${cause}, and ${each.id} can move to another. ${remedy}`)
+      })
+  })
 }
 
 function revisionOmissions({ source, inventory, workloads, scenarios }: UnknownsRequest, drains: readonly DrainedNodes[]): Omission[] {
