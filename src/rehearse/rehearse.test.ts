@@ -39,6 +39,8 @@ test('the default run covers every zone, every node and a drain, and its report 
   const lines = reportText(evaluate(rehearsal), false).split('\n')
   expect(lines[0]).toBe('The drain is blocked. Workloads at worst: 1 down, 12 interrupted. Control plane: unknown.')
   expect(lines[lines.indexOf('') + 1]).toMatch(/^BLOCKED: Pod default\/app-/)
+  expect(lines.filter((line) => line.startsWith('BLOCKED'))).toHaveLength(1)
+  expect(lines.join('\n')).toContain('Its PodDisruptionBudget needs 1 healthy pod of 1')
   expect(lines).toContain('DOWN: StatefulSet default/db')
   expect(lines.length).toBeLessThanOrEqual(40)
   expect(lines.join('\n')).toContain('Pass --all')

@@ -16,13 +16,13 @@ import type { PlayOptions } from './play-scenarios.js'
 import { type ScenarioRequest, scenariosOf } from './scenarios.js'
 import { withAssumedNeeds } from './services/assumed-needs.js'
 import { withCallers } from './services/callers.js'
-import { withRebootedDaemons } from './services/daemons.js'
 import { withEntranceOutages } from './services/entrance-outages.js'
 import { withExcludedNodes } from './services/excluded-nodes.js'
 import { declaredNeeds } from './services/needs.js'
-import { readinessCaveats } from './services/readiness.js'
+import { readinessCaveats, rejoinCaveats } from './services/new-pods.js'
 import { withOutagesInAnyPlace } from './start/any-place.js'
 import { placementCaveats } from './start/placement-rules.js'
+import { withRebootedDaemons } from './upgrade/rebooted-daemons.js'
 import { type VersionOptions, versionCheckOf } from './versions/check.js'
 
 export interface RehearseOptions
@@ -95,6 +95,7 @@ async function rehearseFrom(
       passCaveats: [
         ...placementCaveats(inventory, start.replacements.source, namespaces),
         ...readinessCaveats(start, scenarios, namespaces),
+        ...rejoinCaveats(start, namespaces),
       ],
       fixes,
       ...(input ? { input } : {}),

@@ -177,7 +177,7 @@ function explainBudget(simulation: Simulation, { pod, isLate }: Leftover, budget
   if (unplaced)
     return {
       reason: [has, `Another pod fits no node: ${unschedulableMessage(unplaced)}`, ...tiedTogether(simulation, unplaced)].join(' '),
-      fix: nodesAllowedFor(unplaced, [...inventory.nodes.values()]).length === 0 ? widenPlacement : addNode(surge),
+      fix: placementFix(unplaced, [...inventory.nodes.values()], surge),
     }
   const onWindows = windowsObstacle(simulation, pods)
   if (onWindows) return { reason: `${has} ${onWindows.reason}`, fix: onWindows.fix }
@@ -195,6 +195,12 @@ function explainBudget(simulation: Simulation, { pod, isLate }: Leftover, budget
       fix: 'Spread its pods over more nodes, let them start and stop faster, or allow more disruptions in the budget.',
     }
   return { reason: `${has} The other pods do not become ready.`, fix: 'Fix those pods first. "quorate doctor" finds the cause.' }
+}
+
+function placementFix(pod: Pod, nodes: readonly Node[], surge: number): string {
+  if (unschedulableMessage(pod)?.includes('persistentvolumeclaim "'))
+    return 'No node can help. Give its pods a claim that exists and stays.'
+  return nodesAllowedFor(pod, nodes).length === 0 ? widenPlacement : addNode(surge)
 }
 
 /** Returns sentences if the pod waits for a drained node only because a manifest let the volumes of all replicas end up there. */

@@ -2,7 +2,7 @@
 import { setMaxListeners } from 'node:events'
 import { isPodFinished } from '../../api/pods/pod-state.js'
 import { sameJson } from '../../api/same-json.js'
-import { serviceUnavailable } from '../../api/status.js'
+import { hasReason, serviceUnavailable } from '../../api/status.js'
 import type { Binding, Node, Pod, Service } from '../../api/types/core-v1.js'
 import type { PodDisruptionBudget } from '../../api/types/policy-v1.js'
 import type { RestRequest } from '../../apiserver/rest/context.js'
@@ -283,7 +283,8 @@ export class Simulation {
 
   async #noteRejection({ request, info }: RestRequest, error: unknown): Promise<never> {
     const metadata = { ...bodyOf<Pod>([await request.body()])?.metadata, namespace: info.namespace }
-    this.observer.historyOf({ metadata }).rejection = messageOf(error)
+    // A StatefulSet's controller can repeat a creation before its cache has the pod.
+    if (!hasReason(error, 'AlreadyExists')) this.observer.historyOf({ metadata }).rejection = messageOf(error)
     this.#restAfterMs = Math.max(this.#restAfterMs, retryMsMax)
     throw error
   }

@@ -32,7 +32,9 @@ const subjectsMin = 8
 /** Returns new risks before the others, and among them by topic and then the worst. */
 export function findingsOf(risks: readonly RatedRisk[], { isComplete, namesMax, fixes }: Detail): Finding[] {
   const groups = isComplete
-    ? groupBy(risks.toSorted(urgentFirst), (risk) => `${risk.scenario?.name}\n${causeOf(risk)}\n${risk.callers}\n${risk.entryPoints}`)
+    ? groupBy(risks.toSorted(urgentFirst), (risk) =>
+        [risk.scenario?.name, causeOf(risk), budgetsIn(risk), risk.callers, risk.entryPoints].join('\n'),
+      )
     : groupBy(worstOfEachSubject(risks), causeOf)
   return [...groups.values()].flatMap((group) => findingOf(group, namesMax, fixes) ?? [])
 }
@@ -108,7 +110,7 @@ function withCauseOf(model: RatedRisk, risks: readonly RatedRisk[]): RatedRisk[]
 function causeOf(risk: RatedRisk): string {
   const { status, outcome, reason = '', fix, fixId, acceptedBy } = risk
   // The scheduler's messages for equal causes differ in their counts of nodes.
-  const general = withoutTotal(reason).replace(/\d+\/\d+ nodes are available.*?(?:\.(?: |$)|$)/g, (message) =>
+  const general = withoutBudgetName(withoutTotal(reason)).replace(/\d+\/\d+ nodes are available.*?(?:\.(?: |$)|$)/g, (message) =>
     message.replace(/(?<=^| )[\d/]+ /g, ''),
   )
   return [status, topicOf(risk), outcome, general, fix, fixId === undefined, acceptedBy?.reason].join('\n')
@@ -117,6 +119,21 @@ function causeOf(risk: RatedRisk): string {
 /** Workloads that lose all replicas for one reason are one finding, however many each has. */
 function withoutTotal(reason: string): string {
   return reason.replace(/It keeps 0 of \d+ replicas ready/, 'It keeps no replica ready')
+}
+
+const namedBudget = /PodDisruptionBudget [^\s/]+\/[\w.-]*\w/g
+
+const budgetsIn = ({ reason = '' }: RatedRisk): string => reason.match(namedBudget)?.join() ?? ''
+
+/** Budgets with the same mistake are one finding. */
+function withoutBudgetName(reason: string): string {
+  return reason.replace(namedBudget, 'its PodDisruptionBudget').replace(/(?<=^|\. )its /g, 'Its ')
+}
+
+function sharedReason(reason: string, group: readonly RatedRisk[]): string {
+  const differ = (partOf: (risk: RatedRisk) => unknown): boolean => new Set(group.map(partOf)).size > 1
+  const text = differ(({ replicas }) => replicas?.total) ? withoutTotal(reason) : reason
+  return differ(budgetsIn) ? withoutBudgetName(text) : text
 }
 
 /** A fix that requires something of the application is never called proven, because no application runs in a copy. */
@@ -138,7 +155,7 @@ function findingOf(group: readonly RatedRisk[], namesMax: number, fixes: readonl
   const time = outcome === 'interrupted' && seconds.length > 0 ? ` for ${durationRange(seconds)}` : ''
   const fields = {
     When: distinct(group.flatMap(({ scenario }) => scenario?.name ?? [])),
-    Why: reason && (new Set(group.map(({ replicas }) => replicas?.total)).size > 1 ? withoutTotal(reason) : reason),
+    Why: reason && sharedReason(reason, group),
     Serves: distinct(group.flatMap(({ entryPoints = [] }) => entryPoints)),
     Callers: distinct(group.flatMap(({ callers = [] }) => callers)),
     Fix: fixText(first, fixes),

@@ -1,49 +1,17 @@
 /** Tells a DaemonSet that serves only the node of each pod from one that clients reach on any node, such as an ingress controller. */
-import type { ScenarioResult } from '../../availability/rehearsal.js'
 import { isHeadless } from '../../controllers/common/service-pods.js'
 import { imageParts } from '../../copy/version-facts.js'
-import { isServing, nodeNameOf, type Workload, workloadId } from '../inventory.js'
-import type { Start } from '../play/simulation.js'
-import { worseResultFirst } from '../runs.js'
-import type { Scenario } from '../scenarios.js'
-import type { Pool } from '../upgrade/pools.js'
-import { type Backends, backendsOf } from './backends.js'
+import type { Workload } from '../inventory.js'
+import type { Backends } from './backends.js'
+
+const isForClients = ({ name = '' }: { readonly name?: string }): boolean => !/metrics|health|probe|prometheus/.test(name)
 
 /** `services` has those that select the workload. */
 export function servesOnlyItsNode({ kind, pods }: Workload, services: readonly Backends[]): boolean {
-  const hasHostPort = pods.some(({ spec }) => spec?.containers.some(({ ports }) => ports?.some(({ hostPort }) => hostPort)))
-  const isShared = ({ service }: Backends): boolean => !isHeadless(service) && service.spec?.internalTrafficPolicy !== 'Local'
+  const hasHostPort = pods[0]?.spec?.containers.some(({ ports }) => ports?.some((port) => port.hostPort && isForClients(port)))
+  const isShared = ({ service }: Backends): boolean =>
+    !isHeadless(service) && service.spec?.internalTrafficPolicy !== 'Local' && (service.spec?.ports ?? []).some(isForClients)
   // An exporter has a Service or a host port only so that each of its pods can be scraped.
   const isExporter = imageParts(pods[0]?.spec?.containers[0]?.image).name.endsWith('exporter')
   return kind === 'DaemonSet' && (isExporter || (!hasHostPort && !services.some(isShared)))
-}
-
-/** No drain evicts the pods of a DaemonSet, but they stop while their node reboots. A new node that is added ahead has such a pod. */
-export function withRebootedDaemons(
-  results: readonly ScenarioResult[],
-  scenarios: readonly Scenario[],
-  start: Pick<Start, 'inventory' | 'services'>,
-): ScenarioResult[] {
-  const servicesOf = (workload: Workload): Backends[] => backendsOf(start).filter(({ workloads }) => workloads.includes(workload))
-  const shared = [...start.inventory.workloads.values()].filter(
-    (each) => each.kind === 'DaemonSet' && !servesOnlyItsNode(each, servicesOf(each)),
-  )
-  return results.map((scenario) => {
-    const pools = scenarios
-      .find(({ name }) => name === scenario.name)
-      ?.pools?.filter(({ provider, surge }) => provider.reboots && surge === 0)
-    if (!pools?.length) return scenario
-    const workloads = scenario.workloads.map((result) => {
-      const workload = shared.find(({ id }) => id === workloadId(result))
-      const pool = workload && result.outcome === 'unaffected' ? pools.find((each) => stopsAll(each, workload)) : undefined
-      if (!pool) return result
-      const reason = `${pool.provider.title} can reboot all of its nodes at the same time, and a DaemonSet's pods do not move.`
-      return { ...result, outcome: 'interrupted' as const, reason, fix: 'Run it on more nodes than the upgrade drains at a time.' }
-    })
-    return { ...scenario, workloads: workloads.toSorted(worseResultFirst) }
-  })
-}
-
-function stopsAll({ nodes, parallel }: Pool, { pods, ready }: Workload): boolean {
-  return ready > 0 && ready <= parallel && pods.filter(isServing).every((pod) => nodes.includes(nodeNameOf(pod)))
 }

@@ -75,6 +75,17 @@ describe('a Service for one pod of a StatefulSet', () => {
     })
   })
 
+  const alias = (name, at) =>
+    service(name, { type: 'ExternalName', selector: undefined, externalName: `db-${at}.db.default.svc.cluster.local` })
+
+  it.each([
+    [[alias('database', 0)], 'down'],
+    [[alias('database', 1)], 'degraded'],
+    [[0, 1, 2].map((at) => alias(`member-${at}`, at)), 'degraded'],
+  ])('can be an ExternalName Service: %#', async (aliases, outcome) => {
+    expect((await play([...db, service('db', { clusterIP: 'None' }), ...aliases], loss)).of.db.outcome).toBe(outcome)
+  })
+
   it('has none while a budget keeps its pod, and does not replace the reason of a full outage', async () => {
     const guarded = [...db.slice(0, -1), sharedBudget(['db'], { minAvailable: 3 }), pinned('primary', 0)]
     expect((await play(guarded, { drain: ['all'] })).of.db.outcome).toBe('unaffected')
@@ -213,6 +224,22 @@ it.each([
   expect((await play(manifests, loss)).of.web.outcome).toBe(outcome)
 })
 
+it.each([
+  [{ externalIPs: ['192.0.2.1'] }, loss, 'down'],
+  [{ externalIPs: ['192.0.2.1'] }, { drain: ['zone=a'] }, 'unaffected'],
+  [{ externalIPs: ['192.0.2.1'], type: 'LoadBalancer' }, loss, 'unaffected'],
+  [{ externalIPs: ['192.0.2.1', '192.0.2.2'] }, loss, 'unaffected'],
+  [{ externalIPs: ['192.0.2.1', '192.0.2.100'] }, loss, 'unaffected'],
+  [{}, loss, 'unaffected'],
+])('needs the nodes that have the addresses of a Service with %j in %j', async (spec, scenario, outcome) => {
+  const addressed = nodes.map((each, at) => ({
+    ...each,
+    status: { ...each.status, addresses: [{ type: 'InternalIP', address: `192.0.2.${at + 1}` }] },
+  }))
+  const manifests = [...addressed, app('web', { nodeSelector: { [zoneLabel]: 'c' } }), service('web', spec)]
+  expect((await play(manifests, scenario)).of.web.outcome).toBe(outcome)
+})
+
 describe('a Job', () => {
   const { template } = app('task', { restartPolicy: 'OnFailure' }).spec
   const job = { apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'task' }, spec: { template } }
@@ -240,6 +267,12 @@ describe('a DaemonSet on one node', () => {
     [[daemon(), service('agent', { clusterIP: 'None' })], 'degraded', 'unaffected'],
     [[daemon(), service('agent')], 'down', 'interrupted'],
     [[daemon(onHost)], 'down', 'interrupted'],
+    [
+      [daemon({ containers: [{ name: 'main', image: 'main', ports: [{ name: 'metrics', containerPort: 80, hostPort: 80 }] }] })],
+      'degraded',
+      'unaffected',
+    ],
+    [[daemon(), service('agent', { ports: [{ name: 'http-metrics', port: 80 }] })], 'degraded', 'unaffected'],
     [[daemon({ containers: [{ name: 'main', image: 'gpu-exporter' }] }), service('agent')], 'degraded', 'unaffected'],
   ])('has an outage only if other nodes can reach it: %#', async (manifests, ...outcomes) => {
     const scenarios = [loss, { upgrade: ['all'], provider: 'openshift' }]
@@ -307,6 +340,16 @@ it.each([
 ])('names the servers without a readiness probe for %j', async (options, caveats) => {
   const manifests = [...nodes, app('bare'), service('bare'), app('probed', slow('probed', 1)), service('probed'), app('worker')]
   expect((await rehearse(copyOf(manifests), { ...options, runs: 1 })).passCaveats).toEqual(caveats)
+})
+
+it.each([
+  ['etcd', { emptyDir: {} }, 1],
+  ['etcd', { hostPath: { path: '/data' } }, 0],
+  ['web', { emptyDir: {} }, 0],
+])('names the voters that lose their data: %s with %j', async (name, volume, count) => {
+  const set = app(name, { kind: 'StatefulSet', replicas: 3, volumes: [{ name: 'data', ...volume }], ...spread(name) })
+  const { passCaveats } = await rehearse(copyOf([...nodes, set]), { ...loss, runs: 1 })
+  expect(passCaveats.filter((each) => each.includes(`StatefulSet default/${name} rejoin`))).toHaveLength(count)
 })
 
 it.each([

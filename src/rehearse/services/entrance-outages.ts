@@ -7,7 +7,6 @@ import type { ServiceCall } from '../../copy/copy.js'
 import { type Inventory, isEvictable, nodeNameOf, workloadId } from '../inventory.js'
 import type { Start } from '../play/simulation.js'
 import { worseResultFirst } from '../runs.js'
-import { backendsOf } from './backends.js'
 import { type Entrance, entrancesOf } from './entrances.js'
 import { lastReady } from './timelines.js'
 
@@ -17,11 +16,13 @@ export function withEntranceOutages(
   calls: readonly ServiceCall[],
 ): ScenarioResult[] {
   const { inventory } = start
-  const entrances = entrancesOf(inventory, backendsOf(start), calls)
+  const entrances = entrancesOf(start, calls)
   return results.map((scenario) => {
     const selected = new Set(scenario.nodes)
-    const stopped = entrances.filter(
-      ({ pods }) => pods.every((pod) => selected.has(nodeNameOf(pod))) && stopTogether(pods, scenario, inventory),
+    const stopped = entrances.filter(({ pods, nodes }) =>
+      nodes
+        ? scenario.type === 'lose' && nodes.every((name) => selected.has(name))
+        : pods.every((pod) => selected.has(nodeNameOf(pod))) && stopTogether(pods, scenario, inventory),
     )
     if (stopped.length === 0) return scenario
     const byWorkload = groupBy(stopped, ({ workload }) => workload.id)
@@ -45,8 +46,9 @@ function stopTogether(pods: readonly Pod[], { type, blockers }: ScenarioResult, 
 function withOutage(result: WorkloadResult, stopped: readonly Entrance[], type: ScenarioResult['type']): WorkloadResult {
   const { outcome, timeline = [] } = result
   const lost = stopped.find(({ outage }) => outage)
-  if (!lost || outcome === 'unaffected' || isOutage(outcome)) return result
-  const isDown = type === 'lose' && outcome === 'degraded' && lastReady(timeline) < lost.workload.ready
+  if (!lost || (outcome === 'unaffected' && !lost.nodes) || isOutage(outcome)) return result
+  const staysShort = type === 'lose' && outcome === 'degraded' && lastReady(timeline) < lost.workload.ready
+  const isDown = staysShort || lost.nodes !== undefined
   const total = lost.pods.length
   return {
     ...result,

@@ -9,7 +9,8 @@ import { podIndexLabel, podNameLabel } from '../../controllers/statefulset/ident
 import type { ServiceCall } from '../../copy/copy.js'
 import { type Inventory, isServing, nodeNameOf, type Workload } from '../inventory.js'
 import { someOf } from '../phrases.js'
-import type { Backends } from './backends.js'
+import type { Start } from '../play/simulation.js'
+import { type Backends, backendsOf } from './backends.js'
 import { callerIds } from './callers.js'
 import { hasLocalTraffic } from './local-traffic.js'
 import { selectsZone } from './ports.js'
@@ -25,6 +26,8 @@ export interface Entrance {
   readonly workload: Workload
   /** The ready pods that can serve it. */
   readonly pods: readonly Pod[]
+  /** The nodes through which clients must come, wherever the pods run. */
+  readonly nodes?: readonly string[]
   /** The explanation of an outage without those pods. Undefined if an operator or the application can move it to another pod. */
   readonly outage: { readonly reason: string; readonly fix: string } | undefined
 }
@@ -32,15 +35,18 @@ export interface Entrance {
 const namesOf = (pods: readonly Pod[]): string => someOf(pods.map(({ metadata }) => metadata.name ?? ''))
 const selectsIdentity = ({ spec }: Service): boolean => identityLabels.some((label) => spec?.selector?.[label] !== undefined)
 
-export function entrancesOf(inventory: Inventory, backends: readonly Backends[], calls: readonly ServiceCall[]): Entrance[] {
+export function entrancesOf(start: Pick<Start, 'inventory' | 'services'>, calls: readonly ServiceCall[]): Entrance[] {
+  const { inventory } = start
+  const backends = backendsOf(start)
   const ofOneWorkload = backends.filter(({ pods, workloads }) => workloads.length === 1 && pods.some(isServing))
   const addresses = memberAddresses(ofOneWorkload)
   const selected = ofOneWorkload
     .filter((each) => !addresses.has(each))
     .flatMap(({ key, service, pods, workloads: [workload] }) => (workload ? { key, service, workload, pods: pods.filter(isServing) } : []))
   return [
-    ...selected.flatMap((each) => [...bySelector(each, inventory), ...byLoadBalancer(each, inventory)]),
+    ...selected.flatMap((each) => [...bySelector(each, inventory), ...byLoadBalancer(each, inventory), ...byExternalIp(each, inventory)]),
     ...byPodName(ofOneWorkload, calls, inventory),
+    ...byAlias(backends),
   ]
 }
 
@@ -71,6 +77,35 @@ function byLoadBalancer({ service, ...entrance }: Selected, { nodes }: Inventory
   if (pods.length === 0 || pods.length === entrance.pods.length) return []
   const reason = `Service ${entrance.key} has externalTrafficPolicy: Local, and its other pods get no external traffic, because their nodes have the label ${excludedLabel}.`
   return [{ ...entrance, pods, outage: { reason, fix: 'Keep its pods off those nodes, or use externalTrafficPolicy: Cluster.' } }]
+}
+
+/** An address that is no node's own can be a virtual IP, which moves. */
+function byExternalIp({ service: { spec }, ...entrance }: Selected, inventory: Inventory): Entrance[] {
+  const { type, externalIPs = [] } = spec ?? {}
+  const ownerOf = (ip: string): string | undefined =>
+    [...inventory.nodes].find(([, { status }]) => status?.addresses?.some(({ address }) => address === ip))?.[0]
+  const nodes = externalIPs.flatMap((ip) => ownerOf(ip) ?? [])
+  if (type === 'LoadBalancer' || nodes.length === 0 || nodes.length < externalIPs.length) return []
+  const reason = `The external IPs of Service ${entrance.key} belong to ${someOf([...new Set(nodes)])}, so clients outside the cluster cannot reach it.`
+  return [{ ...entrance, nodes, outage: { reason, fix: 'Use a load balancer or a virtual IP, or add the addresses of other nodes.' } }]
+}
+
+/** An ExternalName Service can stand for one pod of a headless Service. If other replicas have one too, clients can use any. */
+function byAlias(backends: readonly Backends[]): Entrance[] {
+  const aliases = backends.flatMap(({ key, service }) => {
+    const [, hostname, name, namespace] = /^([^.]+)\.([^.]+)\.([^.]+)\.svc\./.exec(service.spec?.externalName ?? '') ?? []
+    const target = hostname ? backends.find((each) => each.key === `${namespace}/${name}`) : undefined
+    const pod = target?.pods.find((each) => isServing(each) && each.metadata.name === hostname)
+    const workload = pod && target?.workloads.find(({ pods }) => pods.includes(pod))
+    return pod && workload && !service.metadata.ownerReferences?.length ? { key, workload, pods: [pod] } : []
+  })
+  const families = groupBy(aliases, ({ key, workload }) => `${workload.id} ${key.replace(/\d+/g, '')}`)
+  return [...families.values()]
+    .flatMap((family) => (family.length === 1 ? family : []))
+    .map((alias) => {
+      const reason = `Service ${alias.key} is another name for only the pod ${namesOf(alias.pods)}.`
+      return { ...alias, outage: { reason, fix: 'Let its externalName name a Service that fails over.' } }
+    })
 }
 
 /** The members of a cluster name each other, a client that names several can use any, and a Job can run again. */

@@ -106,6 +106,7 @@ const peerSystems: readonly QuorumSystem[] = [
 const independentSystems: readonly QuorumSystem[] = [
   { name: 'Alertmanager', images: ['alertmanager'] },
   { name: 'a cache', images: ['memcached', 'varnish'] },
+  { name: 'a collector', images: ['opentelemetry-collector', 'opentelemetry-collector-contrib', 'fluentd', 'logstash', 'vector'] },
   { name: 'Keycloak', images: ['keycloak', 'keycloak-rhel9'] },
 ]
 

@@ -40,6 +40,8 @@ export function missingRuleOf({ id, kind, pods }: Workload, source: Inventory): 
   const [pod, other] = pods
   if (!pod || !other || kind === 'DaemonSet' || hasPlacement(id, source)) return undefined
   const rules = rulesOf(pod)
+  if (rules.length === 0 && pod.spec?.topologySpreadConstraints?.length)
+    return 'The labelSelector of its topology spread constraint does not match its pods, so they can start together.'
   if (rules.length === 0) return 'No topology spread constraint or pod anti-affinity keeps them apart, so they can start together.'
   return rules.some(isZonal) ? undefined : 'Its rules keep them on different nodes, but not in different zones.'
 }

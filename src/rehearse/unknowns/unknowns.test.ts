@@ -42,7 +42,7 @@ function find(objects, { request = { upgrade: ['all'] }, source = objects, resul
   const inventory = new Inventory([...nodes, ...objects])
   const scenarios = scenariosOf({ lose: [], drain: [], ...request }, [...inventory.nodes.values()])
   const workloads = [...inventory.workloads.values()]
-  const omissions = unknownsOf({ source: new Inventory(source), inventory, workloads, scenarios, results })
+  const omissions = unknownsOf({ source: new Inventory(source), inventory, workloads, backends: [], calls: [], scenarios, results })
   const topics = omissions.map(({ subject }) => /\((.*)\)$/.exec(subject)[1])
   return { omissions, found: topics.join() }
 }

@@ -1,10 +1,11 @@
-/** Kubernetes takes a pod without a readiness probe for ready as soon as it starts, and so does a rehearsal. */
+/** Names what a pass assumes of new pods: a rehearsal runs no container, so it knows only what Kubernetes would. */
 import type { Workload } from '../inventory.js'
 import { isInNamespaces } from '../namespaces.js'
 import { someOf } from '../phrases.js'
 import type { Start } from '../play/simulation.js'
 import type { Scenario } from '../scenarios.js'
 import { backendsOf } from './backends.js'
+import { isVoting } from './quorum-systems.js'
 
 /** Returns a sentence if a drain could evict the last working replica while the new ones still start. */
 export function readinessCaveats(start: Start, scenarios: readonly Scenario[], namespaces: readonly string[]): string[] {
@@ -12,6 +13,18 @@ export function readinessCaveats(start: Start, scenarios: readonly Scenario[], n
   const served = new Set(backendsOf(start).flatMap(({ workloads }) => workloads))
   const ids = [...served].filter((each) => isInNamespaces(each.namespace, namespaces) && lacksProbe(each)).map(({ id }) => id)
   return ids.length > 0 ? [`It assumes that new pods of ${someOf(ids)} serve at once, because they have no readiness probe.`] : []
+}
+
+/** Returns a sentence if a voter loses its data with its pod. etcd, for one, rejects such a member unless a script adds it again. */
+export function rejoinCaveats({ inventory }: Start, namespaces: readonly string[]): string[] {
+  const ids = [...inventory.workloads.values()]
+    .filter((each) => isInNamespaces(each.namespace, namespaces) && isVoting(each) && !keepsData(each))
+    .map(({ id }) => id)
+  return ids.length > 0 ? [`It assumes that new pods of ${someOf(ids)} rejoin their peers, although no volume keeps their data.`] : []
+}
+
+function keepsData({ pods }: Workload): boolean {
+  return pods.every(({ spec }) => spec?.volumes?.some((volume) => volume.persistentVolumeClaim ?? volume.hostPath))
 }
 
 function lacksProbe({ kind, object }: Workload): boolean {
