@@ -199,7 +199,7 @@ function explainBudget(simulation: Simulation, { pod, isLate }: Leftover, budget
 
 function placementFix(pod: Pod, nodes: readonly Node[], surge: number): string {
   if (unschedulableMessage(pod)?.includes('persistentvolumeclaim "'))
-    return 'No node can help. Give its pods a claim that exists and stays.'
+    return 'No node can help. Use a claim that exists and is not being deleted.'
   return nodesAllowedFor(pod, nodes).length === 0 ? widenPlacement : addNode(surge)
 }
 

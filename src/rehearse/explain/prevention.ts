@@ -26,7 +26,7 @@ export function preventionOf(played: Played, group: ReplicaGroup, workload: Work
     return { fix: played.zones > 1 ? undefined : 'Add nodes in other zones, and then spread replicas over the zones.' }
   if (simulation.observer.histories.get(workload.id)?.wasPreempted) return { fix: 'Raise its priority, or add a node.' }
   if (workload.kind === 'Job') return { fix: 'Make sure that its work can be repeated.' }
-  if (hasLoneShards(workload, group.total)) return { fix: 'Give each of its shards a replica on another node, which takes six pods.' }
+  if (hasLoneShards(workload, group.total)) return { fix: 'Run a replica of each of its shards on another node, which takes six pods.' }
   if (group.ready < group.total) return { fix: unreadyAdvice }
   const claims = workload.pods.flatMap((pod) => simulation.inventory.volumesOf(pod))
   // The access mode of an inferred claim is only a guess.
