@@ -241,6 +241,14 @@ test("Alertmanager's budget is no sign of votes", () => {
 })
 
 test.each([
+  [['opentelemetry-collector', 'app'], 1],
+  [['app', 'opentelemetry-collector'], 2],
+])('a gateway with the images %j and a budget that keeps a majority needs %d', (images, needed) => {
+  const containers = images.map((image) => ({ name: image, image }))
+  expect(groupsOf([pods('log-gateway', { containers }), oneAtATime])).toMatchObject([{ needed }])
+})
+
+test.each([
   ['quorum-system', 1, true, true],
   ['majority-budget', 2, true, true],
   ['peers', 1, false, true],

@@ -103,11 +103,17 @@ const peerSystems: readonly QuorumSystem[] = [
 ]
 
 /** Any one replica of these does all the work, so a budget that keeps a majority is no sign of votes. */
-const independentSystems: readonly QuorumSystem[] = [
-  { name: 'Alertmanager', images: ['alertmanager'] },
-  { name: 'a cache', images: ['memcached', 'varnish'] },
-  { name: 'a collector', images: ['opentelemetry-collector', 'opentelemetry-collector-contrib', 'fluentd', 'logstash', 'vector'] },
-  { name: 'Keycloak', images: ['keycloak', 'keycloak-rhel9'] },
+const independentImages: readonly string[] = [
+  'alertmanager',
+  'fluentd',
+  'keycloak',
+  'keycloak-rhel9',
+  'logstash',
+  'memcached',
+  'opentelemetry-collector',
+  'opentelemetry-collector-contrib',
+  'varnish',
+  'vector',
 ]
 
 /** It has at least three primaries, and stops serving without any one that has no replica. 16379 is the port of its cluster bus. */
@@ -145,8 +151,9 @@ export function hasLoneShards(workload: Workload, total: number): boolean {
   return total < redisClusterWithReplicas && systemAmong(redisCluster, workload) !== undefined
 }
 
-export function isIndependentSystem(workload: Workload): boolean {
-  return systemAmong(independentSystems, workload) !== undefined
+export function isIndependentSystem({ pods: [pod] }: Workload): boolean {
+  // A collector can also be the sidecar of a voter, so only the first container counts.
+  return independentImages.includes(imageParts(pod?.spec?.containers[0]?.image).name)
 }
 
 function systemAmong(rows: readonly QuorumSystem[], { name, pods: [pod] }: Workload): QuorumSystem | undefined {
