@@ -59,6 +59,8 @@ export interface ClusterView {
 /** The objects of one response, and their API group. */
 export interface ReadObjects {
   readonly group: string
+  /** Absent for objects that were not listed by their kind. */
+  readonly kind?: string
   readonly items: readonly unknown[]
 }
 
@@ -126,9 +128,9 @@ export function viewCluster(server: Client, options: ClusterViewOptions): Cluste
   const lists: ReadObjects[] = []
   const bodies = new Map<string, string>()
   const secrets = [options.secrets ?? []]
-  const noted = <T extends KubeObject>({ group, resource }: TypedResource<T>, page: Page<T>): Page<T> => {
-    lists.push({ group, items: page.items })
-    if (resource === 'secrets') secrets.push(page.items)
+  const noted = <T extends KubeObject>(of: TypedResource<T> & { readonly kind?: string }, page: Page<T>): Page<T> => {
+    lists.push({ group: of.group, kind: (builtinResource(of) ?? of).kind, items: page.items })
+    if (of.resource === 'secrets') secrets.push(page.items)
     return page
   }
   const listOnce = <T extends KubeObject>(of: TypedResource<T>, metadataOnly: boolean, only?: string): Promise<readonly T[]> =>

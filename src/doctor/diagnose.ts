@@ -17,6 +17,8 @@ import { isOutOfReach } from './out-of-reach.js'
 import { PartlyChecked } from './partly-checked.js'
 import { remedyLine } from './remedy-line.js'
 import { rootCauses } from './root-causes.js'
+import { accountFor, type EvidenceList } from './signs/account.js'
+import type { Sign } from './signs/sign.js'
 import { isInfrastructure, subjectText } from './subject.js'
 import { type Trouble, unaccounted } from './troubles.js'
 import { andMore, clipped } from './text.js'
@@ -31,6 +33,8 @@ export interface Diagnosis {
   readonly causes: readonly Cause[]
   /** Errors and warnings with no second sign of harm. They do not affect the verdict. */
   readonly observations: readonly Cause[]
+  /** Every distinct error, Warning event and unready status, explained or not, as far as they fit into a budget. */
+  readonly evidence: EvidenceList
   readonly notChecked: readonly NotChecked[]
   /** The objects that are not healthy yet and that no finding covers. One that is failing makes the verdict inconclusive. */
   readonly tooYoung: readonly YoungObject[]
@@ -79,6 +83,7 @@ export interface Examination {
   readonly young?: readonly YoungObject[]
   /** The symptoms that the report must account for, whatever the checks have found. */
   readonly troubles?: readonly Trouble[]
+  readonly signs?: readonly Sign[]
   readonly changes?: readonly ReportedChange[]
   readonly isTrafficTried?: boolean
   readonly fallback?: Fallback | undefined
@@ -145,17 +150,22 @@ export function analyze(examinations: readonly Examination[], namespace?: string
   const young = examinations.flatMap((each) => each.young ?? []).filter((each) => namespace === undefined || each.namespace === namespace)
   const failing = young.filter(({ isFailing }) => isFailing)
   const tooYoung = young.filter((object) => !covered.has(subjectText(object)))
-  const observed = all.filter((each) => each.isObservation && isIn(namespace, each)).sort(byRarity)
+  // The signs have the errors that a working container logs.
+  const observed = all.filter((each) => each.isObservation && !each.isLogged && isIn(namespace, each))
   const troubles = examinations.flatMap((each) => each.troubles ?? []).filter(({ finding }) => isIn(namespace, finding))
   const unexplained = unaccounted(troubles, roots, observed, young)
   const doubts = [...tooRecent(failing), ...withoutReason(unexplained), ...withoutState(unexplained)]
   const verdict = verdictOf(roots, doubts.length > 0 || isIncomplete)
   const recent = verdict === 'unhealthy' ? [] : examinations.flatMap(({ changes = [] }) => changes)
   const fallback = examinations.find((each) => each.fallback)?.fallback
+  const remarks = [...unexplained.map(({ finding }) => finding), ...observed]
+  const signs = examinations.flatMap((each) => each.signs ?? [])
+  const account = accountFor(signs, { causes: roots, remarks, young, namespace })
   const diagnosis: Diagnosis = {
     verdict,
     causes: roots.map(({ root, effects }) => causeOf(root, effects, target)),
-    observations: [...unexplained.map(({ finding }) => finding), ...observed].map((each) => causeOf(each, [], target)),
+    observations: [...remarks, ...account.unexplained].map((each) => causeOf(each, [], target)),
+    evidence: account.evidence,
     tooYoung,
     recentChanges: recent.map(changeText),
     ...([...recent, ...roots.flatMap(({ root }) => root.changes ?? [])].some(hidesValues) ? { hidesValues: true } : {}),
@@ -165,12 +175,6 @@ export function analyze(examinations: readonly Examination[], namespace?: string
     ...(fallback ? { fallback } : {}),
   }
   return { diagnosis, roots: roots.map(({ root }) => root) }
-}
-
-/** Sorts the errors that healthy pods log last, because a report shows only the first observations. */
-function byRarity(a: Found, b: Found): number {
-  const isCommon = ({ isLogged, isDecisive }: Found): number => (isLogged && !isDecisive ? 1 : 0)
-  return isCommon(a) - isCommon(b)
 }
 
 function mentionedIn(found: readonly Found[]): ReadonlySet<string> {

@@ -25,7 +25,8 @@ import { probeCluster, withoutGuesses } from './probe/probe.js'
 import { describeFailures } from './reads/failed-reads.js'
 import { attempt, type OnProgress, responds } from './reads/reader.js'
 import { redactedReport } from './redaction/report.js'
-import { reportedErrors } from './reported-errors.js'
+import { repeatingWarnings } from './repeating-warnings.js'
+import { clusterSigns } from './signs/cluster-signs.js'
 import { type Snapshot, takeSnapshot } from './snapshot.js'
 import { adminCredentialsSubject, componentSubject, machineSubject, processSubject, type Subject } from './subject.js'
 import { youngObjects } from './too-young.js'
@@ -162,9 +163,10 @@ async function examineByApi(
     cluster.unseen.push({ check: 'api', why: cluster.deniedPrefix + resource, remedy: roleRemedy })
   if (options.namespace !== undefined) await assertNamespace(cluster, options.namespace)
   const [examination, young] = await Promise.all([examine(options.checks ?? checks, cluster), youngObjects(cluster)])
-  const troubles = [...troublesOf(cluster), ...(await reportedErrors(cluster))]
+  const troubles = [...troublesOf(cluster), ...(await repeatingWarnings(cluster))]
   const result = await withContext(cluster, { ...examination, young, troubles })
   const found = await Promise.all(result.found.map((finding) => sparingOperators(cluster, finding)))
+  const signs = await clusterSigns(cluster)
   const lostLogs = await failingLogs(cluster, access.server)
   const endpointProblems = async (): Promise<readonly Found[]> => {
     if (hosts.fallback && isBalancerDown(hosts)) return (await examine([stoppedEndpoint], access)).found
@@ -175,6 +177,7 @@ async function examineByApi(
     ...result,
     found: [...loss, ...(options.complete?.(found) ?? found), ...lostLogs],
     isIncomplete: result.isIncomplete || failures.length > 0,
+    signs,
     api: cluster,
     fallback: hosts.fallback,
   }

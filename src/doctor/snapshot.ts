@@ -9,7 +9,7 @@ import { lazily } from '../base/lazily.js'
 import { resources } from '../client/resources.js'
 import { DependencyGraph } from '../dependencies/graph.js'
 import { type ClusterView, seenAt } from './cluster-view.js'
-import { type LogOf, logReader } from './logs/read.js'
+import { type LogReader, logReader } from './logs/read.js'
 import { type Subject, subjectText } from './subject.js'
 import { activeContainersOf, type PodContainer, workloadFinder } from './workloads.js'
 
@@ -38,7 +38,7 @@ type ObjectOf<R> = R extends TypedResource<infer T> ? T : never
 type Lists = { readonly [Kind in (typeof kinds)[number]]: readonly ObjectOf<(typeof resources)[Kind]>[] }
 
 /** A list such as `nodes` throws the error of its request if it is unknown, so that its check is reported as not checked. */
-export interface Snapshot extends ClusterView, Lists {
+export interface Snapshot extends ClusterView, Lists, LogReader {
   /** The same lists for a check that can do without them. An unknown list is undefined. */
   readonly known: Partial<Lists>
   /** The containers of all active pods, with each pod's init containers first. It throws if pods are unknown. */
@@ -51,7 +51,6 @@ export interface Snapshot extends ClusterView, Lists {
   readonly ownerText: (pod: Pod) => string
   /** Returns an object's known events, newest first. */
   readonly eventsOf: (subject: Subject) => readonly Event[]
-  readonly logOf: LogOf
 }
 
 /** Reads the common kinds. A request that fails makes only its own kind unknown. */
@@ -83,7 +82,7 @@ export async function takeSnapshot(view: ClusterView): Promise<Snapshot> {
   return Object.assign(lists, view, {
     known,
     workloadOf,
-    logOf: logReader(view, known.pods ?? []),
+    ...logReader(view, known.pods ?? []),
     ownerText: (pod: Pod) => subjectText(workloadOf(pod)),
     eventsOf: (subject: Subject) => events.get(subjectText(subject)) ?? [],
   })

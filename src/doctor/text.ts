@@ -8,14 +8,14 @@ export const lineMax = 300
 const endKept = 100
 
 /** Joins the text into one line, and shortens it for a terminal. */
-export function clipped(text: string): string {
+export function clipped(text: string, max: number = lineMax): string {
   const whole = text
     .split('\n')
     .flatMap((each) => each.trim() || [])
     .join(' ')
   // A cut can separate a credential from the prefix or the flag by which it is recognized.
-  const line = whole.length > lineMax ? hideCredentials(whole, () => hiddenText) : whole
-  return line.length > lineMax ? `${line.slice(0, lineMax - endKept)} ... ${line.slice(-endKept)}` : line
+  const line = whole.length > max ? hideCredentials(whole, () => hiddenText) : whole
+  return line.length > max ? `${line.slice(0, max - endKept)} ... ${line.slice(-endKept)}` : line
 }
 
 /** Returns the text that follows the name of a list's first items, such as " and 2 more". */

@@ -5,6 +5,7 @@ import { sh } from '../../base/shell-word.js'
 import { escapeLine } from '../../base/terminal-text.js'
 import type { Cause, Diagnosis } from '../../doctor/diagnose.js'
 import type { Fallback } from '../../doctor/host/host.js'
+import { evidenceCheck } from '../../doctor/signs/account.js'
 import { subjectText } from '../../doctor/subject.js'
 import { grouped } from '../../doctor/workloads.js'
 
@@ -29,7 +30,8 @@ export function reportText(
   const failures = causes.filter(({ isRisk }) => !isRisk)
   const risks = causes.filter(({ isRisk }) => isRisk)
   const decisive = observations.filter(({ isDecisive }) => isDecisive)
-  const observed = observations.filter(({ isDecisive }) => !isDecisive)
+  const observed = observations.filter(({ isDecisive, check }) => !isDecisive && check !== evidenceCheck)
+  const unexplained = observations.filter(({ isDecisive, check }) => !isDecisive && check === evidenceCheck)
   const summary = {
     healthy: isFromFiles ? 'no failures found in the data that the files contain' : 'no failures found',
     unhealthy: `${counted(failures.length, 'root cause')} found`,
@@ -46,6 +48,7 @@ export function reportText(
     ...decisive.map((cause) => causeText(cause, 'Error: ')),
     ...risks.map((cause) => causeText(cause, 'Risk: ')),
     ...(observed.length > 0 ? [observationsText(observed)] : []),
+    ...unexplainedText(unexplained, diagnosis.evidence),
     ...(verdict === 'inconclusive' ? [inconclusiveText(notChecked)] : []),
     ...(tooYoung.length > 0 ? [tooYoungText(tooYoung)] : []),
     ...(recentChanges.length > 0 ? [['Changed in the last hour:', ...recentChanges.map(indented)].map(escapeLine).join('\n')] : []),
@@ -103,6 +106,13 @@ function observationsText(observations: readonly Cause[]): string {
     ...observations.slice(0, observationsMax).map(({ cause }) => escapeLine(indented(cause))),
     ...(more > 0 ? [`  and ${more} more, which -o json lists`] : []),
   ].join('\n')
+}
+
+function unexplainedText(shown: readonly Cause[], { entries, cut }: Diagnosis['evidence']): string[] {
+  const more = entries.filter(({ cause }) => cause === undefined).length + cut.count - shown.length
+  if (shown.length === 0) return more > 0 ? [`The evidence in -o json has ${counted(more, 'other error')}.`] : []
+  const lines = ['Unexplained, and new or still recurring:', ...shown.map(({ cause }) => escapeLine(indented(cause)))]
+  return [[...lines, ...(more > 0 ? [`  and ${more} more, which -o json lists`] : [])].join('\n')]
 }
 
 const youngMax = 5

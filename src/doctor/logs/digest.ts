@@ -25,6 +25,8 @@ export interface Template {
   /** Oldest first. */
   readonly entries: readonly LogEntry[]
   readonly latest: LogEntry
+  /** The same entries by their signature. */
+  readonly wordings: ReadonlyMap<string, readonly LogEntry[]>
 }
 
 /** The share of words in which two occurrences must agree. */
@@ -47,19 +49,24 @@ export function digestOf(raw: readonly TimedLine[], container?: Container): Dige
 }
 
 /** Compares only entries with the same number of words, as Drain does, and with the same fact, which keeps different servers apart. */
-function templatesOf(troubles: readonly LogEntry[]): readonly Template[] {
-  const buckets = new Map<string, { words: readonly string[]; entries: LogEntry[]; latest: LogEntry }[]>()
+export function templatesOf(troubles: readonly LogEntry[]): readonly Template[] {
+  type Growing = { words: readonly string[]; entries: LogEntry[]; latest: LogEntry; wordings: Map<string, LogEntry[]> }
+  const buckets = new Map<string, Growing[]>()
   for (const entry of troubles) {
-    const words = errorSignature(entry.text).split(' ')
+    const signature = errorSignature(entry.text)
+    const words = signature.split(' ')
     const key = JSON.stringify([words.length, entry.kind, entry.fact])
     const bucket = buckets.get(key) ?? []
     const similar = bucket
       .slice(-comparedMax)
       .find((each) => words.filter((word, at) => word === each.words[at]).length >= similarityMin * words.length)
-    if (similar) {
-      similar.entries.push(entry)
-      similar.latest = entry
-    } else buckets.set(key, [...bucket, { words, entries: [entry], latest: entry }])
+    const template: Growing = similar ?? { words, entries: [], latest: entry, wordings: new Map() }
+    const same = template.wordings.get(signature) ?? []
+    if (!similar) bucket.push(template)
+    for (const list of [template.entries, same]) list.push(entry)
+    template.latest = entry
+    template.wordings.set(signature, same)
+    buckets.set(key, bucket)
   }
   return [...buckets.values()].flat().sort((a, b) => a.latest.ms - b.latest.ms)
 }

@@ -128,12 +128,15 @@ function severityOf(line: string, isExplained: (text: string) => boolean): numbe
   if (level === 'error' || level === 'fatal') return severities.error
   if (usage.test(line)) return severities.warning
   if (notOutput.some((pattern) => pattern.test(line))) return undefined
-  const complains = complaint.test(line.replace(quotedName, '')) || reasonCode.test(line) || namesReason(line) || isExplained(line)
-  if (level === 'warning') return complains || negation.test(line) ? severities.warning : severities.info
-  if (level === 'info') return complains ? severities.info : undefined
-  if (complains) return severities.unleveled
+  const isComplaint = complains(line) || namesReason(line) || isExplained(line)
+  if (level === 'warning') return isComplaint || negation.test(line) ? severities.warning : severities.info
+  if (level === 'info') return isComplaint ? severities.info : undefined
+  if (isComplaint) return severities.unleveled
   return negation.test(line) ? severities.info : undefined
 }
+
+/** Returns whether a bounded line has the words of an error, whatever its level. */
+export const complains = (line: string): boolean => complaint.test(line.replace(quotedName, '')) || reasonCode.test(line)
 
 /** A build tool puts its own level before the lines of the program that it runs. */
 const withoutWrapper = (line: string): string => line.replace(/^\[INFO\] (?:[\w-]+: )?(?=ERROR|FATAL|Error: )/, '')

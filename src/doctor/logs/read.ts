@@ -10,6 +10,19 @@ import { frame, isTrouble } from './entries.js'
 /** Returns the digest of a container's log, which is empty if the log is unavailable. `previous` selects the previous run. */
 export type LogOf = (pod: Pod, container: string, options?: { readonly previous?: boolean }) => Promise<Digest>
 
+export interface ReadLog {
+  readonly pod: Pod
+  readonly container: string
+  readonly previous: boolean
+  readonly digest: Digest
+}
+
+export interface LogReader {
+  readonly logOf: LogOf
+  /** Returns the logs that have been requested so far. */
+  readonly logsRead: () => Promise<readonly ReadLog[]>
+}
+
 type Lines = readonly TimedLine[]
 
 const windowMs = 60 * 60_000
@@ -23,17 +36,22 @@ const rereadsMax = 3
 /** With --complete, those requests have this multiple of the byte limit. */
 const completeFactor = 10
 
-/** Returns a function that reads and digests each log once. */
-export function logReader(view: ClusterView, pods: readonly Pod[]): LogOf {
-  const digests = new Map<string, Promise<Digest>>()
+/** Returns a reader that reads and digests each log once. */
+export function logReader(view: ClusterView, pods: readonly Pod[]): LogReader {
+  const logs = new Map<string, Promise<ReadLog>>()
   const isSelected = ({ metadata }: Pod): boolean => metadata.namespace === (view.namespace ?? metadata.namespace)
   const containers = pods.filter(isSelected).flatMap(({ spec }) => spec?.containers ?? [])
   const share = view.isComplete ? budget.linesMax : Math.floor(budget.lines / containers.length)
-  return (pod, container, { previous = false } = {}) => {
-    const key = `${keyOf(pod)} ${container} ${previous}`
-    const digest = digests.get(key) ?? read(view, pod, container, previous, isSelected(pod) ? share : 0)
-    digests.set(key, digest)
-    return digest
+  return {
+    async logOf(pod, container, { previous = false } = {}) {
+      const key = `${keyOf(pod)} ${container} ${previous}`
+      const withOrigin = (digest: Digest): ReadLog => ({ pod, container, previous, digest })
+      const log = logs.get(key) ?? read(view, pod, container, previous, isSelected(pod) ? share : 0).then(withOrigin)
+      logs.set(key, log)
+      return (await log).digest
+    },
+    // The order of the requests depends on the network, and must not change the report.
+    logsRead: () => Promise.all([...logs].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, log]) => log)),
   }
 }
 

@@ -12,8 +12,8 @@ const containCredential = 'The commands are left out, because they contain a cre
 /** Returns the diagnosis as the user may see it. Without a cluster, only the format or the position of a credential gives it away. */
 export function redactedReport(diagnosis: Diagnosis, cluster?: ClusterView): Diagnosis {
   if (!cluster) return filtered(diagnosis, () => textFilter, containCredential)
-  const { causes, observations, notChecked, tooYoung } = diagnosis
-  if ([causes, observations, notChecked, tooYoung].every(({ length }) => length === 0)) return diagnosis
+  const { causes, observations, evidence, notChecked, tooYoung } = diagnosis
+  if ([causes, observations, evidence.entries, notChecked, tooYoung].every(({ length }) => length === 0)) return diagnosis
   if (cluster.showsValues) {
     const filter = secretsFilter(cluster.objectsRead(), cluster.secretsRead())
     return filtered(diagnosis, () => filter, containCredential)
@@ -24,11 +24,12 @@ export function redactedReport(diagnosis: Diagnosis, cluster?: ClusterView): Dia
 }
 
 function filtered(diagnosis: Diagnosis, filterFor: (entry: object) => Filter, commandsOmitted: string): Diagnosis {
-  const { causes, observations, notChecked, tooYoung } = diagnosis
+  const { causes, observations, evidence, notChecked, tooYoung } = diagnosis
   return {
     ...diagnosis,
     causes: causes.map((cause) => redactedCause(cause, filterFor(cause), commandsOmitted)),
     observations: observations.map((cause) => redactedCause(cause, filterFor(cause), commandsOmitted)),
+    evidence: { ...evidence, entries: evidence.entries.map((each) => ({ ...each, text: filterFor(each).text(each.text, 'program') })) },
     notChecked: notChecked.map((each) => ({ ...each, why: filterFor(each).text(each.why, 'doctor') })),
     tooYoung: tooYoung.map((each) => ({ ...each, state: filterFor(each).text(each.state, 'program') })),
   }

@@ -2,7 +2,10 @@
 import { isReady } from '../../../api/conditions.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import { combined, type Diagnosis, diagnose, type Examination, examine } from '../../diagnose.js'
+import { digestOf } from '../../logs/digest.js'
 import { redactedReport } from '../../redaction/report.js'
+import { logSigns } from '../../signs/log-signs.js'
+import { fileKind, merged, type Sign } from '../../signs/sign.js'
 import { plainLogs } from './plain-logs.js'
 import type { SavedStream } from './saved-texts.js'
 
@@ -15,7 +18,7 @@ const lacksObjects = {
 
 /** The verdict is never "healthy". */
 export async function diagnoseLogs(streams: readonly SavedStream[]): Promise<Diagnosis> {
-  const examination = await examine([plainLogs], streams)
+  const examination = await examineStreams(streams)
   return redactedReport(diagnose([{ ...examination, notChecked: [lacksObjects, ...examination.notChecked], isIncomplete: true }]))
 }
 
@@ -24,8 +27,16 @@ export async function examineLogs(streams: readonly SavedStream[], nodes: readon
   if (streams.length === 0) return combined([])
   const unready = new Set(nodes.filter((node) => !isReady(node)).flatMap(({ metadata }) => metadata.name?.split('.')[0] ?? []))
   const counts = ({ isNamed, node = '' }: SavedStream): boolean => isNamed || unready.has(node.split('.')[0] ?? '')
-  return examine(
-    [plainLogs],
-    streams.map((stream) => ({ ...stream, isBackground: !counts(stream) })),
-  )
+  return examineStreams(streams.map((stream) => ({ ...stream, isBackground: !counts(stream) })))
+}
+
+async function examineStreams(streams: readonly SavedStream[]): Promise<Examination> {
+  return { ...(await examine([plainLogs], streams)), signs: merged(streams.flatMap(signsOf)) }
+}
+
+/** A text does not show the present time, so none of its errors is known to be new. */
+function signsOf({ source, container, program, writer, lines }: SavedStream): readonly Sign[] {
+  const subject = { kind: fileKind, namespace: '', name: source }
+  const origin = { subject, pods: [], container: container ?? program ?? (writer === 'application' ? undefined : writer), startedMs: 0 }
+  return logSigns(digestOf(lines), origin, 0).map((sign) => ({ ...sign, isCurrent: false }))
 }

@@ -1,7 +1,4 @@
-/**
- * Lists the errors that a report must show even if no check takes them for a failure: Warning events that keep repeating, and fatal errors
- * in the logs of ready pods. An export often lacks the object or the later lines by which the checks would evaluate them.
- */
+/** Lists the Warning events that keep repeating. An export often lacks the object by which the checks would evaluate them. */
 import { type KubeObject, parseApiVersion } from '../api/object.js'
 import { builtinKind } from '../api/registry.js'
 import { humanDuration } from '../api/tables/human-duration.js'
@@ -10,48 +7,21 @@ import { changedAt } from './age.js'
 import type { Found } from './check.js'
 import { withEventKind } from './checks/application/logged-kind.js'
 import { repeatingSeries, subjectOfEvent } from './checks/application/unexplained.js'
-import { type WorkloadLog, workloadLogs } from './checks/application/workload-logs.js'
 import { quoted } from './checks/conclusion.js'
 import { named } from './checks/lookups.js'
 import { discoveredObjects, isCustomGroup } from './checks/resources/custom-objects.js'
 import { seenAt } from './cluster-view.js'
-import { logQuote } from './evidence.js'
-import { kubectlOn, logCommand } from './kubectl.js'
-import { briefMessage } from './log-lines.js'
-import { bounded } from './logs/facts.js'
+import { kubectlOn } from './kubectl.js'
 import { unlessFailed } from './out-of-reach.js'
 import type { Snapshot } from './snapshot.js'
-import { subjectOf, subjectText } from './subject.js'
+import { subjectText } from './subject.js'
 import { observation, type Trouble } from './troubles.js'
 import { isAdvisory, occurrences } from './warnings.js'
 
-export async function reportedErrors(cluster: Snapshot): Promise<readonly Trouble[]> {
+export async function repeatingWarnings(cluster: Snapshot): Promise<readonly Trouble[]> {
   // The checks read the same data, and report any failure to read or evaluate it.
-  const results = await Promise.allSettled([
-    workloadLogs(cluster).then((logs) => logs.flatMap(fatalErrors)),
-    ...repeatingSeries(cluster).map((events) => repeatingWarning(cluster, events)),
-  ])
+  const results = await Promise.allSettled(repeatingSeries(cluster).map((events) => repeatingWarning(cluster, events)))
   return results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []))
-}
-
-function fatalErrors({ pods: [pod], owner, isReady, digests }: WorkloadLog): readonly Trouble[] {
-  if (!isReady) return []
-  const subject = subjectOf('Pod', pod)
-  return digests.flatMap(({ entries }, at) => {
-    const container = pod.spec?.containers[at]
-    const fatal = entries.findLast(({ kind }) => kind === 'fatal')
-    if (!container || !fatal) return []
-    const finding: Found = {
-      ...observation,
-      cause: `container ${container.name} of ${owner} is ready, but has logged a fatal error`,
-      message: briefMessage(fatal.text),
-      about: [subject],
-      evidence: [logQuote(bounded(fatal.text))],
-      remedy: 'The container kept running. Check in its log whether the part that failed has recovered.',
-      commands: [`${logCommand(pod, container)} --timestamps`],
-    }
-    return { subject, finding }
-  })
 }
 
 async function repeatingWarning(cluster: Snapshot, events: readonly [Event, ...Event[]]): Promise<readonly Trouble[]> {
