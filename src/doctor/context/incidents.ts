@@ -1,8 +1,10 @@
-/** Links the findings that have one cause although no single check can know that: by their error, their change, or a dependency between them. */
+/** Links the findings that have one cause although no single check can know that: by their error or their change. */
 import { groupBy } from '../../api/lists.js'
 import { isSameChange, type Suspect } from '../changes/change.js'
 import { isReached, type Reach } from '../changes/reach.js'
 import type { Found } from '../check.js'
+import { quotedFrom } from '../evidence.js'
+import { factOf, isFailedCall } from '../logs/facts.js'
 import { rootCauses } from '../root-causes.js'
 import { type Subject, subjectText } from '../subject.js'
 
@@ -36,7 +38,7 @@ export function linked(incidents: readonly Incident[], others: readonly Found[],
     const candidates = ordered.slice(0, at).filter(({ finding }) => !effects?.includes(finding))
     const leader =
       (effects && candidates.find((each) => roots.has(each.finding) && hasSameError(incident, each))) ??
-      candidates.find((each) => incident.finding.isLogged && followsFrom(incident, each))
+      candidates.find((each) => incident.finding.isLogged && hasSameCulprit(incident, each))
     if (leader) leaders.set(incident, leader)
   }
   const followers = groupBy([...leaders.keys()], (each) => leaders.get(each))
@@ -55,8 +57,6 @@ export function linked(incidents: readonly Incident[], others: readonly Found[],
 
 const failuresFirst = (a: Incident, b: Incident): number => Number(a.finding.isLogged ?? false) - Number(b.finding.isLogged ?? false)
 
-const isClientOf = ({ reach }: Incident, servers: readonly Subject[]): boolean => servers.some((subject) => isReached(reach, subject))
-
 /** Keeps apart the workloads that different changes broke, because they need different rollbacks. */
 function hasOtherCulprit({ finding: { culprit } }: Incident, leader: Incident): boolean {
   return culprit !== undefined && !leader.suspects.some((each) => isSameChange(each, culprit))
@@ -67,16 +67,15 @@ function hasSameError(incident: Incident, other: Incident): boolean {
   return isSame && workloadText(incident) !== workloadText(other) && !hasOtherCulprit(incident, other)
 }
 
-function followsFrom(logged: Incident, leader: Incident): boolean {
-  const [[change], [other]] = [logged.suspects, leader.suspects]
-  if (change && other && isSameChange(change, other)) return true
-  return isClientOf(logged, leader.subjects) && !(logged.finding.culprit?.isOwn && hasOtherCulprit(logged, leader))
+function hasSameCulprit({ finding: { culprit } }: Incident, { suspects: [other] }: Incident): boolean {
+  return culprit !== undefined && other !== undefined && isSameChange(culprit, other)
 }
 
-/** Returns whether a client only logs errors while its server starts, and no change is to blame. */
+/** Returns whether a client only fails to call a server that starts, and no change is to blame. */
 function waitsForStart(incident: Incident, starting: readonly Subject[]): boolean {
-  const { isLogged, culprit } = incident.finding
+  const { isLogged, culprit, evidence } = incident.finding
   const servers = starting.filter((subject) => subjectText(subject) !== workloadText(incident))
   const isChanged = culprit !== undefined || Boolean(incident.suspects[0]?.rollback.length)
-  return isLogged === true && !isChanged && isClientOf(incident, servers)
+  const failsCall = quotedFrom('log', evidence).some((line) => isFailedCall(factOf(line)))
+  return isLogged === true && !isChanged && failsCall && servers.some((subject) => isReached(incident.reach, subject))
 }

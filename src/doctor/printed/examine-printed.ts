@@ -7,11 +7,12 @@ import type { Ledger } from '../../copy/read/ledger.js'
 import { type SavedLogs, unmatchedLog } from '../../copy/read/logs.js'
 import { examineLogs } from '../components/text/examine-logs.js'
 import type { SavedTexts } from '../components/text/saved-texts.js'
-import type { Cause, Diagnosis } from '../diagnose.js'
+import type { Cause, Diagnosis, Examination } from '../diagnose.js'
 import { type ExamineOptions, examineCluster } from '../doctor.js'
 import { exportTarget, lackPrefix } from '../files/export-client.js'
 import { exportTime } from '../files/export-time.js'
 import { LogUse } from '../files/log-use.js'
+import type { Subject } from '../subject.js'
 import { type Built, build, printedAtMs } from './api-objects.js'
 import { inventoryOf } from './inventory.js'
 import { withLeftovers } from './leftovers.js'
@@ -63,7 +64,12 @@ export async function examinePrinted(input: PrintedInput, options: Pick<ExamineO
     nowMs,
   })
   const checks = usableChecks(objects, whole)
-  const hasCrashWithoutLog = usedLogs.size === 0 && entries.some(({ problem = '' }) => /CrashLoopBackOff|\bError$/.test(problem))
+  const crashes = entries.filter(({ kind, problem = '' }) => kind === 'Pod' && /CrashLoopBackOff|\bError$/.test(problem))
+  const isNextToCrash = usedLogs.size === 0 && crashes.length > 0
+  const ofLogs = await examineLogs(
+    texts.streams.map((stream) => ({ ...stream, isNextToCrash })),
+    objectsOfKind<Node>(objects, 'v1', 'Node').filter(({ status }) => status?.conditions),
+  )
   // A Service without endpoints is harmless unless a client uses it, which the checks can tell in a whole namespace.
   const isDecided = ({ entry, history }: Built): boolean => ['Service', 'Endpoints'].includes(entry.kind) && history.warnings.length === 0
   const open = hasWholeNamespaces(whole) ? built.filter((each) => !isDecided(each)) : built
@@ -73,10 +79,7 @@ export async function examinePrinted(input: PrintedInput, options: Pick<ExamineO
     isComplete: true,
     deniedPrefix: lackPrefix,
     checks,
-    besides: await examineLogs(
-      texts.streams.map((stream) => ({ ...stream, isNextToCrash: hasCrashWithoutLog })),
-      objectsOfKind<Node>(objects, 'v1', 'Node').filter(({ status }) => status?.conditions),
-    ),
+    besides: isNextToCrash ? asLogOf(ofLogs, crashedWithLog(crashes, logs)) : ofLogs,
     complete: (found) => withLeftovers(found, open, nowMs),
   })
   return withoutPlaceholders({
@@ -88,6 +91,20 @@ export async function examinePrinted(input: PrintedInput, options: Pick<ExamineO
     checked: checks.length,
     notChecked: [lacksFields, ...diagnosis.notChecked.filter(({ why }) => why.startsWith('the check failed'))],
   })
+}
+
+/** Returns the crashed pods that a pasted log is about: those that its command names, or else the replicas of the only such workload. */
+function crashedWithLog(crashes: readonly Subject[], { texts }: SavedLogs): readonly Subject[] {
+  const workloadOf = ({ name }: Subject): string => name.replace(/-[^-]+$/, '')
+  const named = crashes.filter(({ namespace, name }) => [...texts.keys()].some((key) => key.startsWith(`${namespace}/${name}/`)))
+  const workloads = new Set((texts.size > 0 ? named : crashes).map(workloadOf))
+  if (named.length === 0 && workloads.size > 1) return []
+  return crashes.filter((pod) => workloads.has(workloadOf(pod))).map(({ kind, namespace, name }) => ({ kind, namespace, name }))
+}
+
+/** One crash is one cause, so the failure in the log takes the place of the bare status of those pods. */
+function asLogOf(examination: Examination, pods: readonly Subject[]): Examination {
+  return { ...examination, found: examination.found.map((each) => ({ ...each, because: [...(each.because ?? []), ...pods] })) }
 }
 
 /** Without a cause, the report shows one observation in full: the decisive line of a log, or else the first. */

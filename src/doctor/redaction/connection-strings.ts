@@ -63,6 +63,7 @@ const forms: readonly RegExp[] = [
   String.raw`;\s?(?:pwd|password)=(?![{'"]|\\")([^\n;="]{1,128}?)(?=;|\\?"|: |$)`,
   // A struct of Go and a dictionary of Python.
   String.raw`password:(?![\\"'])(\S{1,128}?)(?=\}*(?:\s|$))|${credentialKey}': '((?:[^'\\\n]|\\.){1,256})'`,
+  String.raw`(?<=\{(?:\w+:[^{}]{0,400} )?)\w{0,20}${credentialKey}:(?![\\"'{[]|<nil>|0x)(\S{1,128}?)(?=\}*(?:\s|$))`,
   // JSON, and JSON that is escaped once or twice.
   String.raw`(?:${credentialKey}|"auth)" ?: ?"((?:[^"\\\n]|\\.){1,512})"`,
   String.raw`${credentialKey}\\" ?: ?\\"((?:[^"\\\n]|\\\\(?:\\.|[^\\])|\\[^"\\]){1,512})\\"`,

@@ -12,6 +12,7 @@ import { valuesOfSecrets, valuesOfSettings } from './credential-values.js'
 import { hideCredentials } from './credentials.js'
 import { isHarmless, suggestsCredential, withoutHarmless } from './harmless-values.js'
 import { type Author, KnownCredentials } from './known-credentials.js'
+import { parsedValuesFinder } from './parse-errors.js'
 import { hiddenMark, Replacer } from './replacer.js'
 import { replaceSpans } from './spans.js'
 import { inTokenFormats } from './token-formats.js'
@@ -100,8 +101,13 @@ export function filtersOf(lists: readonly ReadObjects[], secrets: readonly unkno
     parts.filter(([part]) => !part.includes(' ') && !isPlain(part)),
     redactor.keeps,
   )
+  const parsedValuesOf = parsedValuesFinder(lists)
   return (entry) => {
-    const near = scopesOf(entry, scopes)
+    const words = new Set(JSON.stringify(entry).split(/\\[nrt]|[^a-z\d-]+/))
+    const near = scopesOf(words, scopes)
+    const parsedValuesIn = parsedValuesOf(words)
+    const withoutParsed = (text: string, author: Author): string =>
+      author === 'program' ? replaceSpans(text, parsedValuesIn(text), () => hiddenMark) : text
     const isNear = (original: string): boolean => names.commands.has(original) || near.some(({ parts }) => parts.has(original))
     const isSubcommand = (piece: string, at: number): boolean => at % 2 === 1 && near.some(({ subcommands }) => subcommands.has(piece))
     const withoutValues = (text: string): string => {
@@ -110,7 +116,8 @@ export function filtersOf(lists: readonly ReadObjects[], secrets: readonly unkno
       return pieces.map((piece, at) => (isSubcommand(piece, at) ? piece : inText.replace(piece, isNear))).join('')
     }
     return {
-      text: (text, author) => withoutLogins(credentials.text(withoutValues(text), author)).replaceAll(hiddenMark, hiddenText),
+      text: (text, author) =>
+        withoutLogins(credentials.text(withoutValues(withoutParsed(text, author)), author)).replaceAll(hiddenMark, hiddenText),
       isSafeCommand: (command) => inCommands.replace(command) === command && !hasToken(command) && credentials.isSafeCommand(command),
     }
   }
@@ -163,8 +170,7 @@ function byNamespace(lists: readonly ReadObjects[]): ReadonlyMap<string, readonl
 }
 
 /** Returns the namespaces that an entry names anywhere, and the scope of the cluster. If it names none, its text can come from any. */
-function scopesOf<T extends { readonly namespace: string }>(entry: object, scopes: readonly T[]): readonly T[] {
-  const words = new Set(JSON.stringify(entry).split(/\\[nrt]|[^a-z\d-]+/))
+function scopesOf<T extends { readonly namespace: string }>(words: ReadonlySet<string>, scopes: readonly T[]): readonly T[] {
   const named = scopes.filter(({ namespace }) => namespace !== '' && words.has(namespace))
   return named.length > 0 ? [...named, ...scopes.filter(({ namespace }) => namespace === '')] : scopes
 }

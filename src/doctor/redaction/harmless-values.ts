@@ -20,14 +20,12 @@ const credentialName = new RegExp(
 )
 /** A ConfigMap or a field with such a name holds credentials under any key. */
 const credentialOwner = /secret|credential|passw|token|auth(?:entication)?(?:\.|$)/i
-/** Matches a name that is too short or too general to say anything. A few short flags select a database, a user, a host or a namespace. */
-const vagueName = new RegExp(`^(?!(?:db|tz|-[dhnu])$)-*(?:.{0,2}|${anyWordOf('values? data args? params? notes? text string content')})$`)
-/** Matches the end of a name whose value selects or names something. */
+/** Matches the end of a name whose value selects or names something. A few short flags select a database, a host, a namespace or a user. */
 const descriptiveName = new RegExp(
   `${anyWordOf(`mode type kind level format policy strategy method backend driver provider class region zone namespace service protocol
   scheme version release tag branch revision profile env environment stage locale lang language charset encoding collation database db
   schema table collection index topic queue exchange channel bucket group cluster model module engine plugin dialect algorithm name user
-  role host path dir directory folder file prefix pattern size limit timeout interval`)}s?$`,
+  role host path dir directory folder file prefix pattern size limit timeout interval`)}s?$|^(?:tz|-[dhnu])$`,
 )
 
 /** These forms are no passwords, whatever their name. */
@@ -43,9 +41,10 @@ const selfEvident: readonly RegExp[] = [
 ]
 /** The options of the JVM have too many acronyms to pass for words. */
 const jvmOption = /^-XX:[+-]?[A-Za-z\d]+(?:=[\d.]{1,6}[kKmMgG]?)?$/
-const identifier = /^[\w./][\w.,/:*-]*$/
+/** It has no colon, which can separate a user from a password. */
+const identifier = /^[\w./][\w.,/*-]*$/
 /** People make passwords by adding digits to a word, so only a short word such as "v2" or "k8s" can have them. */
-const wordWithDigits = /(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{4}|\d{5}|:/i
+const wordWithDigits = /(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{4}|\d{5}/i
 const defaultPassword = /passw|secret$|change-?(?:me|it)|letmein/i
 const valueLengthMax = 200
 
@@ -67,9 +66,7 @@ export function isHarmless(name: string, value: string): boolean {
 
 function hasHarmlessForm(name: string, value: string): boolean {
   if (selfEvident.some((form) => form.test(value))) return true
-  if (vagueName.test(kebabCase(name)) || !identifier.test(value) || defaultPassword.test(value)) return false
-  // A colon can separate a user from a password.
-  return descriptiveName.test(kebabCase(name)) ? !value.includes(':') : !wordWithDigits.test(value)
+  return descriptiveName.test(kebabCase(name)) && identifier.test(value) && !defaultPassword.test(value)
 }
 
 /** Matches a setting within a script, a file, a query or a connection string: "name=value", "name: value" or "--name value". */
@@ -98,5 +95,7 @@ export function withoutHarmless({ name, value, owner = '' }: Setting): string {
 /** A segment such as "token" or "hooks" announces a credential in the next one. */
 function isHarmlessPath(path: string): boolean {
   const segments = path.split('/').filter(Boolean)
-  return segments.every((segment, at) => isHarmless(`${segments[at - 1] ?? ''}-segment`, segment))
+  return segments.every(
+    (segment, at) => !suggestsCredential(segments[at - 1] ?? '') && isHarmless('path', segment) && !wordWithDigits.test(segment),
+  )
 }

@@ -72,6 +72,9 @@ const afterLabels: readonly RegExp[] = [
   String.raw`(?:${credentialName}|secret|credentials?|\bkey|\bbearer)${maybeQuote}(?: (?:is|was|provided))?(?:: ?\[?| |=)${maybeQuote}(?!/)([a-z\d+/_]{12,512}={0,2}|[\da-f]{8}-[\da-f-]{27})(?![\w-]|[./:]\w)`,
 ].map((form) => new RegExp(form, 'dgi'))
 
+const afterBasic = /\bbasic ([a-z\d+/]{8,1024}={0,2})/dgi
+const isLogin = (encoded: string): boolean => /^[ -~]*:[ -~]+$/.test(Buffer.from(encoded, 'base64').toString())
+
 /** Matches the text that a script, a manual or a program has in the place of a credential. */
 const standIn =
   /^(?:\$\{?[A-Z_][A-Z\d_]*\}?$|\$\(|\*+$|<[\w -]+>?$|\[?(?:REDACTED|MASKED|FILTERED)\]?$|(?:[A-Z]+_)?(?:TOKEN|KEY|PASSWORD|VALUE)\.?$)/
@@ -82,5 +85,6 @@ export function inPositions(text: string): readonly Span[] {
     ...groupSpans(text, [...inCommands, ...inStatements]),
     ...groupSpans(text, likeSentences, (word) => !isProse(word)),
     ...groupSpans(text, afterLabels, looksRandom),
+    ...groupSpans(text, [afterBasic], isLogin),
   ].filter((span) => !standIn.test(text.slice(...span)))
 }

@@ -59,7 +59,9 @@ const unexplainedMax = 5
 export function accountFor(signs: readonly Sign[], { causes, remarks, young, namespace }: Report): Account {
   const explainers = causes.map(({ root, effects }) => coverageOf([root, ...effects]))
   const filed = signs.map((sign): Filed => ({ ...sign, cause: explainers.findIndex((covers) => covers(sign)) + 1 || undefined }))
-  const ranked = inTurns(filed.filter(({ subject, cause }) => cause || subject.kind === fileKind || subject.namespace === (namespace ?? subject.namespace)))
+  const ranked = inTurns(
+    filed.filter(({ subject, cause }) => cause || subject.kind === fileKind || subject.namespace === (namespace ?? subject.namespace)),
+  )
   const isRemarked = coverageOf(remarks)
   const starting = new Set(young.map(subjectText))
   const isStarting = (sign: Sign): boolean => sign.source !== 'log' && objectsOf(sign).some((object) => starting.has(object))
@@ -111,7 +113,10 @@ function withinBudget(ranked: readonly Filed[]): EvidenceList {
     entries.push(entry)
   }
   const cut = ranked.slice(entries.length)
-  return { entries, cut: { count: cut.length, objects: [...new Set(cut.map(({ subject }) => subjectText(subject)))].slice(0, cutObjectsMax) } }
+  return {
+    entries,
+    cut: { count: cut.length, objects: [...new Set(cut.map(({ subject }) => subjectText(subject)))].slice(0, cutObjectsMax) },
+  }
 }
 
 function entryOf({ source, subject, pods: [pod], container, text, count, firstMs, lastMs, cause }: Filed): EvidenceEntry {

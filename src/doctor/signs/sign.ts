@@ -44,7 +44,8 @@ export function isNewOrRecurring(nowMs: number, { firstMs, lastMs }: Pick<Sign, 
 
 /** Joins the signs that differ only in their pod, their time or values such as IDs. */
 export function merged(signs: readonly Sign[]): readonly Sign[] {
-  const keyOf = ({ source, subject, container, text }: Sign): string => [source, subjectText(subject), container, errorSignature(text)].join()
+  const keyOf = ({ source, subject, container, text }: Sign): string =>
+    [source, subjectText(subject), container, errorSignature(text)].join()
   const latestFirst = signs.toSorted((a, b) => b.lastMs - a.lastMs)
   return grouped(latestFirst, keyOf).map((same) => ({
     ...same[0],

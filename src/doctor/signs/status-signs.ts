@@ -26,7 +26,9 @@ export function statusSigns(cluster: Snapshot): readonly Sign[] {
   const ofOthers = cluster.objectsRead().flatMap(({ kind, items }) => {
     if (!kind || otherwiseCovered.has(kind)) return []
     return items.flatMap((item) =>
-      states(fieldsOf(fieldsOf(item).status), nowMs).map((state) => signOf({ subject: subjectOf(kind, item as KubeObject), pods: [], nowMs }, state)),
+      states(fieldsOf(fieldsOf(item).status), nowMs).map((state) =>
+        signOf({ subject: subjectOf(kind, item as KubeObject), pods: [], nowMs }, state),
+      ),
     )
   })
   // A run can list a kind twice.

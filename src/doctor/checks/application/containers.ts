@@ -88,7 +88,9 @@ export const isLikeSidecar = ({ name, image, ports = [], command = [], args = []
   ports.length > 0 || sidecarName.test(`${name} ${image}`) || endlessCommand.test([...command, ...args].join(' '))
 
 /** Describes a probe port that the pod does not declare. An undeclared number may still work, but an undeclared name cannot. */
-export function portHint({ pod, container }: PodContainer, { httpGet, tcpSocket, grpc }: Probe): string | undefined {
+export function portHint({ pod, container }: PodContainer, { httpGet, tcpSocket, grpc }: Probe, result = ''): string | undefined {
+  // A response proves that the port is right.
+  if (/statuscode: \d/.test(result) || isOtherProtocol(result)) return undefined
   const port = httpGet?.port ?? tcpSocket?.port ?? grpc?.port
   const { ports = [] } = container
   const all = initAndRegularContainers(pod.spec).flatMap((each) => each.ports ?? [])
@@ -100,7 +102,7 @@ export function portHint({ pod, container }: PodContainer, { httpGet, tcpSocket,
 
 /** Returns the fix for a probe that fails, if its port or its latest error shows one. */
 export function probeCorrection(instance: PodContainer, kind: string, probe: Probe | undefined, result = ''): string | undefined {
-  const hint = probe && !isOtherProtocol(result) && portHint(instance, probe)
+  const hint = probe && portHint(instance, probe, result)
   if (!hint) return probeRemedy(kind, result, probe)
   return `Correct the port of the ${kind.toLowerCase()}Probe, or make the application listen on that port: ${hint}.`
 }

@@ -6,14 +6,15 @@ import type { Check, Finding } from '../../check.js'
 import { logQuote } from '../../evidence.js'
 import { logCommand } from '../../kubectl.js'
 import { briefMessage } from '../../log-lines.js'
-import { isError } from '../../logs/entries.js'
-import { bounded } from '../../logs/facts.js'
+import type { Digest } from '../../logs/digest.js'
+import { isError, isTrouble, type LogEntry } from '../../logs/entries.js'
+import { bounded, isFailedCall } from '../../logs/facts.js'
 import type { Snapshot } from '../../snapshot.js'
 import { specSubject, subjectOf } from '../../subject.js'
 import { podsText, statusOf } from '../../workloads.js'
 import { servicesBlamed } from './failed-calls.js'
 import { type ReplicaLog, servicesFailing, surroundingsOf } from './log-surroundings.js'
-import { logVerdict, type LogVerdict, mainError } from './log-verdict.js'
+import { type LogSurroundings, logVerdict, type LogVerdict, mainError } from './log-verdict.js'
 import { withLoggedKind } from './logged-kind.js'
 import { workloadLogs } from './workload-logs.js'
 
@@ -58,7 +59,8 @@ async function findingsOf(cluster: Snapshot, log: FirstLog, failing: readonly Se
   const oldest = others.filter((pod) => statusOf(pod, container.name)).sort((a, b) => ageMs(cluster.nowMs, b) - ageMs(cluster.nowMs, a))
   const compared = recentErrors(log) > 0 ? oldest.slice(0, comparedReplicas) : []
   const replicas = await Promise.all(compared.map(async (pod) => ({ pod, container, digest: await cluster.logOf(pod, container.name) })))
-  const verdict = await logVerdict(digest, surroundingsOf(cluster, log, replicas, failing))
+  const surroundings = surroundingsOf(cluster, log, replicas, failing)
+  const verdict = await logVerdict(digest, surroundings)
   if (!verdict) return []
   const isSelected = log.pod.metadata.namespace === (cluster.namespace ?? log.pod.metadata.namespace)
   if (!verdict.isFailure && isSelected && verdict.errors[0]?.ms === 0 && recentErrors(log) > recentEntries / 4) {
@@ -66,7 +68,23 @@ async function findingsOf(cluster: Snapshot, log: FirstLog, failing: readonly Se
     cluster.unseen.push({ check: loggedFailures.id, why, remedy: 'Run the doctor on the cluster.' })
   }
   const alike = replicas.filter((other) => recentErrors(other) * 3 >= recentErrors(log)).map(({ pod }) => pod)
-  return [findingOf(cluster, log, verdict, alike.length < replicas.length ? alike : others)]
+  const verdicts = [verdict, ...(await otherVerdicts(digest, verdict, surroundings))]
+  return verdicts.map((each) => findingOf(cluster, log, each, alike.length < replicas.length ? alike : others))
+}
+
+/** A lost dependency explains only the calls to it, so the failed calls to other servers get a verdict of their own. */
+async function otherVerdicts(
+  digest: Digest,
+  { isDependencyLost, errors }: LogVerdict,
+  around: LogSurroundings,
+): Promise<readonly LogVerdict[]> {
+  const explained = errors.at(-1)?.fact?.host
+  if (!isDependencyLost || !explained) return []
+  const isOpen = (entry: LogEntry): boolean =>
+    !isTrouble(entry) || (isFailedCall(entry.fact) && ![explained, undefined].includes(entry.fact?.host))
+  const rest = { ...digest, entries: digest.entries.filter(isOpen), templates: digest.templates.filter(({ latest }) => isOpen(latest)) }
+  const verdict = await logVerdict(rest, around)
+  return verdict?.isFailure ? [verdict, ...(await otherVerdicts(rest, verdict, around))] : []
 }
 
 function findingOf(cluster: Snapshot, { pod, container, others }: FirstLog, verdict: LogVerdict, alike: readonly Pod[]): Finding {

@@ -68,7 +68,7 @@ async function findingOf(cluster: Snapshot, group: readonly [Unready, ...Unready
   const { pod, container, probe, kind, name, sinceMs } = first
   const result = probeError(containerEvents(cluster, first), kind)
   const log = await cluster.logOf(pod, container.name)
-  const hint = probe && portHint(first, probe)
+  const hint = probe && portHint(first, probe, result)
   const which = kind === 'Startup' ? 'has not passed its startup probe' : 'is not ready'
   // If the probe has the wrong path or port, a missing Service is not the cause.
   const service = hint || isWrongPath(result) ? undefined : await unknownService(cluster, pod, log.parsedLines())

@@ -1,4 +1,4 @@
-import type { Service } from '../../../api/types/core-v1.js'
+import type { Pod, Service } from '../../../api/types/core-v1.js'
 import { ageMs } from '../../age.js'
 import type { Check, Finding } from '../../check.js'
 import { kubectlOn } from '../../kubectl.js'
@@ -30,7 +30,7 @@ export const loadBalancer: Check = {
       .filter((service) => !service.metadata.deletionTimestamp && ageMs(cluster.nowMs, service) > provisionedMs)
     const ignored = waiting.filter((service) => !providerError(cluster, service) && !isReachableOnNodes(cluster, service))
     return [
-      ...grouped(ignored, ({ spec }) => spec?.loadBalancerClass ?? '').map(withoutProvider),
+      ...grouped(ignored, ({ spec }) => spec?.loadBalancerClass ?? '').map((services) => withoutAddress(cluster, services)),
       ...waiting.flatMap((service) => providerError(cluster, service) ?? []),
     ]
   },
@@ -51,6 +51,27 @@ function providerError(cluster: Snapshot, service: Service): Finding | undefined
     evidence: [`event ${warning.reason} from ${warning.source?.component || warning.reportingComponent || 'its provider'}`],
     remedy: remedyFor(warning.message) ?? 'Fix the error that the provider reports. It retries automatically.',
     commands: [kubectlOn('describe', subject)],
+  }
+}
+
+/** k3s serves each Service with pods on the nodes, and names it in their labels. */
+function balancerPodsOf({ known }: Snapshot, { metadata }: Service): readonly Pod[] {
+  const labelOf = ({ metadata: { labels } }: Pod, name: string): string | undefined => labels?.[`svccontroller.k3s.cattle.io/${name}`]
+  return (known.pods ?? []).filter(
+    (pod) => labelOf(pod, 'svcname') === metadata.name && (labelOf(pod, 'svcnamespace') ?? pod.metadata.namespace) === metadata.namespace,
+  )
+}
+
+function withoutAddress(cluster: Snapshot, services: readonly [Service, ...Service[]]): Finding {
+  const pods = services.flatMap((service) => balancerPodsOf(cluster, service))
+  const isServed = ({ spec, status }: Service): boolean =>
+    spec?.loadBalancerClass === services[0].spec?.loadBalancerClass && Boolean(status?.loadBalancer?.ingress?.length)
+  if (pods.length === 0 && !cluster.services.some(isServed)) return withoutProvider(services)
+  return {
+    ...withoutProvider(services),
+    cause: `the load balancer controller has assigned no address to ${serviceText(services[0])}${andMore(services)}`,
+    because: pods.map((pod) => subjectOf('Pod', pod)),
+    remedy: "The cluster has such a controller. Read its log, and check that it has a free address and the Service's ports are free.",
   }
 }
 

@@ -48,7 +48,7 @@ function networkErrorOf(node: Node, nowMs: number): string | undefined {
   const [unavailable, ready] = [findCondition(node, 'NetworkUnavailable'), findCondition(node, 'Ready')]
   const isOld = (condition: NodeCondition) => msSince(nowMs, condition.lastTransitionTime) > startMs
   if (unavailable?.status === 'True' && isOld(unavailable)) return unavailable.message || unavailable.reason || 'NetworkUnavailable'
-  const lacksNetwork = ready?.status === 'False' && ready.message?.includes('container runtime network not ready')
+  const lacksNetwork = ready?.status === 'False' && ready.message?.includes('runtime network not ready')
   return lacksNetwork && isOld(ready) ? ready.message : undefined
 }
 

@@ -58,6 +58,11 @@ function printsOn(log: readonly TimedLine[], at: number): boolean {
   return later.length >= repeatsMin && !later.some(({ text }) => errorPattern.test(bounded(text)) || shutdown.test(bounded(text)))
 }
 
+/** Returns whether the program expects an error, or logs routine work after its last occurrence. */
+export function goesOnAfter(log: readonly TimedLine[], error: TimedLine): boolean {
+  return isExpected(error) || log.slice(log.findLastIndex(({ text }) => error.text.startsWith(text.trim())) + 1).some(isRoutine)
+}
+
 /** `occurrences` are the lines of the log that have the error. */
 export function courseOf(log: readonly TimedLine[], occurrences: readonly TimedLine[], nature: Nature): Course {
   const all = new Set(occurrences)

@@ -8,12 +8,15 @@ import { componentSubject, machineSubject, type Subject } from '../../subject.js
 import { type Component, displayName, isService, isStaticPod, logScript } from '../component.js'
 import { withoutExitPrefix } from '../decisive-line.js'
 import { knownStatement, type Place, type Statement } from '../statement.js'
-import { isFailure } from './course.js'
+import { goesOnAfter, isFailure } from './course.js'
 import type { Reading } from './reading.js'
 import type { SavedStream } from './saved-texts.js'
 
 /** Matches the marks with which `systemctl` and pagers cut a line. */
 const cut = /\S>$|…|\w\.\.\.\w/
+
+const noRepair =
+  'Working programs also log this, and the text shows no harm, so change nothing yet. If something fails, pass a later part of the log, or run the doctor on the cluster.'
 
 /** A log often lacks the name of its node, so findings link to each other by the component alone. */
 const subjectOf = (component: Component): Subject => componentSubject(component, '')
@@ -24,11 +27,13 @@ export function findingOf(stream: SavedStream, reading: Reading): Finding {
   const place = placeOf(stream, reading)
   const { component } = place
   const statement = knownStatement(reading, place) ?? generalStatement(reading, place)
-  const script = kind ? undefined : (statement.script ?? moreOfLog(stream, component))
+  const withholdsRepair = mayWork(stream, reading, component) && match?.row.is !== 'noise'
+  const confirmation = withholdsRepair ? undefined : statement.script
+  const script = kind && !withholdsRepair ? undefined : (confirmation ?? moreOfLog(stream, component))
   const advice = [
-    statement.remedy,
+    withholdsRepair ? noRepair : statement.remedy,
     !(match && isCertain) && cut.test(line.text) && 'The line is cut, so pass the whole log.',
-    script && `${statement.script ? 'To confirm the cause' : 'For more of the log'}, run this as root on ${node ?? 'the node'}.`,
+    script && `${confirmation ? 'To confirm the cause' : 'For more of the log'}, run this as root on ${node ?? 'the node'}.`,
   ]
   const count = match && match.lines.length > 1 ? `, which has ${counted(match.lines.length, 'such line')}` : ''
   // A hint stands for the failure that it explains, and another log may explain that better.
@@ -40,11 +45,17 @@ export function findingOf(stream: SavedStream, reading: Reading): Finding {
     because: blamed.map(subjectOf),
     evidence: [`from ${source}${count}`, { ...logQuote(line.text.trim()), isWhole: stream.isNamed }],
     remedy: advice.filter(Boolean).join(' '),
-    commands: kind?.commands ?? (script ? [script] : []),
+    commands: (withholdsRepair ? undefined : kind?.commands) ?? (script ? [script] : []),
     confidence: isCertain && !match?.row.isLikely ? 'certain' : 'likely',
     isClusterWide: true,
     ...(!isFailure(course) || isBackground ? { isObservation: true } : {}),
   }
+}
+
+/** Working components log errors of every kind. An application's error gets its repair unless the log shows that it went on. */
+function mayWork({ lines }: SavedStream, { course, match, line }: Reading, component: Component | undefined): boolean {
+  if (isFailure(course)) return false
+  return course === 'past' || component !== undefined || match?.row.from !== undefined || goesOnAfter(lines, line)
 }
 
 /** Returns the command that prints more of the log. Only a journal names its node, and there even etcd is a service. */
