@@ -28,6 +28,35 @@ const rows = [
 ]
 const rowOf = new Map(rows.flatMap((folders, row) => folders.map((folder) => [folder, row])))
 
+/** The layers within doctor/, in order. */
+const doctorRows = [
+  ['credentials'],
+  ['objects'],
+  ['reads'],
+  ['logs'],
+  ['snapshot'],
+  ['findings'],
+  ['resources'],
+  ['errors', 'allowlist'],
+  ['changes'],
+  ['checks'],
+  ['host', 'probe', 'signs'],
+  ['context'],
+  ['verdict'],
+  ['redaction'],
+  ['run'],
+  ['bundle'],
+  ['files'],
+  ['explain.ts'],
+]
+
+function doctorProblems(from, to) {
+  const [own, other] = [from, to].map((path) => path.split('/')[1])
+  const [ownRow, otherRow] = [own, other].map((part) => doctorRows.findIndex((row) => row.includes(part)))
+  if (ownRow < 0) return [`${from}: doctor/${own} has no layer in scripts/layers.mjs`]
+  return own !== other && otherRow >= ownRow ? [`${from}: imports ${to}, which is not in an earlier layer of doctor/`] : []
+}
+
 /** These folders may import node: modules only in the paths listed in `shell`. */
 const pure = ['base', 'api', 'client', 'controllers', 'scheduler', 'apiserver', 'kubelet', 'storage', 'availability']
 const shell = [
@@ -104,6 +133,7 @@ for (const file of files(src)) {
     const toFolder = to.split('/')[0]
     if (providerOf(to) && providerOf(to) !== providerOf(from) && !isTest && !providerUsers.has(from))
       problems.push(`${from}: imports ${to}, which is private to its provider; use LocalCluster from local/cluster.ts`)
+    if (folder === 'doctor' && toFolder === folder && !isTest) problems.push(...doctorProblems(from, to))
     if (toFolder === folder || isTest) continue
     if (from === componentTable && isDynamic) continue
     if (from === v8Tuning && to === '../bin/v8-profiles.ts') continue

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
-import type { Diagnosis } from '../../src/doctor/diagnose.js'
+import type { Diagnosis } from '../../src/doctor/verdict/diagnose.js'
 import { adminKubeconfig } from '../../test/support/kubernetes/control-plane.js'
 import { clock, command, peakRssMiB, secondsSince } from '../processes.js'
 

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Records the test data of src/doctor/printed: the output of each given kubectl for failures.yaml, in a temporary cluster.
+# Records the test data of src/doctor/files/printed: the output of each given kubectl for failures.yaml, in a temporary cluster.
 # Usage, after a build: scripts/record-printed/record.sh KUBECTL...
 # conda-forge has old versions: micromamba create -p DIR -c conda-forge kubernetes-client=1.17.5
 set -euo pipefail
@@ -25,5 +25,5 @@ for kubectl in "$@"; do
   for command in "${commands[@]}"; do
     # Old versions lack `kubectl events`.
     if output=$("$kubectl" $command); then printf '$ kubectl %s\n%s\n' "$command" "$output"; fi
-  done >"$root/src/doctor/printed/testdata/kubectl-$version.txt"
+  done >"$root/src/doctor/files/printed/testdata/kubectl-$version.txt"
 done

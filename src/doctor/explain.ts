@@ -1,10 +1,10 @@
 /** Describes the checks for `quorate doctor --list` and `--explain`. */
 import { QuorateError } from '../base/errors.js'
-import type { Check, Explanation } from './check.js'
+import type { Check, Explanation } from './findings/check.js'
 import { checks } from './checks/checks.js'
 import { isMisspelled } from './checks/network/nearest-workload.js'
-import { plainLogs } from './components/text/plain-logs.js'
-import { accessChecks } from './doctor.js'
+import { plainLogs } from './files/plain-logs/plain-logs.js'
+import { accessChecks } from './run/doctor.js'
 import { hostChecks } from './host/checks.js'
 import { probeChecks } from './probe/probe.js'
 

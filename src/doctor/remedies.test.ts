@@ -5,9 +5,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hasShell, pasted } from '../base/testdata/pasted.js'
 import { missingConfig } from './checks/application/missing-config.js'
 import { backendOf } from './checks/control-plane/backend.js'
-import { rejectionOf } from './checks/workload/rejection.js'
-import { viewCluster } from './cluster-view.js'
-import { takeSnapshot } from './snapshot.js'
+import { rejectionOf } from './errors/rejection.js'
+import { viewCluster } from './reads/cluster-view.js'
+import { takeSnapshot } from './snapshot/snapshot.js'
 import { type Patient, podOf, resources, startPatient } from './testdata/patient.js'
 
 let patient: Patient

@@ -1,6 +1,6 @@
 /** Checks the arguments of the SDK's functions. JavaScript callers have no compiler to catch a misspelled option. */
 import { type Shape, shaped } from '../api/codec/config-shape.js'
-import { nearestWord } from '../doctor/typos.js'
+import { nearestWord } from '../doctor/objects/typos.js'
 
 export type Fields = Readonly<Record<string, Shape>>
 

@@ -3,12 +3,13 @@ import type { Clock } from '../base/clock.js'
 import { escapeLine } from '../base/terminal-text.js'
 import type { Client } from '../client/client.js'
 import { checks } from '../doctor/checks/checks.js'
-import { viewCluster } from '../doctor/cluster-view.js'
-import { diagnose, examine } from '../doctor/diagnose.js'
+import { viewCluster } from '../doctor/reads/cluster-view.js'
+import { diagnose } from '../doctor/verdict/diagnose.js'
+import { examine } from '../doctor/findings/examination.js'
 import { redactedReport } from '../doctor/redaction/report.js'
-import { takeSnapshot } from '../doctor/snapshot.js'
-import { subjectText } from '../doctor/subject.js'
-import { youngObjects } from '../doctor/too-young.js'
+import { takeSnapshot } from '../doctor/snapshot/snapshot.js'
+import { subjectText } from '../doctor/objects/subject.js'
+import { youngObjects } from '../doctor/signs/too-young.js'
 
 /** Returns the doctor's findings as lines. */
 export async function findingLines(client: Client, clock: Clock): Promise<string[]> {

@@ -8,7 +8,7 @@ kubernetes=$(realpath -e "${1:?$usage}")
 etcd=$(realpath -e "${2:?$usage}")
 shift 2
 here=$(realpath "$(dirname "$0")")
-output=$(realpath -m "$here/../../../src/doctor/components/testdata/recorded")
+output=$(realpath -m "$here/../../../src/doctor/errors/components/testdata/recorded")
 mkdir -p "$output"
 if [ $# = 0 ]; then
   set -- "$here"/scenarios/*.sh

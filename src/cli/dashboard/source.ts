@@ -5,7 +5,7 @@ import { accessTransport, commandTransport, userAgentOf } from '../../client/kub
 import { type ContextAccess, readKubeconfig } from '../../client/kubeconfig/read-kubeconfig.js'
 import { restClient } from '../../client/rest-client.js'
 import type { ApiAccess, DashboardSource, LocalSource } from '../../dashboard/source.js'
-import type { Diagnosis } from '../../doctor/diagnose.js'
+import type { Diagnosis } from '../../doctor/verdict/diagnose.js'
 import { openCluster } from '../../local/clusters.js'
 import type { LocalContext } from '../../local/context.js'
 import { listClusterNames } from '../../local/home/cluster-state.js'

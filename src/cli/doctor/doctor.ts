@@ -1,7 +1,7 @@
 import { type Command, Option } from 'commander'
 import { table } from '../../base/table.js'
 import { withExamples } from '../../component-base/help-examples.js'
-import type { Diagnosis } from '../../doctor/diagnose.js'
+import type { Diagnosis } from '../../doctor/verdict/diagnose.js'
 import { checkSummaries, explain } from '../../doctor/explain.js'
 import { examineFiles } from '../../doctor/files/examine-files.js'
 import { resolveFrom } from '../from-flag.js'

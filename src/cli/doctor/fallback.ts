@@ -2,7 +2,7 @@
 import { joinHostPort } from '../../base/host-port.js'
 import { type Client, ConnectionError } from '../../client/client.js'
 import type { ClusterAccess } from '../../client/kubeconfig/read-kubeconfig.js'
-import { type DoctorTarget, firstResponse } from '../../doctor/doctor.js'
+import { type DoctorTarget, firstResponse } from '../../doctor/run/doctor.js'
 import { allInstances, type Instance } from '../../doctor/host/control-plane/instances.js'
 import { isWildcard } from '../../doctor/host/control-plane/urls.js'
 import { type Fallback, isBalancerDown } from '../../doctor/host/host.js'

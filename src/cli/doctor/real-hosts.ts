@@ -6,7 +6,7 @@ import { directoryView } from '../../doctor/host/directory-view.js'
 import type { Host } from '../../doctor/host/host.js'
 import { isUnreadable } from '../../doctor/host/per-host.js'
 import { runProgram } from '../../doctor/host/run-program.js'
-import { withSudo } from '../../doctor/host/scripts.js'
+import { withSudo } from '../../doctor/checks/scripts.js'
 import { type SshConnection, sshConnection } from '../../doctor/host/ssh.js'
 import { surveyHost } from '../../doctor/host/survey.js'
 

@@ -3,11 +3,11 @@ import { counted } from '../../base/counted.js'
 import { type InputAccount, inputDetails, inputLine } from '../../base/input-account.js'
 import { sh } from '../../base/shell-word.js'
 import { escapeLine } from '../../base/terminal-text.js'
-import type { Cause, Diagnosis } from '../../doctor/diagnose.js'
+import type { Cause, Diagnosis } from '../../doctor/verdict/diagnose.js'
 import type { Fallback } from '../../doctor/host/host.js'
 import { evidenceCheck } from '../../doctor/signs/account.js'
-import { subjectText } from '../../doctor/subject.js'
-import { grouped } from '../../doctor/workloads.js'
+import { subjectText } from '../../doctor/objects/subject.js'
+import { grouped } from '../../doctor/objects/workloads.js'
 
 const effectsMax = 8
 

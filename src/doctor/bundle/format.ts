@@ -6,7 +6,7 @@ import { writeFileAtomically } from '../../base/node/files.js'
 import { inputBudget } from '../../base/node/heap.js'
 import { decodeWithin, readTextFile } from '../../base/node/text-file.js'
 import { isRecord } from '../../base/record.js'
-import type { Diagnosis } from '../diagnose.js'
+import type { Diagnosis } from '../verdict/diagnose.js'
 
 export const bundleKind = 'DoctorBundle'
 export const bundleVersion = 1
@@ -48,14 +48,6 @@ export interface Gap {
 export interface Outcome {
   readonly value?: unknown
   readonly error?: { readonly code: string; readonly message: string; readonly isFailedRead?: boolean }
-}
-
-/** An API response. A JSON body is stored as JSON, so that the user can read the bundle before sharing it. */
-export interface Reply {
-  readonly status: number
-  readonly location?: string
-  readonly json?: unknown
-  readonly text?: string
 }
 
 /** The parts of a `HostView` that are not reads. */

@@ -2,8 +2,9 @@
 import { isRecord } from '../../base/record.js'
 import type { Client, TransportRequest, TransportResponse } from '../../client/client.js'
 import { restClient } from '../../client/rest-client.js'
-import { jsonIn } from '../parsing.js'
-import { callKey, type Reply } from './format.js'
+import { jsonIn } from '../objects/parsing.js'
+import { callKey } from './format.js'
+import type { Reply } from '../reads/reply.js'
 
 /** Returns a key that separates lists of metadata from whole lists. It omits the limitBytes of a log, as earlier releases did. */
 export function requestKey({ method, path, headers }: TransportRequest): string {

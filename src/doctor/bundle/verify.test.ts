@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { type Analysis, analyze } from '../diagnose.js'
-import { redactRun } from './redaction/calls.js'
+import { type Analysis, analyze } from '../verdict/diagnose.js'
+import { redactRun } from './redact-calls.js'
 import { diagnoseBundle } from './replay.js'
 import { collectScene, crashingPod, created, named, type Scene } from './testdata/planted.js'
 import { gapsOf, isWithheld } from './verify.js'

@@ -1,12 +1,12 @@
 /** Compares the diagnosis of redacted data with that of the cluster, so that a bundle neither invents a cause nor loses one silently. */
-import type { Found } from '../check.js'
-import type { Analysis, Diagnosis } from '../diagnose.js'
-import { redact } from '../host/redact.js'
-import { subjectText } from '../subject.js'
-import { clipped } from '../text.js'
+import type { Found } from '../findings/check.js'
+import type { Analysis, Diagnosis } from '../verdict/diagnose.js'
+import { redact } from '../credentials/redact.js'
+import { subjectText } from '../objects/subject.js'
+import { clipped } from '../objects/text.js'
 import type { Gap } from './format.js'
-import type { RedactedRun } from './redaction/calls.js'
-import { placeholderIndex } from './redaction/placeholders.js'
+import type { RedactedRun } from './redact-calls.js'
+import { placeholderIndex } from '../allowlist/placeholders.js'
 
 type Replay = (gaps: readonly Gap[]) => Promise<Analysis>
 

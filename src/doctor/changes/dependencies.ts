@@ -7,7 +7,7 @@ import type { Deployment } from '../../api/types/apps-v1.js'
 import type { Service } from '../../api/types/core-v1.js'
 import type { NetworkPolicy } from '../../api/types/networking-v1.js'
 import { selectsPod } from '../../dependencies/graph.js'
-import type { Entry } from '../checks/lookups.js'
+import type { Entry } from '../objects/lookups.js'
 import { contentOf } from './edits.js'
 
 export interface Member extends Entry {

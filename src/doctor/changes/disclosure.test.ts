@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { differenceText, fullDisclosure } from './difference-text.js'
-import { differences } from './differences.js'
+import { differenceText, fullDisclosure } from '../findings/difference-text.js'
+import { differences } from '../findings/differences.js'
 import { safeDisclosures } from './disclosure.js'
 
 const subject = (kind, name = 'web') => ({ kind, namespace: 'shop', name })

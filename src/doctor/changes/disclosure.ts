@@ -1,20 +1,20 @@
 /**
  * Decides which values the description of a change shows. A string is shown only if a bundle would keep it whole, so the allowlist in
- * bundle/redaction/ is the only one. The names of fields and the keys of maps are always shown.
+ * allowlist/ is the only one. The names of fields and the keys of maps are always shown.
  */
 import { builtinResources } from '../../api/registry.js'
 import { sameJson } from '../../api/same-json.js'
 import { kindSchema, type Schema } from '../../api/schema/schema.js'
-import { Names } from '../bundle/redaction/names.js'
-import { treatObject } from '../bundle/redaction/objects.js'
-import { Placeholders } from '../bundle/redaction/placeholders.js'
-import { Redactor } from '../bundle/redaction/redactor.js'
-import { fieldsOf } from '../checks/resources/fields.js'
-import { linksIn } from '../checks/resources/references.js'
-import { type Subject, subjectText } from '../subject.js'
+import { Names } from '../allowlist/names.js'
+import { treatObject } from '../allowlist/objects.js'
+import { Placeholders } from '../allowlist/placeholders.js'
+import { Redactor } from '../allowlist/redactor.js'
+import { fieldsOf } from '../objects/fields.js'
+import { linksIn } from '../resources/references.js'
+import { type Subject, subjectText } from '../objects/subject.js'
 import type { Member } from './dependencies.js'
-import type { Disclosure } from './difference-text.js'
-import type { Step } from './differences.js'
+import type { Disclosure } from '../findings/difference-text.js'
+import type { Step } from '../findings/differences.js'
 
 /** Returns the default disclosure of each object in a namespace, which has these members. */
 export function safeDisclosures(members: readonly Member[]): (subject: Subject) => Disclosure {

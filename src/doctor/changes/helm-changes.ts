@@ -1,10 +1,10 @@
 /** Finds what the latest revision of a Helm release changed, and which of its objects have been changed or deleted since. */
 import type { KubeObject } from '../../api/object.js'
 import { sh } from '../../base/shell-word.js'
-import type { Snapshot } from '../snapshot.js'
-import type { Subject } from '../subject.js'
-import type { Change } from './change.js'
-import { type Difference, differences, unknown } from './differences.js'
+import type { Snapshot } from '../snapshot/snapshot.js'
+import type { Subject } from '../objects/subject.js'
+import type { Change } from '../findings/change.js'
+import { type Difference, differences, unknown } from '../findings/differences.js'
 import { contentOf, localPatch, type Manifest, type Restore } from './edits.js'
 import { type HelmHistory, type HelmRevision, manifestsOf, releaseAnnotation, releaseNamespaceAnnotation } from './helm-records.js'
 

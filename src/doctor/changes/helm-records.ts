@@ -4,10 +4,10 @@ import { parseYamlDocuments, yamlFileMaxBytes } from '../../api/codec/yaml/yaml-
 import type { KubeObject } from '../../api/object.js'
 import { isRecord } from '../../base/record.js'
 import { resources } from '../../client/resources.js'
-import { unlessFailed } from '../out-of-reach.js'
-import type { Snapshot } from '../snapshot.js'
-import { customGroupOf, type Subject } from '../subject.js'
-import { grouped } from '../workloads.js'
+import { unlessFailed } from '../reads/out-of-reach.js'
+import type { Snapshot } from '../snapshot/snapshot.js'
+import { customGroupOf, type Subject } from '../objects/subject.js'
+import { grouped } from '../objects/workloads.js'
 
 export interface HelmRevision {
   readonly namespace: string

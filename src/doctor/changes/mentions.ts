@@ -1,5 +1,5 @@
 /** Decides whether the evidence of a failure names a changed field, by its name or by a word of its old or new value. */
-import { type Difference, leavesOf, type Step, stepName } from './differences.js'
+import { type Difference, leavesOf, type Step, stepName } from '../findings/differences.js'
 
 /** These words are ignored, because they occur in errors and in settings without connecting them. */
 const common =

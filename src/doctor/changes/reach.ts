@@ -1,5 +1,5 @@
 /** Follows the dependencies of a failure within its namespace. */
-import type { Subject } from '../subject.js'
+import type { Subject } from '../objects/subject.js'
 import type { Dependencies } from './dependencies.js'
 
 /** The names that a failure depends on. */

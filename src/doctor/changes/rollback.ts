@@ -1,14 +1,14 @@
 import { isReady } from '../../api/conditions.js'
 import { isPodActive } from '../../api/pods/pod-state.js'
 import type { Pod } from '../../api/types/core-v1.js'
-import { named } from '../checks/lookups.js'
-import { kubectlOn } from '../kubectl.js'
-import type { Snapshot } from '../snapshot.js'
-import { subjectOf, subjectText } from '../subject.js'
-import type { Suspect } from './change.js'
+import { named } from '../objects/lookups.js'
+import { kubectlOn } from '../objects/kubectl.js'
+import type { Snapshot } from '../snapshot/snapshot.js'
+import { subjectOf, subjectText } from '../objects/subject.js'
+import type { Suspect } from '../findings/change.js'
 import { isMentioned, termsOf } from './mentions.js'
 import { hasRollouts } from './revisions.js'
-import { isReadAtStart, startedMs, uses } from './used-objects.js'
+import { isReadAtStart, startedMs, uses } from '../objects/used-objects.js'
 
 /** Returns whether the evidence names a changed field, or the object if it was deleted. */
 function isNamedIn(evidence: string, { subject, verb, differences, isOwn }: Suspect): boolean {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { differences } from './differences.js'
+import { differences } from '../findings/differences.js'
 import { routineTest } from './routine.js'
 
 const isRoutine = routineTest([{ object: { spec: { podSelector: { matchLabels: { tier: 'web' } } } } }])

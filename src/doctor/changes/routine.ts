@@ -1,6 +1,6 @@
 /** Recognizes the changes that happen all the time and do not alter what an application does: labels, notes, log levels and scaling. */
 import { isRecord } from '../../base/record.js'
-import { type Difference, type DifferenceTest, leavesOf, pathText, stepName } from './differences.js'
+import { type Difference, type DifferenceTest, leavesOf, pathText, stepName } from '../findings/differences.js'
 
 const rolloutSetting = /^spec\.(?:revisionHistoryLimit|progressDeadlineSeconds|\w+JobsHistoryLimit)$/
 const logSetting = /^(?:(?:[\w.-]+[_.-])?log(?:ging)?[_.-]?(?:level[\w.-]*|format)|(?:\w+_)?(?:verbose|verbosity|debug)|rust_log|v)$/i

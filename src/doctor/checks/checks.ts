@@ -1,5 +1,5 @@
-import type { Check } from '../check.js'
-import { withPodRetry } from '../retries.js'
+import type { Check } from '../findings/check.js'
+import { withPodRetry } from '../findings/retries.js'
 import { accessDenied } from './application/access-denied.js'
 import { crashLoop } from './application/crash-loop.js'
 import { evicted } from './application/evicted.js'

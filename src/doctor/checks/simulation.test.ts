@@ -1,9 +1,10 @@
 /** Installations that the simulation blocks: the doctor names it, unless the cluster is permissive or the user made a mistake. */
 import { expect, onTestFinished, test } from 'vitest'
 import { closedPortMessage } from '../../api/simulation.js'
-import { viewCluster } from '../cluster-view.js'
-import { diagnose, examine } from '../diagnose.js'
-import { takeSnapshot } from '../snapshot.js'
+import { viewCluster } from '../reads/cluster-view.js'
+import { diagnose } from '../verdict/diagnose.js'
+import { examine } from '../findings/examination.js'
+import { takeSnapshot } from '../snapshot/snapshot.js'
 import { deploymentOf, type Patient, podOf, resources, startPatient } from '../testdata/patient.js'
 import { checks } from './checks.js'
 

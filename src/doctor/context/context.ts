@@ -2,18 +2,18 @@
  * Adds to each failure of an application what no single check knows: the source of the names in its errors, the changes that came just
  * before it, and the tool that would undo a fix. The advice is only ever extended, so that a bundle without the values still agrees with it.
  */
+import type { ClusterExamination } from './cluster-examination.js'
 import { StatusError } from '../../api/status.js'
 import { messageOf } from '../../base/errors.js'
-import type { ReportedChange, Suspect } from '../changes/change.js'
+import type { ReportedChange, Suspect } from '../findings/change.js'
 import { historyOf } from '../changes/history.js'
 import { rollbackOf } from '../changes/rollback.js'
 import { culpritOf, suspectsOf, type Symptom } from '../changes/suspects.js'
-import type { Found } from '../check.js'
-import type { Examination } from '../diagnose.js'
-import type { Snapshot } from '../snapshot.js'
-import { type Subject, subjectOf, subjectText } from '../subject.js'
-import { clipped } from '../text.js'
-import { clauseText, mentionsOf } from './clause.js'
+import type { Found } from '../findings/check.js'
+import type { Snapshot } from '../snapshot/snapshot.js'
+import { type Subject, subjectOf, subjectText } from '../objects/subject.js'
+import { clipped } from '../objects/text.js'
+import { clauseText, mentionsOf } from '../findings/clause.js'
 import { originOf } from './error-origin.js'
 import { isClearedByExpiry } from './expiry.js'
 import { type Incident, linked, remainingSuspects } from './incidents.js'
@@ -28,7 +28,7 @@ const recentMs = 60 * 60_000
 const recentMax = 5
 
 /** Extends the findings. They stand without their context, so an object that cannot be evaluated does not stop the diagnosis. */
-export async function withContext(cluster: Snapshot, examination: Examination): Promise<Examination> {
+export async function withContext(cluster: Snapshot, examination: ClusterExamination): Promise<ClusterExamination> {
   try {
     const found = await extendAll(cluster, examination.found, examination.young ?? [])
     return { ...examination, found, changes: await recentChanges(cluster) }

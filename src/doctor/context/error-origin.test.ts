@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { examineCluster } from '../doctor.js'
+import { examineCluster } from '../run/doctor.js'
 import { deploymentOf, resources, startPatient } from '../testdata/patient.js'
 import { withScriptedLogs } from '../testdata/scripted-logs.js'
 

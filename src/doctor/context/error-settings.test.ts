@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { settingsOf } from '../../dependencies/settings.js'
-import { clauseText } from './clause.js'
+import { clauseText } from '../findings/clause.js'
 import { settingIn } from './error-settings.js'
 
 const container = {

@@ -4,12 +4,12 @@
  */
 import { credentialName } from '../../dependencies/calls.js'
 import { contentsOf, hasWord, type Setting, type Settings, volumeOf } from '../../dependencies/settings.js'
-import { withoutFraming } from '../log-framing.js'
+import { withoutFraming } from '../logs/log-framing.js'
 import { factOf } from '../logs/facts.js'
-import { subjectText } from '../subject.js'
-import { isNearVariable } from '../typos.js'
-import { aboutPod, type Clause } from './clause.js'
-import { faultyFile, missingPath } from './error-paths.js'
+import { subjectText } from '../objects/subject.js'
+import { isNearVariable } from '../objects/typos.js'
+import { aboutPod, type Clause } from '../findings/clause.js'
+import { faultyFile, missingPath } from '../errors/error-paths.js'
 
 type Rule = (settings: Settings, line: string) => Clause | undefined
 

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { examineCluster } from '../doctor.js'
+import { examineCluster } from '../run/doctor.js'
 import { deploymentOf, resources, startPatient } from '../testdata/patient.js'
 import { withScriptedLogs } from '../testdata/scripted-logs.js'
 import { isClearedByExpiry } from './expiry.js'

@@ -1,6 +1,6 @@
 /** A certificate expires with time, so a change that merely came before the error is not to blame for it. */
-import type { Change } from '../changes/change.js'
-import { type Difference, leavesOf, stepName } from '../changes/differences.js'
+import type { Change } from '../findings/change.js'
+import { type Difference, leavesOf, stepName } from '../findings/differences.js'
 
 const expired = /certificate (?:has )?expired|CertificateExpired/i
 const tlsSetting = /cert|tls|ssl|trust|verif|secure/i

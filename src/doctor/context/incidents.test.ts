@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { fullDisclosure } from '../changes/difference-text.js'
-import { diagnose } from '../diagnose.js'
-import { logQuote } from '../evidence.js'
+import { fullDisclosure } from '../findings/difference-text.js'
+import { diagnose } from '../verdict/diagnose.js'
+import { logQuote } from '../logs/evidence.js'
 import { linked, remainingSuspects } from './incidents.js'
 import { errorKeyOf } from './shared-errors.js'
 

@@ -1,12 +1,12 @@
 /** Links the findings that have one cause although no single check can know that: by their error or their change. */
 import { groupBy } from '../../api/lists.js'
-import { isSameChange, type Suspect } from '../changes/change.js'
+import { isSameChange, type Suspect } from '../findings/change.js'
 import { isReached, type Reach } from '../changes/reach.js'
-import type { Found } from '../check.js'
-import { quotedFrom } from '../evidence.js'
+import type { Found } from '../findings/check.js'
+import { quotedFrom } from '../logs/evidence.js'
 import { factOf, isFailedCall } from '../logs/facts.js'
-import { rootCauses } from '../root-causes.js'
-import { type Subject, subjectText } from '../subject.js'
+import { rootCauses } from '../findings/root-causes.js'
+import { type Subject, subjectText } from '../objects/subject.js'
 
 /** A finding with the facts that can connect it to others. */
 export interface Incident {

@@ -1,7 +1,7 @@
 /** Names the tool that manages an object, because it would undo an edit that is made with kubectl. */
 import type { KubeObject } from '../../api/object.js'
 import { releaseAnnotation } from '../changes/helm-records.js'
-import { type Subject, subjectText } from '../subject.js'
+import { type Subject, subjectText } from '../objects/subject.js'
 
 /** The tools that install Helm releases come before Helm, because the change belongs in their source. */
 export function managerAdvice(subject: Subject, { metadata }: KubeObject): string | undefined {

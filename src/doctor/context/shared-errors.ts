@@ -1,12 +1,12 @@
 /** Recognizes the same error in several workloads. */
 import type { Pod } from '../../api/types/core-v1.js'
-import type { Finding } from '../check.js'
+import type { Finding } from '../findings/check.js'
 import { stopCodes } from '../checks/application/crash-analysis.js'
-import { quotedFrom } from '../evidence.js'
-import { errorLine, isErrorLine } from '../log-lines.js'
+import { quotedFrom } from '../logs/evidence.js'
+import { errorLine, isErrorLine } from '../logs/log-lines.js'
 import { factOf, isFailedConnection } from '../logs/facts.js'
 import { errorSignature } from '../logs/signature.js'
-import { statusesOf } from '../workloads.js'
+import { statusesOf } from '../objects/workloads.js'
 
 /** An error needs this many words to be compared, because programs log "exit status 1" or "startup failed" for any reason. */
 const wordsMin = 4

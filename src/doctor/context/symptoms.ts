@@ -1,13 +1,13 @@
 /** Collects what the cluster and its applications report about a finding. It never uses the finding's own sentences. */
-import { leavesOf } from '../changes/differences.js'
+import { leavesOf } from '../findings/differences.js'
 import { historyOf } from '../changes/history.js'
 import type { Symptom } from '../changes/suspects.js'
-import type { Finding } from '../check.js'
-import { named } from '../checks/lookups.js'
-import { quotedFrom } from '../evidence.js'
-import { isErrorLine } from '../log-lines.js'
-import type { Snapshot } from '../snapshot.js'
-import { subjectOf, subjectText } from '../subject.js'
+import type { Finding } from '../findings/check.js'
+import { named } from '../objects/lookups.js'
+import { quotedFrom } from '../logs/evidence.js'
+import { isErrorLine } from '../logs/log-lines.js'
+import type { Snapshot } from '../snapshot/snapshot.js'
+import { subjectOf, subjectText } from '../objects/subject.js'
 
 /** These kinds of subjects stand for a pod, or for an aspect of it. */
 const podKinds: ReadonlySet<string> = new Set(['Pod', 'PodSpec', 'Connections', 'Permissions', 'Lookups'])

@@ -1,4 +1,4 @@
-import type { Check } from '../check.js'
+import type { Check } from '../findings/check.js'
 import { components, sharedParts } from './components.js'
 import { controlPlaneChecks } from './control-plane/checks.js'
 import type { Hosts } from './host.js'

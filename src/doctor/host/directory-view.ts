@@ -3,7 +3,7 @@ import { open, readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { messageOf } from '../../base/errors.js'
 import type { Mount } from '../../local/config/layout/settings.js'
-import { redact } from './redact.js'
+import { redact } from '../credentials/redact.js'
 import { cachedView, failedRead, fileBytesMax, type HostEntry, type HostRunner, type HostView, unreadable } from './view.js'
 
 /** `root` acts as "/" of the host. Without `runner`, the host cannot run programs. `mounts` are the paths that lie elsewhere. */

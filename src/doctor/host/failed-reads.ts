@@ -1,7 +1,7 @@
 /** Notes each read of a host that fails, so that it counts in the verdict even if a check continues without it. */
-import type { Check } from '../check.js'
-import { type Examination, examine } from '../diagnose.js'
-import { clipped } from '../text.js'
+import type { Check } from '../findings/check.js'
+import { type Examination, examine } from '../findings/examination.js'
+import { clipped } from '../objects/text.js'
 import type { Hosts } from './host.js'
 import { machines } from './machines.js'
 import { watchedView } from './view.js'

@@ -1,6 +1,6 @@
 /** The hosts of a cluster, whose files and services show what the API cannot. */
 import type { ImageFallbacks } from '../../local/engine/node-image/fallbacks.js'
-import type { Snapshot } from '../snapshot.js'
+import type { Snapshot } from '../snapshot/snapshot.js'
 import type { FileSystem } from './file-systems.js'
 import type { EtcdAnswer } from './control-plane/etcd/answer.js'
 import type { HostView } from './view.js'

@@ -1,8 +1,8 @@
 import { sh } from '../../base/shell-word.js'
-import type { Advice, Check, Finding } from '../check.js'
-import { PartlyChecked } from '../partly-checked.js'
-import { machineSubject, oldMemberSubject } from '../subject.js'
-import { grouped } from '../workloads.js'
+import type { Advice, Check, Finding } from '../findings/check.js'
+import { PartlyChecked } from '../findings/partly-checked.js'
+import { machineSubject, oldMemberSubject } from '../objects/subject.js'
+import { grouped } from '../objects/workloads.js'
 import { etcdRoster } from './control-plane/etcd/roster.js'
 import type { Host, Hosts } from './host.js'
 

@@ -1,7 +1,7 @@
 /** Runs a check on each host, so that a host that cannot be read does not hide the findings on the others. */
 import { QuorateError } from '../../base/errors.js'
-import type { Finding } from '../check.js'
-import { PartlyChecked } from '../partly-checked.js'
+import type { Finding } from '../findings/check.js'
+import { PartlyChecked } from '../findings/partly-checked.js'
 import type { Host, Hosts } from './host.js'
 import { type HostView, isFailedRead } from './view.js'
 

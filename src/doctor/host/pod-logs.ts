@@ -1,10 +1,10 @@
 /** Reads the logs of control plane components from a host's files or journal, which works while the API and the kubelet are down. */
 import { asCriLogLine } from '../../base/docker-log.js'
 import { componentUnit } from './component-unit.js'
-import { redact } from './redact.js'
+import { redact } from '../credentials/redact.js'
 import { journalOf } from './systemd.js'
 import type { HostView } from './view.js'
-import { asKlogText } from '../json-log.js'
+import { asKlogText } from '../logs/json-log.js'
 
 const podLogs = '/var/log/pods'
 const linesRead = 50

@@ -1,10 +1,10 @@
 /** The problems of a systemd unit itself, which are the same for the kubelet, the container runtime and etcd. */
 import { posix } from 'node:path'
 import { sh } from '../../base/shell-word.js'
-import type { Finding } from '../check.js'
+import type { Finding } from '../findings/check.js'
 import { causeOnNode } from './control-plane/same-mistake.js'
 import { ifReadable, type VisibleHost } from './per-host.js'
-import { replaceText } from './scripts.js'
+import { replaceText } from '../checks/scripts.js'
 import type { Unit } from './systemd.js'
 
 /** A finding that still lacks its links to other findings. */

@@ -1,5 +1,5 @@
 /** A host that the doctor reaches by running programs on it. The host needs only a POSIX shell and coreutils, not Quorate. */
-import { redact } from './redact.js'
+import { redact } from '../credentials/redact.js'
 import { cachedView, failedRead, fileBytesMax, type HostEntry, type HostRunner, type HostView, unreadable } from './view.js'
 
 /** Prints one line for each path: the file in Base64 after "=", or a word that says why it cannot be read. */

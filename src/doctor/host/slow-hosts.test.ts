@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { diagnose } from '../diagnose.js'
+import { diagnose } from '../verdict/diagnose.js'
 import { diagnoseHosts } from '../testdata/fake-view.js'
 import { networkedHost } from '../testdata/networked-hosts.js'
 import { etcdMembers } from './control-plane/etcd/members.js'

@@ -1,6 +1,6 @@
 /** Inspects the TCP ports of a host, and tests connections from it. */
 import { addressOf } from '../../client/https/address.js'
-import { type Listener, listenersOf, listenState } from '../socket-table.js'
+import { type Listener, listenersOf, listenState } from '../checks/socket-table.js'
 import { urlOf } from './control-plane/urls.js'
 import { ifReadable } from './per-host.js'
 import { type HostView, type ProgramResult, unreadable } from './view.js'

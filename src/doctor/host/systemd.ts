@@ -1,6 +1,6 @@
 /** Reads the state, the command line and the journal of a systemd service. */
 import { failedRead, type HostView, unreadable } from './view.js'
-import { asKlogText } from '../json-log.js'
+import { asKlogText } from '../logs/json-log.js'
 
 /** A service as systemd has loaded it, which differs from its files until `systemctl daemon-reload`. */
 export interface Unit {

@@ -3,7 +3,7 @@
  * host, over SSH and from a bundle. It replaces private keys and known forms of tokens in the text that it returns (redact.ts).
  */
 import { QuorateError } from '../../base/errors.js'
-import { PartlyChecked } from '../partly-checked.js'
+import { PartlyChecked } from '../findings/partly-checked.js'
 
 export interface HostView {
   /** False for a node of `quorate up` that is only a directory. Such a node has files, but `run` throws. */

@@ -1,10 +1,10 @@
 /** Decides whether a pasted log ends with the death of its program, in any language. */
-import { withoutFraming } from '../log-framing.js'
+import { withoutFraming } from './log-framing.js'
 import { bounded, factOf } from './facts.js'
 import { kindOf, levelOf, roleOf } from './kinds.js'
 import { anyOf } from './phrases.js'
 import type { TimedLine } from '../reads/logs.js'
-import { isFatal, isProgress } from '../components/milestones.js'
+import { isFatal, isProgress } from './milestones.js'
 
 /** Matches the line with the type and the message of an exception. */
 export const exceptionLine: RegExp = /^\s*(?:Caused by: |---> |\[cause\]: )?[\w.$:]*(?:Error|Exception)(?: \[\w+\])?(?::|$)/

@@ -1,7 +1,7 @@
 /** The digest of a container's log, which every check shares: its entries, and its errors grouped into templates. */
 import { stripVTControlCharacters } from 'node:util'
 import type { Container } from '../../api/types/core-v1.js'
-import { asKlogText } from '../json-log.js'
+import { asKlogText } from './json-log.js'
 import { tailLines, type TimedLine } from '../reads/logs.js'
 import { entriesOf, frame, isSuccess, isTrouble, type LogEntry } from './entries.js'
 import { type ParsedLine, parsedLine } from './facts.js'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { vocabulary } from '../bundle/redaction/vocabulary.js'
-import { redactWords } from '../bundle/redaction/words.js'
+import { vocabulary } from '../credentials/vocabulary.js'
+import { redactWords } from '../allowlist/words.js'
 import { digestOf, unresolvedEntries } from './digest.js'
 
 const samples = {

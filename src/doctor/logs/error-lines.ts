@@ -1,11 +1,11 @@
 /** Ranks the lines of a log by how likely each is the one that an engineer would read first. It knows no particular program. */
-import { withoutFraming } from '../log-framing.js'
+import { withoutFraming } from './log-framing.js'
 import { bounded, factOf } from './facts.js'
 import { type EntryKind, kindOf, levelOf, roleOf } from './kinds.js'
 import { anyOf } from './phrases.js'
 import type { TimedLine } from '../reads/logs.js'
-import { isAboutUnit, isHarmless } from '../components/milestones.js'
-import { isNoise } from '../components/messages/noise.js'
+import { isAboutUnit, isHarmless } from './milestones.js'
+import { isNoise } from './noise.js'
 import { exceptionLine, startOfPresent, statesCrash } from './crashes.js'
 import { hasCause, isFrame } from './traces.js'
 

@@ -1,6 +1,6 @@
 /**
  * The one table of phrases by which the doctor recognizes errors in the logs of applications. A bundle keeps a word of these phrases only
- * if bundle/redaction/vocabulary.json has it.
+ * if credentials/vocabulary.json has it.
  */
 
 /** Returns a pattern that matches any of the patterns, in any case. */

@@ -1,9 +1,9 @@
 /** Decides how much of each log a run reads. The requests never depend on the length of lines, which the redaction of a bundle changes. */
 import { keyOf } from '../../api/object.js'
 import type { Pod } from '../../api/types/core-v1.js'
-import type { ClusterView } from '../cluster-view.js'
+import type { ClusterView } from '../reads/cluster-view.js'
 import { longTailLines, tailLines, type TimedLine } from '../reads/logs.js'
-import { statusOf } from '../workloads.js'
+import { statusOf } from '../objects/workloads.js'
 import { type Digest, digestOf } from './digest.js'
 import { frame, isTrouble } from './entries.js'
 

@@ -1,8 +1,8 @@
 /** Diagnoses the logs of real programs, which scripts/record-logs/ has recorded. */
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { vocabulary } from '../bundle/redaction/vocabulary.js'
-import { redactWords } from '../bundle/redaction/words.js'
+import { vocabulary } from '../credentials/vocabulary.js'
+import { redactWords } from '../allowlist/words.js'
 import { diagnoseObjects, podWith } from '../testdata/fixed-cluster.js'
 import { digestOf } from './digest.js'
 import { factOf, isFailedCall, isFailedLookup } from './facts.js'

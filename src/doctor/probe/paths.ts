@@ -15,11 +15,11 @@ import {
   tryPodsOnOneNode,
   tryServices,
 } from '../../test-pods/attempts.js'
-import type { Check, Finding } from '../check.js'
+import type { Check, Finding } from '../findings/check.js'
 import { dnsServiceSubject } from '../checks/network/addons/addons.js'
 import { isDnsService } from '../checks/network/dns-services.js'
-import { PartlyChecked } from '../partly-checked.js'
-import { componentSubject, controllerManagerSubjects, networkSubject, subjectOf } from '../subject.js'
+import { PartlyChecked } from '../findings/partly-checked.js'
+import { componentSubject, controllerManagerSubjects, networkSubject, subjectOf } from '../objects/subject.js'
 import { networkSubjects, nodesText, observed, podTraffic, type Probing, serviceTraffic, unique } from './probing.js'
 
 export const podNetworkProbe: Check<Probing> = {

@@ -2,10 +2,10 @@
 import { type Attempt, hasFailed } from '../../test-pods/attempts.js'
 import type { Scratch } from '../../test-pods/scratch.js'
 import type { Station } from '../../test-pods/stations.js'
-import type { Finding } from '../check.js'
-import type { Snapshot } from '../snapshot.js'
-import { machineSubject, networkSubject, nodeSubject, type Subject } from '../subject.js'
-import { clipped } from '../text.js'
+import type { Finding } from '../findings/check.js'
+import type { Snapshot } from '../snapshot/snapshot.js'
+import { machineSubject, networkSubject, nodeSubject, type Subject } from '../objects/subject.js'
+import { clipped } from '../objects/text.js'
 
 /** The context of the checks that send traffic. */
 export interface Probing {

@@ -2,7 +2,7 @@
 import type { Pod } from '../../api/types/core-v1.js'
 import type { Scratch } from '../../test-pods/scratch.js'
 import { runInPod } from '../../test-pods/test-pods.js'
-import { type Listener, listenersOf } from '../socket-table.js'
+import { type Listener, listenersOf } from '../checks/socket-table.js'
 
 export type OpenPort = Pick<Listener, 'port' | 'isLoopback'>
 

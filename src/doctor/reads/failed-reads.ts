@@ -1,7 +1,7 @@
 /** Describes the reads that failed, so that the report shows them even if every check continued without the data. */
-import type { NotChecked } from '../cluster-view.js'
-import { andMore, clipped } from '../text.js'
-import { grouped } from '../workloads.js'
+import type { NotChecked } from './cluster-view.js'
+import { andMore, clipped } from '../objects/text.js'
+import { grouped } from '../objects/workloads.js'
 import type { FailedRead } from './reader.js'
 
 const targetsMax = 3

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
 import type { Pod } from '../../api/types/core-v1.js'
 import { ConnectionError, type TransportRequest } from '../../client/client.js'
-import type { Reply } from '../bundle/format.js'
+import type { Reply } from './reply.js'
 import { clientOver } from '../bundle/replies.js'
 import { linesOf, workloadLogs } from '../checks/application/workload-logs.js'
-import { type ClusterViewOptions, viewCluster } from '../cluster-view.js'
-import { takeSnapshot } from '../snapshot.js'
+import { type ClusterViewOptions, viewCluster } from './cluster-view.js'
+import { takeSnapshot } from '../snapshot/snapshot.js'
 import { inFlightMax, pingPath } from './reader.js'
 
 function podOf(name: string, { namespace = 'shop', nodeName = 'a', restartCount = 0, owner = name, address = '' } = {}): Pod {

@@ -3,7 +3,7 @@ import { keyOf } from '../../api/object.js'
 import type { Node, Pod } from '../../api/types/core-v1.js'
 import { Turns } from '../../base/turns.js'
 import type { TransportResponse } from '../../client/client.js'
-import { isOutOfReach, notRecordedStatus } from '../out-of-reach.js'
+import { isOutOfReach, notRecordedStatus } from './out-of-reach.js'
 import { errorOf, inFlightMax, type Reader } from './reader.js'
 
 export interface TimedLine {

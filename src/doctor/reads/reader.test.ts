@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { CustomResourceDefinitionSpec } from '../../api/types/apiextensions-v1.js'
 import { ConnectionError, NotSent } from '../../client/client.js'
-import type { Reply } from '../bundle/format.js'
+import type { Reply } from './reply.js'
 import { collectBundle } from '../bundle/record.js'
 import { diagnoseBundle } from '../bundle/replay.js'
 import { clientOver, replyOf, requestKey } from '../bundle/replies.js'
-import { type ExamineOptions, examineCluster } from '../doctor.js'
+import { type ExamineOptions, examineCluster } from '../run/doctor.js'
 import { deploymentOf, type Patient, resources, startPatient } from '../testdata/patient.js'
 import { throttlingRemedy } from './failed-reads.js'
 

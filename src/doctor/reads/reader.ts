@@ -6,7 +6,7 @@ import { timeout } from '../../api/status.js'
 import { type Client, ConnectionError, type TransportRequest, type TransportResponse } from '../../client/client.js'
 import { restClient, statusErrorOf } from '../../client/rest-client.js'
 import { RequestSlots } from '../../client/retrying-transport.js'
-import { isOutOfReach } from '../out-of-reach.js'
+import { isOutOfReach } from './out-of-reach.js'
 
 /** The limit applies separately to forwarded requests, so that kubelets that hang do not delay the lists. */
 export const inFlightMax = 16

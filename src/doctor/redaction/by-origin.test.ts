@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest'
 import { diagnoseBundle } from '../bundle/replay.js'
 import { collectScene, copiesIn, crashingPod, named } from '../bundle/testdata/planted.js'
-import type { ClusterView } from '../cluster-view.js'
-import { diagnose } from '../diagnose.js'
+import type { ClusterView } from '../reads/cluster-view.js'
+import { diagnose } from '../verdict/diagnose.js'
 import { redactedReport } from './report.js'
 
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration'

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { crashingPod, named } from '../bundle/testdata/planted.js'
-import type { ClusterView } from '../cluster-view.js'
-import { diagnose } from '../diagnose.js'
+import type { ClusterView } from '../reads/cluster-view.js'
+import { diagnose } from '../verdict/diagnose.js'
 import { filtersOf } from './filter.js'
 import { redactedReport } from './report.js'
 

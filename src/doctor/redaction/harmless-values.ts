@@ -2,10 +2,10 @@
  * Decides which values of variables, arguments and ConfigMaps a report can quote. The value that an error repeats is often the mistake to
  * fix. The less a setting's name says about its value, the more the form of the value must say.
  */
-import type { Setting } from '../bundle/redaction/private-parts.js'
-import { credentialSpans } from './credentials.js'
-import { looksRandom } from './randomness.js'
-import { replaceSpans, type Span } from './spans.js'
+import type { Setting } from '../allowlist/private-parts.js'
+import { credentialSpans } from '../credentials/credentials.js'
+import { looksRandom } from '../credentials/randomness.js'
+import { replaceSpans, type Span } from '../credentials/spans.js'
 
 const anyWordOf = (words: string): string => `(?:${words.replace(/\s+/g, '|')})`
 

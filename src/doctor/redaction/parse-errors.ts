@@ -2,9 +2,9 @@
 import { initAndRegularContainers } from '../../api/pods/containers.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { lazily } from '../../base/lazily.js'
-import { fieldsOf } from '../checks/resources/fields.js'
-import type { ReadObjects } from '../cluster-view.js'
-import { groupSpans, type Span } from './spans.js'
+import { fieldsOf } from '../objects/fields.js'
+import type { ReadObjects } from '../reads/cluster-view.js'
+import { groupSpans, type Span } from '../credentials/spans.js'
 
 const parseError =
   /pars(?:e|ing)|invalid|malformed|convert|unmarshal|decod|input string|not a valid|illegal|\bcast\b|unknown (?:unit|value)/i

@@ -1,7 +1,7 @@
 /** Replaces known strings in a text, also where a program has escaped them or the doctor has shortened them. */
 import querystring from 'node:querystring'
 import { groupBy } from '../../api/lists.js'
-import { isPlain, partLengthMin } from '../bundle/redaction/private-parts.js'
+import { isPlain, partLengthMin } from '../allowlist/private-parts.js'
 
 /** Stands for a hidden value until the text is complete. It is one character, so that shortening cannot split it. */
 export const hiddenMark = '\uE000'

@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { collectScene, copiesIn, crashingPod, created, named, type Scene } from '../bundle/testdata/planted.js'
-import type { ClusterView } from '../cluster-view.js'
-import { type Cause, diagnose } from '../diagnose.js'
-import { clipped } from '../text.js'
+import type { ClusterView } from '../reads/cluster-view.js'
+import { type Cause, diagnose } from '../verdict/diagnose.js'
+import { clipped } from '../objects/text.js'
 import { redactedReport } from './report.js'
 import { random } from './testdata/made-up.js'
 

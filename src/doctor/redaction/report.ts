@@ -3,8 +3,8 @@
  * are: in a spec, or in an event, a status or a log that repeats them. It learns only from objects, and never from a log.
  */
 import { sameJson } from '../../api/same-json.js'
-import type { ClusterView } from '../cluster-view.js'
-import type { Cause, Diagnosis } from '../diagnose.js'
+import type { ClusterView } from '../reads/cluster-view.js'
+import type { Cause, Diagnosis } from '../verdict/diagnose.js'
 import { type Filter, filtersOf, secretsFilter, textFilter } from './filter.js'
 
 const containCredential = 'The commands are left out, because they contain a credential.'

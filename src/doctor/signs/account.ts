@@ -1,15 +1,15 @@
 /** Accounts for every sign: it belongs to a cause, or it is unexplained. The report gets as many as fit, the most telling first. */
 import { humanDuration } from '../../api/tables/human-duration.js'
-import type { Found } from '../check.js'
-import { quotedFrom } from '../evidence.js'
-import { kubectlOn, logCommand } from '../kubectl.js'
-import { withoutFraming } from '../log-framing.js'
+import type { Found } from '../findings/check.js'
+import { quotedFrom } from '../logs/evidence.js'
+import { kubectlOn, logCommand } from '../objects/kubectl.js'
+import { withoutFraming } from '../logs/log-framing.js'
 import { bounded } from '../logs/facts.js'
 import { errorSignature } from '../logs/signature.js'
-import { isInfrastructure, type Subject, subjectText } from '../subject.js'
-import { clipped, withoutCredentials } from '../text.js'
-import type { Judged } from '../verdict.js'
-import { grouped } from '../workloads.js'
+import { isInfrastructure, type Subject, subjectText } from '../objects/subject.js'
+import { clipped, withoutCredentials } from '../objects/text.js'
+import type { Judged } from '../findings/verdict.js'
+import { grouped } from '../objects/workloads.js'
 import { fileKind, severityOrder, type Sign } from './sign.js'
 
 /** The value of `evidence` in `-o json`, so its keys are a public interface. */

@@ -2,10 +2,10 @@
 import { findCondition, isReady } from '../../api/conditions.js'
 import type { Event, Pod } from '../../api/types/core-v1.js'
 import { subjectOfEvent } from '../checks/application/unexplained.js'
-import { named } from '../checks/lookups.js'
-import { seenAt } from '../cluster-view.js'
-import type { Snapshot } from '../snapshot.js'
-import { isAdvisory, isWarning } from '../warnings.js'
+import { named } from '../objects/lookups.js'
+import { seenAt } from '../reads/cluster-view.js'
+import type { Snapshot } from '../snapshot/snapshot.js'
+import { isAdvisory, isWarning } from '../snapshot/warnings.js'
 import { isNewOrRecurring, msOf, type Sign } from './sign.js'
 
 /** Readiness is recorded in whole seconds, and an event a moment after its cause. */

@@ -1,5 +1,5 @@
 /** Lists the distinct errors in the digest of a log. */
-import { isNoise } from '../components/messages/noise.js'
+import { isNoise } from '../logs/noise.js'
 import { type Digest, templatesOf } from '../logs/digest.js'
 import { isError, isRoutine, isTrouble, type LogEntry } from '../logs/entries.js'
 import { complains } from '../logs/error-lines.js'

@@ -1,7 +1,7 @@
 /** The evidence that a run keeps whether or not a check explains it. Rules only order it and link it to causes. */
 import { errorSignature } from '../logs/signature.js'
-import { type Subject, subjectText } from '../subject.js'
-import { grouped } from '../workloads.js'
+import { type Subject, subjectText } from '../objects/subject.js'
+import { grouped } from '../objects/workloads.js'
 
 /** "minor" is an error that working programs also report, such as a client's mistake, a handled retry or the result of an audit. */
 export type Severity = 'error' | 'warning' | 'minor'

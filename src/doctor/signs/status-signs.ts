@@ -2,11 +2,11 @@
 import { findCondition } from '../../api/conditions.js'
 import type { KubeObject } from '../../api/object.js'
 import type { ContainerStateTerminated, ContainerStatus, Pod } from '../../api/types/core-v1.js'
-import { type Fields, fieldsOf, textOf } from '../checks/resources/fields.js'
-import { conditionsIn, failureIn, nestedFailureIn, reportsHold, reportsWaiting } from '../checks/resources/status.js'
-import type { Snapshot } from '../snapshot.js'
-import { subjectOf, subjectText } from '../subject.js'
-import { distinctBy, statusesOf } from '../workloads.js'
+import { type Fields, fieldsOf, textOf } from '../objects/fields.js'
+import { conditionsIn, failureIn, nestedFailureIn, reportsHold, reportsWaiting } from '../resources/status.js'
+import type { Snapshot } from '../snapshot/snapshot.js'
+import { subjectOf, subjectText } from '../objects/subject.js'
+import { distinctBy, statusesOf } from '../objects/workloads.js'
 import { isNewOrRecurring, msOf, type Sign } from './sign.js'
 
 type State = Pick<Sign, 'text' | 'lastMs'> & Partial<Pick<Sign, 'container' | 'count' | 'severity' | 'isCurrent'>>

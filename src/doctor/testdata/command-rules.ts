@@ -1,10 +1,10 @@
 /** The rules for suggested commands. The test helpers apply them to the findings of every scenario. */
 import { expect } from 'vitest'
 import { builtinResources } from '../../api/registry.js'
-import type { Finding } from '../check.js'
-import type { Cause } from '../diagnose.js'
-import { aimedAt, type Command, commandText } from '../kubectl.js'
-import { remedyLine } from '../remedy-line.js'
+import type { Finding } from '../findings/check.js'
+import type { Cause } from '../verdict/diagnose.js'
+import { aimedAt, type Command, commandText } from '../objects/kubectl.js'
+import { remedyLine } from '../verdict/remedy-line.js'
 
 const callOnObject =
   /kubectl (?:describe|edit|patch|delete|annotate|label|taint|expose|scale|get|(?:set|rollout|apply) [a-z][\w-]*)(?: --\S+)* (\w\S*) \w[^|&]*/g

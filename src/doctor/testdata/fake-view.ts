@@ -1,9 +1,10 @@
 /** A host that exists only as the files and program outputs that a test lists. */
-import type { Check } from '../check.js'
-import { type Diagnosis, diagnose, examine } from '../diagnose.js'
+import type { Check } from '../findings/check.js'
+import { type Diagnosis, diagnose } from '../verdict/diagnose.js'
+import { examine } from '../findings/examination.js'
 import type { Host, Hosts } from '../host/host.js'
 import type { VisibleHost } from '../host/per-host.js'
-import { redact } from '../host/redact.js'
+import { redact } from '../credentials/redact.js'
 import { type HostView, type ProgramResult, unreadable } from '../host/view.js'
 import { expectCommandRules } from './command-rules.js'
 

@@ -1,12 +1,13 @@
 /** A cluster that consists only of the objects and logs that a test lists, all in the namespace "shop". */
 import { checks } from '../checks/checks.js'
 import { clientOver } from '../bundle/replies.js'
-import { viewCluster } from '../cluster-view.js'
+import { viewCluster } from '../reads/cluster-view.js'
 import { withContext } from '../context/context.js'
-import { diagnose, examine } from '../diagnose.js'
-import { examineCluster } from '../doctor.js'
-import { takeSnapshot } from '../snapshot.js'
-import { youngObjects } from '../too-young.js'
+import { diagnose } from '../verdict/diagnose.js'
+import { examine } from '../findings/examination.js'
+import { examineCluster } from '../run/doctor.js'
+import { takeSnapshot } from '../snapshot/snapshot.js'
+import { youngObjects } from '../signs/too-young.js'
 
 export const timeOf = (ms) => new Date(ms).toISOString()
 

@@ -1,10 +1,10 @@
 /** Replays a scenario with hostile text in its names, labels, messages and logs, and runs the suggested commands in a real shell. */
 import { expect } from 'vitest'
 import { hasShell, pastedEach } from '../../base/testdata/pasted.js'
-import type { Check } from '../check.js'
-import type { ClusterView } from '../cluster-view.js'
-import { commandText } from '../kubectl.js'
-import { takeSnapshot } from '../snapshot.js'
+import type { Check } from '../findings/check.js'
+import type { ClusterView } from '../reads/cluster-view.js'
+import { commandText } from '../objects/kubectl.js'
+import { takeSnapshot } from '../snapshot/snapshot.js'
 
 /** Calls `injected` whether it is pasted without quotes, in single quotes or in double quotes. */
 const injection = `~hostile$(injected)'$(injected)'"$(injected)";injected;`

@@ -1,7 +1,7 @@
 import type { Client } from '../../client/client.js'
 import { resources } from '../../client/resources.js'
 import { restClient } from '../../client/rest-client.js'
-import type { DoctorTarget } from '../doctor.js'
+import type { DoctorTarget } from '../run/doctor.js'
 
 /** The nodes of an in-process cluster serve no kubelet API, so a container's log is read from the annotation that scripts it. */
 export function withScriptedLogs(client: Client): DoctorTarget {

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { ipFamiliesOf, ipFamilyOf } from '../../../src/api/ip-families.js'
 import type { Node, Pod, Service } from '../../../src/api/types/core-v1.js'
 import { joinHostPort } from '../../../src/base/host-port.js'
-import type { Diagnosis } from '../../../src/doctor/diagnose.js'
+import type { Diagnosis } from '../../../src/doctor/verdict/diagnose.js'
 import type { ClusterStatus } from '../../../src/local/status/status.js'
 import { demoImage } from '../../../src/manifests/images.js'
 import { type TestCluster, upCluster } from '../../support/cluster.js'

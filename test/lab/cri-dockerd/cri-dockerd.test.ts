@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import type { Diagnosis } from '../../../src/doctor/diagnose.js'
+import type { Diagnosis } from '../../../src/doctor/verdict/diagnose.js'
 import type { E2eReport } from '../../../src/e2e/e2e.js'
 import { demoImage } from '../../../src/manifests/images.js'
 import { type TestCluster, upCluster } from '../../support/cluster.js'

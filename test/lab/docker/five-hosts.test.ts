@@ -1,6 +1,6 @@
 /** The default lab in Docker, for a user who reaches only the engine's socket and published ports. The tests run in order. */
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
-import type { Diagnosis } from '../../../src/doctor/diagnose.js'
+import type { Diagnosis } from '../../../src/doctor/verdict/diagnose.js'
 import type { ClusterStatus } from '../../../src/local/status/status.js'
 import { demoImage } from '../../../src/manifests/images.js'
 import { describeLaptop, engineObjects, expectE2e, soon } from '../../support/engine/as-user.js'

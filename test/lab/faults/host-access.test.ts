@@ -1,7 +1,7 @@
 /** The ways in which the doctor reaches a host: on the node itself, and over SSH. */
 import { expect, it, vi } from 'vitest'
 import { sh } from '../../../src/base/shell-word.js'
-import type { Diagnosis } from '../../../src/doctor/diagnose.js'
+import type { Diagnosis } from '../../../src/doctor/verdict/diagnose.js'
 import { dispatch } from '../../../src/drills/hosts/worker/kubelet.js'
 import { failuresOf } from './lab.js'
 import { describeLab, isUpstream, soon, symptomsOf } from './matrix.js'

@@ -1,7 +1,7 @@
 /** Injects faults into a lab, one at a time. For each, the doctor must name the cause and nothing else, and the repair must work. */
 import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { poll } from '../../../src/base/poll.js'
-import type { Cause, Diagnosis } from '../../../src/doctor/diagnose.js'
+import type { Cause, Diagnosis } from '../../../src/doctor/verdict/diagnose.js'
 import type { DrillContext, Fault } from '../../../src/drills/drill.js'
 import { clusterIn, upCluster } from '../../support/cluster.js'
 import { missingForHosts } from '../../support/hosts/hosts.js'

@@ -1,6 +1,6 @@
 /** Runs the doctor's command line on an installation, and follows its advice. */
 import { join } from 'node:path'
-import type { Cause, Diagnosis } from '../../../src/doctor/diagnose.js'
+import type { Cause, Diagnosis } from '../../../src/doctor/verdict/diagnose.js'
 import { command } from '../../support/cluster.js'
 import { type Run, run } from '../../support/programs.js'
 import type { Installation } from './installation.js'

@@ -1,5 +1,5 @@
 /** Decides whether a cause names a mutation. */
-import type { Cause } from '../../../src/doctor/diagnose.js'
+import type { Cause } from '../../../src/doctor/verdict/diagnose.js'
 import type { Mutation } from '../../../src/drills/random/mutation.js'
 
 export interface Grade {

@@ -1,7 +1,7 @@
 /** Records each result as a line of JSON, shows progress, and sums up a run. */
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { groupBy } from '../../../src/api/lists.js'
-import type { Diagnosis } from '../../../src/doctor/diagnose.js'
+import type { Diagnosis } from '../../../src/doctor/verdict/diagnose.js'
 import { firstFailure } from './doctor.js'
 import type { Delivery } from './installation.js'
 import type { Settings } from './settings.js'

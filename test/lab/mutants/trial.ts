@@ -1,5 +1,5 @@
 /** Tries mutants. Each one that reaches the cluster gets a new installation, so that it sees no history of another. */
-import type { Diagnosis } from '../../../src/doctor/diagnose.js'
+import type { Diagnosis } from '../../../src/doctor/verdict/diagnose.js'
 import { describeMutation, type Mutation } from '../../../src/drills/random/mutation.js'
 import { type Application, movedTo } from './application.js'
 import { watchConsumed } from './consumers.js'

@@ -1,5 +1,5 @@
 /** Runs the commands that the doctor prints, as a user would paste them. */
-import type { Cause, Diagnosis } from '../../../src/doctor/diagnose.js'
+import type { Cause, Diagnosis } from '../../../src/doctor/verdict/diagnose.js'
 import type { Cluster } from './cluster.js'
 
 /** The suite runs as root, so it skips advice that could act on anything but its own cluster, or that waits for a user. */

@@ -1,9 +1,9 @@
 /** Plants passwords in the objects that the doctor reads, and repeats them in messages and logs, as kubelets and operators do. */
 import { isRecord } from '../../../src/base/record.js'
 import { clientOver, replyOf } from '../../../src/doctor/bundle/replies.js'
-import { isCustomList } from '../../../src/doctor/bundle/redaction/custom-resources.js'
-import { type Fields, fieldsOf, itemsOf } from '../../../src/doctor/checks/resources/fields.js'
-import type { DoctorTarget } from '../../../src/doctor/doctor.js'
+import { isCustomList } from '../../../src/doctor/allowlist/custom-resources.js'
+import { type Fields, fieldsOf, itemsOf } from '../../../src/doctor/objects/fields.js'
+import type { DoctorTarget } from '../../../src/doctor/run/doctor.js'
 
 /** The start of every password. The rest names its place. */
 export const canary = 'Vk3q'

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hasShell } from '../../../src/base/testdata/pasted.js'
-import type { Diagnosis } from '../../../src/doctor/diagnose.js'
+import type { Diagnosis } from '../../../src/doctor/verdict/diagnose.js'
 import { type Patient, podOf, resources, startPatient } from '../../../src/doctor/testdata/patient.js'
 import { isOnPath } from '../../support/programs.js'
 import { type FixableFault, fixableFaults } from './fixable-faults.js'

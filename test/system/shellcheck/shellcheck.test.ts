@@ -13,7 +13,7 @@ const timeout = 300_000
 /** The commands that run the scripts of a file, if they have no shebang. The default is sh without -e. */
 const shells = {
   'src/cli/completion/scripts.ts': 'bash',
-  'src/doctor/host/local-hosts.ts': 'bash',
+  'src/doctor/run/local-hosts.ts': 'bash',
   'src/drills/hosts/pressure/archive.ts': 'sh -e',
   'src/drills/hosts/pressure/thumbnails.ts': 'sh -e',
   'src/drills/hosts/tasks/engineroom.ts': 'sh -e',
@@ -45,7 +45,7 @@ const accepted = {
   },
   'src/adm/provider/host-edits.ts': { SC3043: 'dash and Bash have local variables' },
   'src/cli/completion/scripts.ts': { SC2207: 'the Bash of macOS has no mapfile, and the candidates are plain words' },
-  'src/doctor/host/local-hosts.ts': { SC2046: 'the output is a list of process IDs' },
+  'src/doctor/run/local-hosts.ts': { SC2046: 'the output is a list of process IDs' },
   [`${hosts}/drivers/containers/address-scripts.ts`]: {
     SC2034: 'a later part reads the address',
     SC2154: 'an earlier part sets the address',

@@ -1,9 +1,10 @@
 /** Collects the bundle of a made-up cluster, and searches it for a credential. */
 import { builtinResources } from '../../../api/registry.js'
-import type { Diagnosis } from '../../diagnose.js'
+import type { Diagnosis } from '../../verdict/diagnose.js'
 import type { HostView } from '../../host/view.js'
 import { type FakeMachine, fakeView } from '../../testdata/fake-view.js'
-import type { Bundle, Reply } from '../format.js'
+import type { Bundle } from '../format.js'
+import type { Reply } from '../../reads/reply.js'
 import { collectBundle } from '../record.js'
 import { clientOver } from '../replies.js'
 

@@ -2,13 +2,13 @@
 import type { ClusterRole, PolicyRule, RoleBinding } from '../../../api/types/rbac-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import type { Advice } from '../../check.js'
-import { guard, jsonPatch, type PatchOperation } from '../../kubectl.js'
-import type { Snapshot } from '../../snapshot.js'
-import { accountOf, type Subject, subjectOf, subjectText } from '../../subject.js'
-import type { Conclusion } from '../conclusion.js'
-import { named } from '../lookups.js'
-import type { Denial } from './access-denial.js'
+import type { Advice } from '../../findings/check.js'
+import { guard, jsonPatch, type PatchOperation } from '../../objects/kubectl.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
+import { accountOf, type Subject, subjectOf, subjectText } from '../../objects/subject.js'
+import type { Conclusion } from '../../findings/conclusion.js'
+import { named } from '../../objects/lookups.js'
+import type { Denial } from '../../logs/access-denial.js'
 
 /** The reason for a denial, and its fix. */
 export interface Gap extends Conclusion {

@@ -1,7 +1,7 @@
 /** Explains the exit code of a container. */
 import type { Event } from '../../../api/types/core-v1.js'
 import { probeError } from './containers.js'
-import { probeRemedy } from './probe-remedy.js'
+import { probeRemedy } from '../../errors/probe-remedy.js'
 
 /** The conventional meanings of exit codes in a shell. A code above 128 stands for a signal. */
 export const exitCodes: Readonly<Record<number, string>> = {

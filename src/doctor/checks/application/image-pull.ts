@@ -1,14 +1,14 @@
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import type { Check } from '../../check.js'
-import { unlessFailed } from '../../out-of-reach.js'
-import type { Snapshot } from '../../snapshot.js'
-import { subjectOf } from '../../subject.js'
-import { manifestSubjects, type PodContainer } from '../../workloads.js'
-import { concluded, type Conclusion, podFindings, type PodProblem } from '../conclusion.js'
-import { named } from '../lookups.js'
-import { failureDespiteLogin, pullFailure, pullSecretsOf, pullText, registryOf } from './pull-failure.js'
+import type { Check } from '../../findings/check.js'
+import { unlessFailed } from '../../reads/out-of-reach.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
+import { subjectOf } from '../../objects/subject.js'
+import { manifestSubjects, type PodContainer } from '../../objects/workloads.js'
+import { concluded, type Conclusion, podFindings, type PodProblem } from '../../findings/conclusion.js'
+import { named } from '../../objects/lookups.js'
+import { failureDespiteLogin, pullFailure, pullSecretsOf, pullText, registryOf } from '../../errors/pull-failure.js'
 
 const pullReason = /^(?:ErrImagePull|ImagePullBackOff|InvalidImageName|ErrImageNeverPull|ImageInspectError|RegistryUnavailable)$/
 

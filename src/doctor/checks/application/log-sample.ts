@@ -2,10 +2,10 @@
 import { groupBy } from '../../../api/lists.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { counted } from '../../../base/counted.js'
-import { ageMs } from '../../age.js'
-import { configMapsIn } from '../../config-maps.js'
-import type { Snapshot } from '../../snapshot.js'
-import { subjectOf } from '../../subject.js'
+import { ageMs } from '../../objects/age.js'
+import { configMapsIn } from '../../snapshot/config-maps.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
+import { subjectOf } from '../../objects/subject.js'
 
 const workloadsMax = 2_000
 /** Additional replicas and unrelated workloads fill the sample up to this number of pods. */

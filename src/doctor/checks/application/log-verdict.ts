@@ -2,8 +2,8 @@
  * Decides whether the log of a ready container shows a failure, an observation or nothing. Healthy applications log errors too, so errors
  * are a failure only if they continue and take the place of the container's work, or have a second sign of harm.
  */
-import type { Mention } from '../../check.js'
-import { type Clause, clauseText, mentionsOf } from '../../context/clause.js'
+import type { Mention } from '../../findings/check.js'
+import { type Clause, clauseText, mentionsOf } from '../../findings/clause.js'
 import { type Digest, hasRecovered, recurringTemplates } from '../../logs/digest.js'
 import { isError, isRoutine, isSuccess, isTrouble, type LogEntry } from '../../logs/entries.js'
 import { bounded, isFailedCall, isServerFault, isUnreachable } from '../../logs/facts.js'
@@ -11,8 +11,8 @@ import { levelOf, requestOf } from '../../logs/kinds.js'
 import { notAuthorized, retry } from '../../logs/phrases.js'
 import { errorSignature } from '../../logs/signature.js'
 import { tailLines } from '../../reads/logs.js'
-import { grouped } from '../../workloads.js'
-import { denialsIn } from './access-denial.js'
+import { grouped } from '../../objects/workloads.js'
+import { denialsIn } from '../../logs/access-denial.js'
 
 export interface LogVerdict {
   readonly isFailure: boolean

@@ -4,9 +4,9 @@ import type { Container, Pod, Service } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { serviceKeyOf } from '../../../dependencies/graph.js'
 import { mountAround, volumeOf } from '../../../dependencies/settings.js'
-import { pathsIn } from '../../context/error-paths.js'
+import { pathsIn } from '../../errors/error-paths.js'
 import { type FactKind, factOf, type LogFact } from '../../logs/facts.js'
-import type { Conclusion } from '../conclusion.js'
+import type { Conclusion } from '../../findings/conclusion.js'
 import { containersOf, mentions } from '../network/container-ports.js'
 
 /** A container that fails, with the Services of the cluster. */

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { viewCluster } from '../../cluster-view.js'
-import { takeSnapshot } from '../../snapshot.js'
+import { viewCluster } from '../../reads/cluster-view.js'
+import { takeSnapshot } from '../../snapshot/snapshot.js'
 import { deploymentOf, resources, startPatient, withMessage } from '../../testdata/patient.js'
 import { loggedFailures } from './logged-failures.js'
 

@@ -1,11 +1,11 @@
 /** Explains the error in a container's log as a kind of failure, for the findings that would only refer to the log. */
 import type { Container, Pod } from '../../../api/types/core-v1.js'
-import type { Advice } from '../../check.js'
-import { componentNamed } from '../../components/component.js'
-import { failureKindOf } from '../../failure-kinds/classify.js'
-import { distributionIn } from '../../failure-kinds/distribution.js'
-import type { Circumstances, FailureKind } from '../../failure-kinds/failure-kind.js'
-import { errorLine, exitMessage } from '../../log-lines.js'
+import type { Advice } from '../../findings/check.js'
+import { componentNamed } from '../../errors/components/component.js'
+import { failureKindOf } from '../../errors/kinds/classify.js'
+import { distributionIn } from '../../errors/kinds/distribution.js'
+import type { Circumstances, FailureKind } from '../../errors/kinds/failure-kind.js'
+import { errorLine, exitMessage } from '../../logs/log-lines.js'
 
 /** Returns the advice with the explanation of the decisive error in the lines, if the doctor knows its kind. */
 export function withLoggedKind(advice: Advice, pod: Pod, container: Container | undefined, lines: readonly string[]): Advice {

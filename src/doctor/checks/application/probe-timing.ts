@@ -1,6 +1,6 @@
 /** Compares the length of a container's last run with its probes. Events expire and exports often lack them, but these times remain. */
 import type { ContainerStateTerminated, Probe } from '../../../api/types/core-v1.js'
-import type { PodContainer } from '../../workloads.js'
+import type { PodContainer } from '../../objects/workloads.js'
 
 export type KillingProbe = 'Startup' | 'Liveness'
 

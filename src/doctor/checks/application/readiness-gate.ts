@@ -2,10 +2,10 @@ import { findCondition, isConditionTrue } from '../../../api/conditions.js'
 import { isPodActive } from '../../../api/pods/pod-state.js'
 import { humanDuration } from '../../../api/tables/human-duration.js'
 import type { Pod } from '../../../api/types/core-v1.js'
-import { conditionAgeMs } from '../../age.js'
-import type { Check } from '../../check.js'
-import type { Snapshot } from '../../snapshot.js'
-import { podFindings, type PodProblem } from '../conclusion.js'
+import { conditionAgeMs } from '../../objects/age.js'
+import type { Check } from '../../findings/check.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
+import { podFindings, type PodProblem } from '../../findings/conclusion.js'
 
 /** Load balancers take a minute or two to register a new target. */
 const reportAfterMs = 3 * 60_000

@@ -2,10 +2,10 @@
 import { groupBy } from '../../../api/lists.js'
 import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import type { ContainerStatus, Pod } from '../../../api/types/core-v1.js'
-import { ageMs, startMs } from '../../age.js'
-import { perRun } from '../../reads/per-run.js'
-import type { Snapshot } from '../../snapshot.js'
-import { lastRunOf, type PodContainer } from '../../workloads.js'
+import { ageMs, startMs } from '../../objects/age.js'
+import { perRun } from '../../snapshot/per-run.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
+import { lastRunOf, type PodContainer } from '../../objects/workloads.js'
 
 /** A container often fails once more after a reboot, while the servers that it needs are starting. */
 const restartsPerReboot = 2

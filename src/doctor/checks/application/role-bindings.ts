@@ -1,9 +1,9 @@
 import { isPodActive } from '../../../api/pods/pod-state.js'
-import { ageMs, startMs } from '../../age.js'
-import type { Check, Finding } from '../../check.js'
-import { accountOf, permissionsSubject, type Subject, subjectText } from '../../subject.js'
-import { grouped, podsText } from '../../workloads.js'
-import { concluded } from '../conclusion.js'
+import { ageMs, startMs } from '../../objects/age.js'
+import type { Check, Finding } from '../../findings/check.js'
+import { accountOf, permissionsSubject, type Subject, subjectText } from '../../objects/subject.js'
+import { grouped, podsText } from '../../objects/workloads.js'
+import { concluded } from '../../findings/conclusion.js'
 import { danglingRole, type Gap, type Policy, readPolicy, subjectAdvice } from './access-gap.js'
 
 /** Finds broken bindings from the objects alone, for applications that do not log their denials. Unused bindings are harmless. */

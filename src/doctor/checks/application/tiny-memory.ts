@@ -1,6 +1,6 @@
 import { amountOf } from '../../../api/resource-usage/amount.js'
-import type { Check } from '../../check.js'
-import { podFindings, type PodProblem } from '../conclusion.js'
+import type { Check } from '../../findings/check.js'
+import { podFindings, type PodProblem } from '../../findings/conclusion.js'
 import { containerText } from './containers.js'
 
 /** No container runs in this many bytes, so a smaller value has the wrong unit. */

@@ -1,8 +1,8 @@
 /** Gives the next step for a Warning event or a status that no check has explained, as far as its own message shows one. */
-import type { Advice } from '../../check.js'
-import { failureKindOf } from '../../failure-kinds/classify.js'
-import type { Subject } from '../../subject.js'
-import { probeRemedy } from './probe-remedy.js'
+import type { Advice } from '../../findings/check.js'
+import { failureKindOf } from '../../errors/kinds/classify.js'
+import type { Subject } from '../../objects/subject.js'
+import { probeRemedy } from '../../errors/probe-remedy.js'
 
 /** Each pattern matches "REASON MESSAGE". */
 const remedies: readonly (readonly [RegExp, string])[] = [

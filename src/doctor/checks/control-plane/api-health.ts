@@ -1,5 +1,5 @@
-import { type Check, withReason } from '../../check.js'
-import { apiServiceSubject, processSubject, subjectOf } from '../../subject.js'
+import { type Check, withReason } from '../../findings/check.js'
+import { apiServiceSubject, processSubject, subjectOf } from '../../objects/subject.js'
 import { staticPods } from './components.js'
 
 const namesMax = 2

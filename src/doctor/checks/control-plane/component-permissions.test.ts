@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { viewCluster } from '../../cluster-view.js'
-import { takeSnapshot } from '../../snapshot.js'
+import { viewCluster } from '../../reads/cluster-view.js'
+import { takeSnapshot } from '../../snapshot/snapshot.js'
 import { podOf, resources, startPatient } from '../../testdata/patient.js'
 import { unseenFindings } from '../workload/unschedulable.js'
 import { componentPermissions } from './component-permissions.js'

@@ -4,8 +4,8 @@ import type { ClusterRole, ClusterRoleBinding, PolicyRule } from '../../../api/t
 import { uncovered } from '../../../apiserver/authz/rbac/covers.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import type { Check, Finding } from '../../check.js'
-import { controllerManagerSubjects, schedulerSubjects, subjectOf } from '../../subject.js'
+import type { Check, Finding } from '../../findings/check.js'
+import { controllerManagerSubjects, schedulerSubjects, subjectOf } from '../../objects/subject.js'
 import { flagsOf, staticPods } from './components.js'
 
 interface Need {

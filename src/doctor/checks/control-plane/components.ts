@@ -2,8 +2,8 @@
 import { isMirrorPod } from '../../../api/pods/pod-state.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { flagsIn } from '../../../base/flags-in.js'
-import type { Snapshot } from '../../snapshot.js'
-import type { Subject } from '../../subject.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
+import type { Subject } from '../../objects/subject.js'
 
 /** The components that every kubeadm control plane node runs, apart from etcd. */
 export const components = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const

@@ -1,9 +1,9 @@
 import type { KubeObject } from '../../../api/object.js'
-import { changedAt, msSince } from '../../age.js'
-import type { Check } from '../../check.js'
-import { unlessUnknown } from '../../partly-checked.js'
-import { controllerManagerSubjects } from '../../subject.js'
-import { entriesIn, entriesText } from '../lookups.js'
+import { changedAt, msSince } from '../../objects/age.js'
+import type { Check } from '../../findings/check.js'
+import { unlessUnknown } from '../../findings/partly-checked.js'
+import { controllerManagerSubjects } from '../../objects/subject.js'
+import { entriesIn, entriesText } from '../../objects/lookups.js'
 import { controllerManagerLog } from './components.js'
 
 /** Much longer than a busy controller takes to reconcile an object. */

@@ -2,12 +2,12 @@
 import { isReady } from '../../../api/conditions.js'
 import type { KubeObject } from '../../../api/object.js'
 import type { Pod } from '../../../api/types/core-v1.js'
-import { jsonPatch, kubectlOn, lastResort, logCommand } from '../../kubectl.js'
-import type { Snapshot } from '../../snapshot.js'
-import { type Subject, subjectText } from '../../subject.js'
-import type { Conclusion } from '../conclusion.js'
-import { domainWords, hasWord } from '../resources/controller.js'
-import { fieldsOf } from '../resources/fields.js'
+import { jsonPatch, kubectlOn, lastResort, logCommand } from '../../objects/kubectl.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
+import { type Subject, subjectText } from '../../objects/subject.js'
+import type { Conclusion } from '../../findings/conclusion.js'
+import { domainWords, hasWord } from '../../resources/controller.js'
+import { fieldsOf } from '../../objects/fields.js'
 
 /** Matches a finalizer that exists to prevent a deletion, as opposed to cleaning up after it. */
 const protective = /protect|prevent|in-?use|retain|retention|guard/i

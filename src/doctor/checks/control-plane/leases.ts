@@ -2,7 +2,7 @@
 import { keyOf } from '../../../api/object.js'
 import type { Lease } from '../../../api/types/coordination-v1.js'
 import { resources } from '../../../client/resources.js'
-import type { Snapshot } from '../../snapshot.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
 
 /**
  * Returns the time since each Lease was renewed, by its key. If the newest renewal is older than the local time, it counts as the present.

@@ -1,7 +1,7 @@
 import { isReady } from '../../../api/conditions.js'
-import { ageMs } from '../../age.js'
-import type { Check } from '../../check.js'
-import { componentSubject, nodeSubject } from '../../subject.js'
+import { ageMs } from '../../objects/age.js'
+import type { Check } from '../../findings/check.js'
+import { componentSubject, nodeSubject } from '../../objects/subject.js'
 import { components, controlPlaneNodes, installMs, staticPodOn, staticPods } from './components.js'
 
 /** Finds components without a mirror pod. A deleted or unreadable manifest leaves no failing pod for another check to report. */

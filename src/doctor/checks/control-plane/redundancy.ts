@@ -1,9 +1,9 @@
 import { isReady } from '../../../api/conditions.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { quorumMargin } from '../../../availability/tolerance.js'
-import type { Check } from '../../check.js'
-import { etcdMemberSubject, nodeSubject, type Subject, subjectOf } from '../../subject.js'
-import type { Mistake } from '../conclusion.js'
+import type { Check } from '../../findings/check.js'
+import { etcdMemberSubject, nodeSubject, type Subject, subjectOf } from '../../objects/subject.js'
+import type { Mistake } from '../../findings/conclusion.js'
 import { controlPlaneNodes, staticPods } from './components.js'
 
 /** A cluster of one or two nodes is not expected to tolerate a node failure. */

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { Snapshot } from '../../snapshot.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
 import { type Patient, resources, startPatient } from '../../testdata/patient.js'
 import { components } from './components.js'
 import { missingComponents } from './missing-components.js'

@@ -3,9 +3,9 @@ import type { KubeObject } from '../../../api/object.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { MutatingWebhook, ValidatingWebhook } from '../../../api/types/admissionregistration-v1.js'
 import type { Namespace } from '../../../api/types/core-v1.js'
-import type { Snapshot } from '../../snapshot.js'
-import { firstFew } from '../../text.js'
-import { entriesIn, type Entry } from '../lookups.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
+import { firstFew } from '../../objects/text.js'
+import { entriesIn, type Entry } from '../../objects/lookups.js'
 
 export type Webhook = MutatingWebhook | ValidatingWebhook
 

@@ -1,7 +1,7 @@
 import { keyOf, type KubeObject } from '../../../api/object.js'
-import type { Check } from '../../check.js'
-import { amended } from '../../partly-checked.js'
-import type { Subject } from '../../subject.js'
+import type { Check } from '../../findings/check.js'
+import { amended } from '../../findings/partly-checked.js'
+import type { Subject } from '../../objects/subject.js'
 
 /** Recognizes the DNS Service by kubeadm's name or label, which nearly every distribution has kept. */
 export const isDnsService = (service: KubeObject): boolean =>

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { KubeObject } from '../../../api/object.js'
 import { type Patient, resources, startPatient } from '../../testdata/patient.js'
-import { gatewayGroup as group, type Reference } from './gateway-api.js'
+import { gatewayGroup as group, type Reference } from '../../resources/gateway-api.js'
 import { gatewayRoutes } from './gateway-routes.js'
 import { serviceSelector } from './service-selector.js'
 import { serviceOf } from './testdata/objects.js'

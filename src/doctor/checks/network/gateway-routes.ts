@@ -4,17 +4,17 @@ import type { Namespace, Service } from '../../../api/types/core-v1.js'
 import type { Condition } from '../../../api/types/meta-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { brokenReference } from '../../../dependencies/edges.js'
-import { isSettled } from '../../age.js'
-import type { Check } from '../../check.js'
-import type { Page } from '../../cluster-view.js'
-import { kubectlOn } from '../../kubectl.js'
-import { readObject } from '../../read-object.js'
-import type { Snapshot } from '../../snapshot.js'
-import { type Subject, subjectText } from '../../subject.js'
-import { andMore } from '../../text.js'
-import { grouped } from '../../workloads.js'
-import type { Conclusion } from '../conclusion.js'
-import { named } from '../lookups.js'
+import { isSettled } from '../../objects/age.js'
+import type { Check } from '../../findings/check.js'
+import type { Page } from '../../reads/cluster-view.js'
+import { kubectlOn } from '../../objects/kubectl.js'
+import { readObject } from '../../reads/read-object.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
+import { type Subject, subjectText } from '../../objects/subject.js'
+import { andMore } from '../../objects/text.js'
+import { grouped } from '../../objects/workloads.js'
+import type { Conclusion } from '../../findings/conclusion.js'
+import { named } from '../../objects/lookups.js'
 import {
   conditionText,
   currentConditions,
@@ -28,7 +28,7 @@ import {
   routesOf,
   serviceBackendsOf,
   type ServiceReference,
-} from './gateway-api.js'
+} from '../../resources/gateway-api.js'
 import { similarServiceText } from './meant-host.js'
 import { portNumbers } from './services.js'
 

@@ -2,13 +2,13 @@ import { findCondition } from '../../../api/conditions.js'
 import type { Condition } from '../../../api/types/meta-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import { isSettled, startMs } from '../../age.js'
-import type { Check } from '../../check.js'
-import { gathered } from '../../partly-checked.js'
-import type { Snapshot } from '../../snapshot.js'
-import { subjectOf, subjectText } from '../../subject.js'
-import { clipped } from '../../text.js'
-import { concluded, type Conclusion, quoted } from '../conclusion.js'
+import { isSettled, startMs } from '../../objects/age.js'
+import type { Check } from '../../findings/check.js'
+import { gathered } from '../../findings/partly-checked.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
+import { subjectOf, subjectText } from '../../objects/subject.js'
+import { clipped } from '../../objects/text.js'
+import { concluded, type Conclusion, quoted } from '../../findings/conclusion.js'
 import {
   conditionText,
   currentConditions,
@@ -17,7 +17,7 @@ import {
   gatewayGroup,
   gatewayObjects,
   missingGrant,
-} from './gateway-api.js'
+} from '../../resources/gateway-api.js'
 
 /** Finds Gateways that serve no traffic on at least one listener. A load balancer or certificate may take a few minutes to appear. */
 export const gateways: Check = {

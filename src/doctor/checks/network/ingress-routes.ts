@@ -2,13 +2,13 @@
 import type { HTTPIngressPath, Ingress, IngressServiceBackend } from '../../../api/types/networking-v1.js'
 import { ingressClassAnnotation } from '../../../api/well-known.js'
 import { brokenReference } from '../../../dependencies/edges.js'
-import { isSettled } from '../../age.js'
-import type { Check } from '../../check.js'
-import { guard, jsonPatch, kubectlOn, type PatchOperation } from '../../kubectl.js'
-import { type Subject, subjectOf, subjectText } from '../../subject.js'
-import { firstFew } from '../../text.js'
-import { grouped } from '../../workloads.js'
-import { named } from '../lookups.js'
+import { isSettled } from '../../objects/age.js'
+import type { Check } from '../../findings/check.js'
+import { guard, jsonPatch, kubectlOn, type PatchOperation } from '../../objects/kubectl.js'
+import { type Subject, subjectOf, subjectText } from '../../objects/subject.js'
+import { firstFew } from '../../objects/text.js'
+import { grouped } from '../../objects/workloads.js'
+import { named } from '../../objects/lookups.js'
 
 /** One use of a Service by an Ingress. The default backend has no host or path. */
 interface IngressRoute extends Partial<Omit<HTTPIngressPath, 'backend'>> {

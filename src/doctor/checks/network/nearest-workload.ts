@@ -1,7 +1,7 @@
 /** Guesses which workload a Service was meant to select. It prefers no guess to a wrong one. */
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { Pod, Service } from '../../../api/types/core-v1.js'
-import { editDistance } from '../../typos.js'
+import { editDistance } from '../../objects/typos.js'
 import type { Template } from './templates.js'
 
 export interface Near {

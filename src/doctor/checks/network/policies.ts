@@ -4,10 +4,10 @@ import { labelSelectorOf, type Selector } from '../../../api/selectors/label.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../../api/types/networking-v1.js'
 import { Policies } from '../../../dependencies/policies.js'
-import { kubectlOn } from '../../kubectl.js'
-import { visible } from '../../read-object.js'
-import { perRun } from '../../reads/per-run.js'
-import { type Subject, subjectOf } from '../../subject.js'
+import { kubectlOn } from '../../objects/kubectl.js'
+import { visible } from '../../reads/read-object.js'
+import { perRun } from '../../snapshot/per-run.js'
+import { type Subject, subjectOf } from '../../objects/subject.js'
 
 /** Returns the subject that stands for the traffic that a faulty policy was meant to allow to a pod. */
 export const allowedTrafficSubject = (pod: Pod): Subject => subjectOf('AllowedTraffic', pod)

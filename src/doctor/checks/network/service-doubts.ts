@@ -1,8 +1,8 @@
 /** Weighs a doubtful setting of a Service. Its clients may all be outside the cluster, where no log shows that they fail. */
 import type { ServiceWithPods } from '../../../dependencies/graph.js'
-import { changedAt, msSince } from '../../age.js'
-import type { SymptomKind } from '../../check.js'
-import type { Snapshot } from '../../snapshot.js'
+import { changedAt, msSince } from '../../objects/age.js'
+import type { SymptomKind } from '../../findings/check.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
 
 /** After this time, its users would have noticed that a Service does not work. */
 const recentMs = 60 * 60_000

@@ -1,8 +1,8 @@
-import { visible } from '../../read-object.js'
-import type { Snapshot } from '../../snapshot.js'
-import { type Subject, subjectOf } from '../../subject.js'
+import { visible } from '../../reads/read-object.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
+import { type Subject, subjectOf } from '../../objects/subject.js'
 import { configurationsIn } from '../control-plane/webhook-rules.js'
-import { routesOf, serviceBackendsOf } from './gateway-api.js'
+import { routesOf, serviceBackendsOf } from '../../resources/gateway-api.js'
 import { ingressRoutesOf } from './ingress-routes.js'
 
 /** Returns the known objects that route to each Service, keyed by its "namespace/name". They fail if it has no pods. */

@@ -2,10 +2,10 @@
 import { keyOf } from '../../../api/object.js'
 import type { Service, ServicePort } from '../../../api/types/core-v1.js'
 import type { EndpointSlice } from '../../../api/types/discovery-v1.js'
-import { guard, jsonPatch } from '../../kubectl.js'
-import { readObject } from '../../read-object.js'
-import type { Snapshot } from '../../snapshot.js'
-import { type Subject, subjectOf } from '../../subject.js'
+import { guard, jsonPatch } from '../../objects/kubectl.js'
+import { readObject } from '../../reads/read-object.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
+import { type Subject, subjectOf } from '../../objects/subject.js'
 
 /** Returns the subject that stands for a Service's choice of pods. */
 export const selectorSubject = (service: Service): Subject => subjectOf('Selector', service)

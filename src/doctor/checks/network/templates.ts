@@ -3,8 +3,8 @@ import type { KubeObject } from '../../../api/object.js'
 import type { DeploymentSpec } from '../../../api/types/apps-v1.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { LabelSelector } from '../../../api/types/meta-v1.js'
-import type { Snapshot } from '../../snapshot.js'
-import { type Subject, subjectOf } from '../../subject.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
+import { type Subject, subjectOf } from '../../objects/subject.js'
 
 export interface Template {
   readonly workload: Subject

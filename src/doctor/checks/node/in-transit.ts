@@ -3,8 +3,8 @@ import { controllerOf } from '../../../api/owner.js'
 import { isPodActive } from '../../../api/pods/pod-state.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { targetNode } from '../../../controllers/daemonset/daemon-pods.js'
-import { ageMs } from '../../age.js'
-import type { Snapshot } from '../../snapshot.js'
+import { ageMs } from '../../objects/age.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
 
 /** The default time after which the Cluster Autoscaler gives up on a new node. */
 const joinMs = 15 * 60_000

@@ -1,10 +1,10 @@
 /** Helpers for the node checks. */
 import { isReady } from '../../../api/conditions.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
-import type { Snapshot } from '../../snapshot.js'
-import { machineSubject, type Subject, subjectOf } from '../../subject.js'
-import { firstFew } from '../../text.js'
-import { named } from '../lookups.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
+import { machineSubject, type Subject, subjectOf } from '../../objects/subject.js'
+import { firstFew } from '../../objects/text.js'
+import { named } from '../../objects/lookups.js'
 
 /** Returns a description such as "Node a" or "5 nodes (a, b, c ...)". */
 export function nodesText(nodes: readonly Node[]): string {

@@ -3,8 +3,8 @@ import { internalIps } from '../../../api/node-addresses.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import { sh } from '../../../base/shell-word.js'
 import { containerd, runtimeNamed, servicesOf } from '../../../kubelet/runtimes/cri/known-runtimes.js'
-import type { Advice } from '../../check.js'
-import type { Snapshot } from '../../snapshot.js'
+import type { Advice } from '../../findings/check.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
 
 /** Returns the advice for a problem whose cause only the host can show. `script` reads the host's state, if the doctor has a shell there. */
 export function onNode({ local }: Snapshot, node: Node, remedy: string, script: string): Advice {

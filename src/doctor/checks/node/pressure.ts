@@ -1,7 +1,7 @@
 import { findCondition, isConditionTrue } from '../../../api/conditions.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
-import type { Check } from '../../check.js'
-import { machineSubject, subjectOf } from '../../subject.js'
+import type { Check } from '../../findings/check.js'
+import { machineSubject, subjectOf } from '../../objects/subject.js'
 import { nodesText } from './nodes.js'
 import { onNode } from './on-node.js'
 

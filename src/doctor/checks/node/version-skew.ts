@@ -1,6 +1,6 @@
 import { groupBy } from '../../../api/lists.js'
 import { kubeletSkewMax, minorVersionOf } from '../../../api/version.js'
-import type { Check, Finding } from '../../check.js'
+import type { Check, Finding } from '../../findings/check.js'
 import { nodesText } from './nodes.js'
 
 export const versionSkew: Check = {

@@ -1,15 +1,15 @@
 /** Finds the reference or selector of a failing custom resource that leads nowhere, and the object that was probably meant. */
 import { pointerTo } from '../../../api/patch/json-pointer.js'
-import type { Advice } from '../../check.js'
-import { guard, jsonPatch } from '../../kubectl.js'
-import { type Subject, subjectText } from '../../subject.js'
-import { nearestWord } from '../../typos.js'
-import type { Conclusion } from '../conclusion.js'
-import type { Entry } from '../lookups.js'
-import type { Catalog } from './catalog.js'
-import type { CustomObject, Kind } from './custom-objects.js'
-import { fieldsOf } from './fields.js'
-import { groupIn, labelsOf, type Link, linksIn, type Reference, referencesOf } from './references.js'
+import type { Advice } from '../../findings/check.js'
+import { guard, jsonPatch } from '../../objects/kubectl.js'
+import { type Subject, subjectText } from '../../objects/subject.js'
+import { nearestWord } from '../../objects/typos.js'
+import type { Conclusion } from '../../findings/conclusion.js'
+import type { Entry } from '../../objects/lookups.js'
+import type { Catalog } from '../../resources/catalog.js'
+import type { CustomObject, Kind } from '../../resources/custom-objects.js'
+import { fieldsOf } from '../../objects/fields.js'
+import { groupIn, labelsOf, type Link, linksIn, type Reference, referencesOf } from '../../resources/references.js'
 
 /** A selector has no `target`. */
 export type BrokenReference = Conclusion & { readonly target?: Subject }

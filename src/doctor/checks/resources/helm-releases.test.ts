@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { viewCluster } from '../../cluster-view.js'
-import { takeSnapshot } from '../../snapshot.js'
+import { viewCluster } from '../../reads/cluster-view.js'
+import { takeSnapshot } from '../../snapshot/snapshot.js'
 import { type Patient, resources, startPatient } from '../../testdata/patient.js'
 import { helmReleases } from './helm-releases.js'
 

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { dayMs } from '../../../base/duration.js'
 import { createCa, createLeaf } from '../../../pki/certificates.js'
-import { examineCluster } from '../../doctor.js'
+import { examineCluster } from '../../run/doctor.js'
 import { deploymentOf, resources, startPatient } from '../../testdata/patient.js'
 import { withScriptedLogs } from '../../testdata/scripted-logs.js'
 

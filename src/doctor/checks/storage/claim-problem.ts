@@ -8,12 +8,12 @@ import type { StorageClass } from '../../../api/types/storage-v1.js'
 import { betaStorageClassAnnotation, noProvisioner, selectedNodeAnnotation } from '../../../api/well-known.js'
 import { sh } from '../../../base/shell-word.js'
 import { isVolumeBoundToClaim } from '../../../controllers/persistent-volume-binder/binding.js'
-import { ageMs } from '../../age.js'
-import type { Snapshot } from '../../snapshot.js'
-import { subjectOf } from '../../subject.js'
+import { ageMs } from '../../objects/age.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
+import { subjectOf } from '../../objects/subject.js'
 import { remedyFor } from '../application/logged-kind.js'
-import { type Conclusion, quoted } from '../conclusion.js'
-import { named } from '../lookups.js'
+import { type Conclusion, quoted } from '../../findings/conclusion.js'
+import { named } from '../../objects/lookups.js'
 
 /** Objects that are applied together arrive within this time. */
 const applyMs = 10_000

@@ -3,12 +3,12 @@ import type { KubeObject } from '../../../api/object.js'
 import type { HorizontalPodAutoscaler } from '../../../api/types/autoscaling-v2.js'
 import { sh } from '../../../base/shell-word.js'
 import { resources } from '../../../client/resources.js'
-import { ageMs, msSince, startMs } from '../../age.js'
-import type { Check } from '../../check.js'
-import { jsonPatch, kubectlOn } from '../../kubectl.js'
-import { type Subject, subjectOf, subjectText } from '../../subject.js'
+import { ageMs, msSince, startMs } from '../../objects/age.js'
+import type { Check } from '../../findings/check.js'
+import { jsonPatch, kubectlOn } from '../../objects/kubectl.js'
+import { type Subject, subjectOf, subjectText } from '../../objects/subject.js'
 import { remedyFor } from '../application/logged-kind.js'
-import { type Conclusion, objectFindings, type Proven, quoted } from '../conclusion.js'
+import { type Conclusion, objectFindings, type Proven, quoted } from '../../findings/conclusion.js'
 
 /** Finds HorizontalPodAutoscalers that cannot compute a replica count. */
 export const autoscaler: Check = {

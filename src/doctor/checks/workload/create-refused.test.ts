@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { deploymentOf, type Patient, podOf, resources, startPatient } from '../../testdata/patient.js'
 import { createRefused } from './create-refused.js'
-import { rejectionOf } from './rejection.js'
+import { rejectionOf } from '../../errors/rejection.js'
 import { unavailable } from './unavailable.js'
 
 let patient: Patient

@@ -1,14 +1,14 @@
 import { parseSchedule } from '../../../api/cron/parse.js'
 import type { Schedule } from '../../../api/cron/schedule.js'
 import type { CronJob, Job } from '../../../api/types/batch-v1.js'
-import { changedAt } from '../../age.js'
-import type { Check, Finding } from '../../check.js'
-import { jsonPatch, kubectlOn } from '../../kubectl.js'
-import { unlessInvalid } from '../../parsing.js'
-import { unlessUnknown } from '../../partly-checked.js'
-import { subjectOf, subjectText } from '../../subject.js'
-import type { Conclusion } from '../conclusion.js'
-import { controlledBy } from '../lookups.js'
+import { changedAt } from '../../objects/age.js'
+import type { Check, Finding } from '../../findings/check.js'
+import { jsonPatch, kubectlOn } from '../../objects/kubectl.js'
+import { unlessInvalid } from '../../objects/parsing.js'
+import { unlessUnknown } from '../../findings/partly-checked.js'
+import { subjectOf, subjectText } from '../../objects/subject.js'
+import type { Conclusion } from '../../findings/conclusion.js'
+import { controlledBy } from '../../objects/lookups.js'
 
 /** The controller creates a Job well within this time of its schedule. */
 const graceMs = 30_000

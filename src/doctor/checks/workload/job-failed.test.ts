@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { viewCluster } from '../../cluster-view.js'
-import { takeSnapshot } from '../../snapshot.js'
+import { viewCluster } from '../../reads/cluster-view.js'
+import { takeSnapshot } from '../../snapshot/snapshot.js'
 import { type Patient, podOf, resources, startPatient } from '../../testdata/patient.js'
 import { jobFailed } from './job-failed.js'
 

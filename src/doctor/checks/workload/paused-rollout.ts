@@ -1,8 +1,8 @@
 import type { Deployment } from '../../../api/types/apps-v1.js'
-import { msSince } from '../../age.js'
-import type { Check, Finding } from '../../check.js'
-import { kubectlOn } from '../../kubectl.js'
-import { subjectOf, subjectText } from '../../subject.js'
+import { msSince } from '../../objects/age.js'
+import type { Check, Finding } from '../../findings/check.js'
+import { kubectlOn } from '../../objects/kubectl.js'
+import { subjectOf, subjectText } from '../../objects/subject.js'
 
 /** A user who pauses a rollout to inspect it usually resumes or undoes it within this time. */
 const usualMs = 10 * 60_000

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { resources } from '../../../client/resources.js'
-import { takeSnapshot } from '../../snapshot.js'
+import { takeSnapshot } from '../../snapshot/snapshot.js'
 import { podClaims } from './pod-claims.js'
 
 test.each([

@@ -2,9 +2,9 @@
 import { findCondition } from '../../../api/conditions.js'
 import { isPodActive } from '../../../api/pods/pod-state.js'
 import type { Pod } from '../../../api/types/core-v1.js'
-import type { Snapshot } from '../../snapshot.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
 import { stemOf } from '../application/evicted.js'
-import type { Conclusion } from '../conclusion.js'
+import type { Conclusion } from '../../findings/conclusion.js'
 
 const lacksRoom = /Insufficient|Too many pods/
 

@@ -1,10 +1,10 @@
 import { isPodActive } from '../../../api/pods/pod-state.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { Pod, TopologySpreadConstraint } from '../../../api/types/core-v1.js'
-import type { Check, Finding } from '../../check.js'
-import { kubectlOn } from '../../kubectl.js'
-import { grouped, podsText } from '../../workloads.js'
-import { inNamespace } from '../lookups.js'
+import type { Check, Finding } from '../../findings/check.js'
+import { kubectlOn } from '../../objects/kubectl.js'
+import { grouped, podsText } from '../../objects/workloads.js'
+import { inNamespace } from '../../objects/lookups.js'
 import { labelsText } from '../network/services.js'
 
 /** Finds topology spread constraints that count no pod. The scheduler accepts them, and they have no effect. */

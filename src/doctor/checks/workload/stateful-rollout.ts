@@ -1,11 +1,11 @@
 import { isReady } from '../../../api/conditions.js'
 import type { StatefulSet } from '../../../api/types/apps-v1.js'
 import type { Pod } from '../../../api/types/core-v1.js'
-import { changedAt, conditionAgeMs, msSince, startMs } from '../../age.js'
-import type { Check, Finding } from '../../check.js'
-import { jsonPatch, kubectlOn } from '../../kubectl.js'
-import { nodeSubject, specSubject, subjectOf, subjectText } from '../../subject.js'
-import { controlledBy } from '../lookups.js'
+import { changedAt, conditionAgeMs, msSince, startMs } from '../../objects/age.js'
+import type { Check, Finding } from '../../findings/check.js'
+import { jsonPatch, kubectlOn } from '../../objects/kubectl.js'
+import { nodeSubject, specSubject, subjectOf, subjectText } from '../../objects/subject.js'
+import { controlledBy } from '../../objects/lookups.js'
 
 const graceMs = 30_000
 const unreadyMs = 60_000

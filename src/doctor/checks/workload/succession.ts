@@ -3,10 +3,10 @@ import { findCondition } from '../../../api/conditions.js'
 import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import { sameJson } from '../../../api/same-json.js'
-import { msSince } from '../../age.js'
-import type { Snapshot } from '../../snapshot.js'
+import { msSince } from '../../objects/age.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
 import { cleanupMs } from '../application/stuck-terminating.js'
-import { inNamespace } from '../lookups.js'
+import { inNamespace } from '../../objects/lookups.js'
 
 /** Returns whether the scheduler has rejected the pod for a conflict with a pod that is terminating and not stuck. */
 export function waitsForPredecessor(cluster: Snapshot, pod: Pod): boolean {

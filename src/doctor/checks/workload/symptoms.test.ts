@@ -1,11 +1,12 @@
 /** Runs the checks on plain objects. As in an export, every kind that a test does not list is unknown. */
 import { expect, test } from 'vitest'
 import { clientOver } from '../../bundle/replies.js'
-import { viewCluster } from '../../cluster-view.js'
-import { diagnose, examine } from '../../diagnose.js'
+import { viewCluster } from '../../reads/cluster-view.js'
+import { diagnose } from '../../verdict/diagnose.js'
+import { examine } from '../../findings/examination.js'
 import { nodeDifferences } from '../../host/differences/node-differences.js'
-import { notRecordedStatus } from '../../out-of-reach.js'
-import { takeSnapshot } from '../../snapshot.js'
+import { notRecordedStatus } from '../../reads/out-of-reach.js'
+import { takeSnapshot } from '../../snapshot/snapshot.js'
 import { checks } from '../checks.js'
 
 const ids = 'unschedulable unavailable create-refused claim-pending sandbox-failed image-pull evicted node-not-ready unexplained'

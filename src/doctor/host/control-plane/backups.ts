@@ -3,7 +3,7 @@ import { backupIntervalHours, backupStatusPath, backupTaskName, parseBackupStatu
 import { backupSettingsPath, parseBackupSettings } from '../../../adm/config/backups.js'
 import { unitName, unitPath } from '../../../adm/timers/task.js'
 import { sh } from '../../../base/shell-word.js'
-import type { Check, Finding } from '../../check.js'
+import type { Check, Finding } from '../../findings/check.js'
 import type { Hosts } from '../host.js'
 import { perHost, type VisibleHost } from '../per-host.js'
 import type { HostView } from '../view.js'

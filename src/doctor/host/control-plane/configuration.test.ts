@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { ClusterView } from '../../cluster-view.js'
-import { takeSnapshot } from '../../snapshot.js'
+import type { ClusterView } from '../../reads/cluster-view.js'
+import { takeSnapshot } from '../../snapshot/snapshot.js'
 import { diagnoseHosts } from '../../testdata/fake-view.js'
 import { componentConfiguration } from './configuration.js'
 import { type ComponentName, manifestPathOf } from './manifests.js'

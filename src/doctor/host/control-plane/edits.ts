@@ -1,7 +1,7 @@
 /** Builds the commands that correct a file on a host. They change single lines, so that comments and layout stay as they are. */
 import { quotedWord } from '../../../base/shell-word.js'
 import { hasControls } from '../../../base/terminal-text.js'
-import { portableSed, sedInPlace } from '../scripts.js'
+import { portableSed, sedInPlace } from '../../checks/scripts.js'
 import { escapeRegExp } from '../../../base/reg-exp.js'
 import type { HostView } from '../view.js'
 

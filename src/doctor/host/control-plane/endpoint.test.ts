@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type Snapshot } from '../../snapshot.js'
+import { type Snapshot } from '../../snapshot/snapshot.js'
 import { diagnoseHosts } from '../../testdata/fake-view.js'
 import { apiEndpoint } from './endpoint.js'
 import { causesOn, controlPlane } from './testdata/hosts.js'

@@ -1,7 +1,7 @@
 /** Explains a control plane endpoint that does not respond although an API server does: the virtual IP or the load balancer is at fault. */
 import { sh } from '../../../base/shell-word.js'
-import type { Check, Finding } from '../../check.js'
-import { componentSubject, machineSubject, processSubject } from '../../subject.js'
+import type { Check, Finding } from '../../findings/check.js'
+import { componentSubject, machineSubject, processSubject } from '../../objects/subject.js'
 import { hasWorkingEndpoint, type Hosts } from '../host.js'
 import { coversName, readPem } from '../pki/pem-files.js'
 import { pkiDirectory } from '../pki/roles.js'

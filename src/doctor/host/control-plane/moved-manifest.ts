@@ -1,7 +1,7 @@
 /** Searches the usual places for a manifest that was moved out of the manifests directory. */
 import { posix } from 'node:path'
 import { ifReadable } from '../per-host.js'
-import { isBackup } from '../scripts.js'
+import { isBackup } from '../../checks/scripts.js'
 import type { HostView } from '../view.js'
 import { manifestsDirectory, parseManifest } from './manifests.js'
 

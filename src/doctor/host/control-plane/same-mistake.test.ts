@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { Finding } from '../../check.js'
-import { diagnose } from '../../diagnose.js'
+import type { Finding } from '../../findings/check.js'
+import { diagnose } from '../../verdict/diagnose.js'
 import { causeOnNode, mergeAcrossNodes } from './same-mistake.js'
 
 function findingOn(node: string, reason: string): Finding {

@@ -1,5 +1,5 @@
-import { type Finding, withReason } from '../../check.js'
-import { grouped } from '../../workloads.js'
+import { type Finding, withReason } from '../../findings/check.js'
+import { grouped } from '../../objects/workloads.js'
 
 /** Returns the sentence of a mistake that several nodes can share. `after` starts with a space or a comma. */
 export function causeOnNode(before: string, node: string, after: string, reason?: string): Pick<Finding, 'cause' | 'summary' | 'onNode'> {

@@ -1,5 +1,5 @@
 /** Searches for the change of one line that makes a manifest valid again. */
-import { editDistance } from '../../typos.js'
+import { editDistance } from '../../objects/typos.js'
 import { type Edit, replaceLine } from './edits.js'
 import { type ManifestFile, parseManifest } from './manifests.js'
 

@@ -1,7 +1,7 @@
 /** Finds the holders of the virtual IP from the hosts' interfaces, because its Lease can be stale. */
 import { parseIp } from '../../../api/ip.js'
-import type { Finding } from '../../check.js'
-import { machineSubject, networkSubject, processSubject } from '../../subject.js'
+import type { Finding } from '../../findings/check.js'
+import { machineSubject, networkSubject, processSubject } from '../../objects/subject.js'
 import { hasIp, type Link, linksOf } from '../network/interfaces.js'
 import { jsonOf, type NamedView } from '../network/node-context.js'
 import { ifReadable } from '../per-host.js'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { realClock } from '../../../base/real-clock.js'
 import { freePort } from '../../../base/testdata/free-ports.js'
-import type { Snapshot } from '../../snapshot.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
 import { diagnoseHosts, fakeHost } from '../../testdata/fake-view.js'
 import { manifest } from '../../testdata/networked-hosts.js'
 import { testLoopback } from '../test-loopback.js'

@@ -1,9 +1,9 @@
 /** Tests the webhooks that have a URL instead of a Service. No object shows their state, and with failurePolicy Ignore no error does. */
-import type { Check, Finding } from '../../check.js'
+import type { Check, Finding } from '../../findings/check.js'
 import { type Configuration, configurationsIn, matchedText, type Webhook, webhookText } from '../../checks/control-plane/webhook-rules.js'
-import type { Entry } from '../../checks/lookups.js'
-import { kubectlOn, lastResort } from '../../kubectl.js'
-import { subjectText } from '../../subject.js'
+import type { Entry } from '../../objects/lookups.js'
+import { kubectlOn, lastResort } from '../../objects/kubectl.js'
+import { subjectText } from '../../objects/subject.js'
 import type { ConnectionFailure, Hosts } from '../host.js'
 import { allFindings } from '../per-host.js'
 import { runPatiently } from '../sockets.js'

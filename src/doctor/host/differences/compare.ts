@@ -1,7 +1,7 @@
 /** Compares the settings of one node with those of its peers. It does not know what a setting means. */
 import type { Node } from '../../../api/types/core-v1.js'
 import { isRecord } from '../../../base/record.js'
-import { grouped } from '../../workloads.js'
+import { grouped } from '../../objects/workloads.js'
 
 /** The values of one source, by their dotted path. */
 export type Settings = ReadonlyMap<string, string>

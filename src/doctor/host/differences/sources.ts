@@ -3,15 +3,15 @@ import { findCondition } from '../../../api/conditions.js'
 import type { Node } from '../../../api/types/core-v1.js'
 import { isRecord } from '../../../base/record.js'
 import { runtimeOf } from '../../../test-pods/test-nodes.js'
-import { jsonIn } from '../../parsing.js'
-import type { Snapshot } from '../../snapshot.js'
+import { jsonIn } from '../../objects/parsing.js'
+import type { Snapshot } from '../../snapshot/snapshot.js'
 import type { Hosts } from '../host.js'
 import { tomlTables } from '../toml-settings.js'
 import { type HostView, unreadable } from '../view.js'
 import { containerdConfig } from '../worker/containerd.js'
 import { kubeletSetup } from '../worker/kubelet-setup.js'
 import { flattened, type Settings } from './compare.js'
-import { fieldsOf } from '../../checks/resources/fields.js'
+import { fieldsOf } from '../../objects/fields.js'
 
 export interface Source {
   /** The words before the key of a setting, such as "the kubelet's". */

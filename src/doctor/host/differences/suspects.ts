@@ -4,7 +4,7 @@ import { controllerOf } from '../../../api/owner.js'
 import { isPodActive } from '../../../api/pods/pod-state.js'
 import type { Node, Pod } from '../../../api/types/core-v1.js'
 import { controlPlaneLabel } from '../../../api/well-known.js'
-import { grouped, statusesOf } from '../../workloads.js'
+import { grouped, statusesOf } from '../../objects/workloads.js'
 
 export interface SuspectNode {
   readonly node: Node

@@ -1,4 +1,4 @@
-import type { Check } from '../../check.js'
+import type { Check } from '../../findings/check.js'
 import type { Hosts } from '../host.js'
 import { hostAddress } from './address.js'
 import { cni } from './cni.js'

@@ -3,7 +3,7 @@ import { cniPlugins, installHint, osReleasePath, systemFamily } from '../../../b
 import { sh } from '../../../base/shell-word.js'
 import { containerd } from '../../../kubelet/runtimes/cri/known-runtimes.js'
 import { isMisspelled } from '../../checks/network/nearest-workload.js'
-import { replaceMatch, replaceText, sedLiteral } from '../scripts.js'
+import { replaceMatch, replaceText, sedLiteral } from '../../checks/scripts.js'
 import type { HostProblem } from '../service-problem.js'
 import { containerdConfig } from '../worker/containerd.js'
 import { binariesOf, type CniFile, type CniSetup } from './cni-setup.js'

@@ -1,7 +1,7 @@
 /** Compares the network interfaces of the hosts. A setting can be valid on each host and still break the traffic between them. */
 import { sh } from '../../../base/shell-word.js'
-import type { Check, Finding } from '../../check.js'
-import { networkSubject, type Subject } from '../../subject.js'
+import type { Check, Finding } from '../../findings/check.js'
+import { networkSubject, type Subject } from '../../objects/subject.js'
 import type { Hosts } from '../host.js'
 import { isVisible, readEach, unlessPartial, type VisibleHost } from '../per-host.js'
 import { hasIp, type Link, linksOf } from './interfaces.js'

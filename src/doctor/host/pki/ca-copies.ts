@@ -1,7 +1,7 @@
 /** Finds copies of a CA that are unusable or differ from the cluster's CA, in files and in kubeconfigs. */
 import type { X509Certificate } from 'node:crypto'
 import { sh } from '../../../base/shell-word.js'
-import { backUpIfPresent } from '../scripts.js'
+import { backUpIfPresent } from '../../checks/scripts.js'
 import { type CaFiles, fileOf, type HostPki } from './inventory.js'
 import type { Kubeconfig } from './kubeconfigs.js'
 import { chainsTo, type Pem, summaryOf, whyUnusable } from './pem-files.js'

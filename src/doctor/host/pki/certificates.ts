@@ -1,5 +1,5 @@
 /** The check for the certificates, keys and kubeconfigs on the hosts. It never sees a private key, and compares the public halves. */
-import type { Check } from '../../check.js'
+import type { Check } from '../../findings/check.js'
 import type { Hosts } from '../host.js'
 import { allFindings } from '../per-host.js'
 import { caProblems } from './ca-copies.js'

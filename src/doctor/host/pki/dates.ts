@@ -2,7 +2,7 @@
 import type { X509Certificate } from 'node:crypto'
 import { dayMs } from '../../../base/duration.js'
 import { sh } from '../../../base/shell-word.js'
-import type { Advice, Finding } from '../../check.js'
+import type { Advice, Finding } from '../../findings/check.js'
 import { certificatesSubject } from '../components.js'
 import type { Credential, HostPki } from './inventory.js'
 import { endMs, isoTime, type Pem, startMs } from './pem-files.js'

@@ -1,7 +1,7 @@
 /** The check for encryption at rest. A key that is lost takes its data with it, so no advised command removes or overwrites a key. */
 import { posix } from 'node:path'
-import { type Advice, type Check, type Finding, withReason } from '../../check.js'
-import { clipped } from '../../text.js'
+import { type Advice, type Check, type Finding, withReason } from '../../findings/check.js'
+import { clipped } from '../../objects/text.js'
 import { mostSupported } from '../control-plane/instances.js'
 import type { Hosts } from '../host.js'
 import { allFindings, ifReadable } from '../per-host.js'

@@ -1,7 +1,7 @@
 /** Finds kubeconfigs that cannot be loaded, or that send a control plane component to the wrong address. */
 import { sh } from '../../../base/shell-word.js'
-import { logQuote } from '../../evidence.js'
-import { clipped } from '../../text.js'
+import { logQuote } from '../../logs/evidence.js'
+import { clipped } from '../../objects/text.js'
 import { ifReadable } from '../per-host.js'
 import { lastLinesOn } from '../pod-logs.js'
 import { type HostPki, isCheckedWithKubelet } from './inventory.js'

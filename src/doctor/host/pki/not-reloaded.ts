@@ -1,8 +1,8 @@
 /** Finds components that still use a certificate after it was replaced on disk. */
-import type { Finding } from '../../check.js'
-import { isMessage } from '../../components/messages.js'
-import { logQuote } from '../../evidence.js'
-import { servedCertificateSubject } from '../../subject.js'
+import type { Finding } from '../../findings/check.js'
+import { isMessage } from '../../errors/components/messages.js'
+import { logQuote } from '../../logs/evidence.js'
+import { servedCertificateSubject } from '../../objects/subject.js'
 import { lastLinesOn, startedMsOn } from '../pod-logs.js'
 import { runPatiently } from '../sockets.js'
 import type { Credential, HostPki } from './inventory.js'

@@ -3,7 +3,7 @@ import { createPublicKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { withoutBrackets } from '../../../base/host-port.js'
 import { pemBlocks, pemCertificates } from '../../../base/pem.js'
-import { unlessInvalid } from '../../parsing.js'
+import { unlessInvalid } from '../../objects/parsing.js'
 import type { HostView } from '../view.js'
 
 /** PEM text with its location. */

@@ -1,8 +1,15 @@
 /** A defect in one file, and the finding that combines the defects of a host. */
-import type { Finding } from '../../check.js'
-import type { Evidence } from '../../evidence.js'
-import { adminCredentialsSubject, componentSubject, flagsSubject, machineSubject, processSubject, type Subject } from '../../subject.js'
-import { grouped } from '../../workloads.js'
+import type { Finding } from '../../findings/check.js'
+import type { Evidence } from '../../logs/evidence.js'
+import {
+  adminCredentialsSubject,
+  componentSubject,
+  flagsSubject,
+  machineSubject,
+  processSubject,
+  type Subject,
+} from '../../objects/subject.js'
+import { grouped } from '../../objects/workloads.js'
 import { certificatesSubject } from '../components.js'
 import type { HostPki } from './inventory.js'
 import type { Pem } from './pem-files.js'

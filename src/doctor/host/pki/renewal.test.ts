@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { recordPath, recordText } from '../../../adm/certs/automatic/record.js'
-import { Names } from '../../bundle/redaction/names.js'
-import { Placeholders } from '../../bundle/redaction/placeholders.js'
-import { Redactor } from '../../bundle/redaction/redactor.js'
+import { Names } from '../../allowlist/names.js'
+import { Placeholders } from '../../allowlist/placeholders.js'
+import { Redactor } from '../../allowlist/redactor.js'
 import { diagnoseHosts, fakeHost } from '../../testdata/fake-view.js'
 import { renewal } from './renewal.js'
 

@@ -1,7 +1,7 @@
 /** Reports a failure of automatic certificate renewal, before the certificates expire. */
 import { parseRecord, recordPath, renewalUnit } from '../../../adm/certs/automatic/record.js'
 import { sh } from '../../../base/shell-word.js'
-import type { Check } from '../../check.js'
+import type { Check } from '../../findings/check.js'
 import type { Hosts } from '../host.js'
 import { perHost } from '../per-host.js'
 

@@ -1,7 +1,7 @@
 /** Builds the commands that replace certificates. A function returns undefined if the files that it needs are not on a visible host. */
 import { sh } from '../../../base/shell-word.js'
 import { readCertificateNames } from '../../../pki/certificate-names.js'
-import { backUp, backUpIfPresent, moveAside, saveState } from '../scripts.js'
+import { backUp, backUpIfPresent, moveAside, saveState } from '../../checks/scripts.js'
 import type { Credential, HostPki } from './inventory.js'
 import type { Kubeconfig } from './kubeconfigs.js'
 import { apiServerNames, apiServerUrl, sharedEndpoint } from './names.js'

@@ -2,7 +2,7 @@
 import type { KeyObject } from 'node:crypto'
 import { sh } from '../../../base/shell-word.js'
 import { mostSupported } from '../control-plane/instances.js'
-import { backUpIfPresent } from '../scripts.js'
+import { backUpIfPresent } from '../../checks/scripts.js'
 import type { HostPki, TokenKeys } from './inventory.js'
 import { whyUnusable } from './pem-files.js'
 import { fileText, type Problem } from './problem.js'

@@ -1,6 +1,6 @@
 /** Combines the inventories of all visible hosts, and works out which CAs are the cluster's own when the copies disagree. */
 import type { X509Certificate } from 'node:crypto'
-import type { Finding } from '../../check.js'
+import type { Finding } from '../../findings/check.js'
 import { mostSupported } from '../control-plane/instances.js'
 import type { Hosts } from '../host.js'
 import { allFindings, ifReadable, isVisible } from '../per-host.js'

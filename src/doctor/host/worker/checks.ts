@@ -1,4 +1,4 @@
-import type { Check } from '../../check.js'
+import type { Check } from '../../findings/check.js'
 import type { Hosts } from '../host.js'
 import { clock } from './clock.js'
 import { containerRuntime } from './container-runtime.js'

@@ -1,7 +1,7 @@
 /** Compares the clock of each host with the other clocks that the doctor can see. The majority counts as correct. */
 import { humanDuration } from '../../../api/tables/human-duration.js'
-import type { Check } from '../../check.js'
-import { machineSubject } from '../../subject.js'
+import type { Check } from '../../findings/check.js'
+import { machineSubject } from '../../objects/subject.js'
 import { certificatesSubject } from '../components.js'
 import type { Hosts } from '../host.js'
 import { ifReadable, isVisible, perHost, type VisibleHost } from '../per-host.js'

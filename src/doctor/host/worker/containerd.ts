@@ -1,8 +1,8 @@
 /** Checks the settings of a running containerd that a kubelet depends on. */
-import { withReason } from '../../check.js'
-import { matchOf } from '../../components/messages.js'
-import { clipped } from '../../text.js'
-import { replaceMatch } from '../scripts.js'
+import { withReason } from '../../findings/check.js'
+import { matchOf } from '../../errors/components/messages.js'
+import { clipped } from '../../objects/text.js'
+import { replaceMatch } from '../../checks/scripts.js'
 import type { HostProblem } from '../service-problem.js'
 import { journalOf, type Unit } from '../systemd.js'
 import { tomlSettings, type TomlSettings } from '../toml-settings.js'

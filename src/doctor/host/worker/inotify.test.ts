@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { inotifyLimitFile } from '../../../local/linux/inotify-probe.js'
 import { diagnoseBundle } from '../../bundle/replay.js'
 import { collectScene } from '../../bundle/testdata/planted.js'
-import type { Finding } from '../../check.js'
+import type { Finding } from '../../findings/check.js'
 import { fakeHost, type FakeMachine } from '../../testdata/fake-view.js'
 import { inotify } from './inotify.js'
 

@@ -1,9 +1,9 @@
 /** Finds hosts on which root cannot open another inotify instance. Programs report that as "too many open files". */
 import { sh } from '../../../base/shell-word.js'
 import { freeInstancesCommand, inotifyLimitFile, inotifySysctl } from '../../../local/linux/inotify-probe.js'
-import type { Check, Finding } from '../../check.js'
-import { isMessage } from '../../components/messages.js'
-import { machineSubject } from '../../subject.js'
+import type { Check, Finding } from '../../findings/check.js'
+import { isMessage } from '../../errors/components/messages.js'
+import { machineSubject } from '../../objects/subject.js'
 import type { Hosts } from '../host.js'
 import { ifReadable, perHost, type VisibleHost } from '../per-host.js'
 import { failureJournalOf, journalOf, unitOn } from '../systemd.js'

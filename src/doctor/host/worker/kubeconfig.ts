@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import { posix } from 'node:path'
 import { messageOf } from '../../../base/errors.js'
 import { type Config, currentCluster, currentUser, parseKubeconfig } from '../../../client/kubeconfig/config.js'
-import { unlessInvalid } from '../../parsing.js'
+import { unlessInvalid } from '../../objects/parsing.js'
 import type { HostView } from '../view.js'
 import type { KubeletSetup } from './kubelet-setup.js'
 

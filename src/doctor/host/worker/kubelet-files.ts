@@ -1,10 +1,10 @@
 /** Finds the files that a kubelet needs in order to start, and that are missing or cannot be parsed. */
 import { sh } from '../../../base/shell-word.js'
-import { type Advice, withReason } from '../../check.js'
+import { type Advice, withReason } from '../../findings/check.js'
 import { certificatesSubject } from '../components.js'
 import type { Hosts } from '../host.js'
 import { rotatedPair } from '../pki/roles.js'
-import { backUpIfPresent } from '../scripts.js'
+import { backUpIfPresent } from '../../checks/scripts.js'
 import type { HostProblem } from '../service-problem.js'
 import { publishedServers } from './published-servers.js'
 import { parsedKubeconfig, serverIn } from './kubeconfig.js'

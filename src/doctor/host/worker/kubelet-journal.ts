@@ -1,9 +1,9 @@
 /** Traces the error with which a kubelet exits to the flag, field or condition that causes it. */
 import { sh } from '../../../base/shell-word.js'
-import { withReason } from '../../check.js'
-import { decisiveLine } from '../../components/decisive-line.js'
-import { isMessage, matchOf } from '../../components/messages.js'
-import { replaceMatch, sedInPlace, sedLiteral } from '../scripts.js'
+import { withReason } from '../../findings/check.js'
+import { decisiveLine } from '../../errors/components/decisive-line.js'
+import { isMessage, matchOf } from '../../errors/components/messages.js'
+import { replaceMatch, sedInPlace, sedLiteral } from '../../checks/scripts.js'
 import type { HostProblem } from '../service-problem.js'
 import { type Kubelet, settingText, thenRestart } from './kubelet.js'
 import { configAdvice } from './kubelet-files.js'

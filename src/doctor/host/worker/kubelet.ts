@@ -1,9 +1,9 @@
 /** The kubelet of one host as its checks see it, and the commands that change its settings. */
 import { sh } from '../../../base/shell-word.js'
-import type { Finding } from '../../check.js'
+import type { Finding } from '../../findings/check.js'
 import type { Hosts } from '../host.js'
 import { perHost, type VisibleHost } from '../per-host.js'
-import { replaceMatch, sedInPlace, sedLiteral } from '../scripts.js'
+import { replaceMatch, sedInPlace, sedLiteral } from '../../checks/scripts.js'
 import { listeners, ownerOf, type PortOwner } from '../sockets.js'
 import { type KubeletSetup, kubeletSetup, type Setting } from './kubelet-setup.js'
 

@@ -1,6 +1,6 @@
 /** Finds a lab whose node image lacks pinned programs, because their downloads failed. */
 import { fallbackProblem, fallbackRemedy, versionsFile } from '../../../local/engine/node-image/fallbacks.js'
-import type { Check } from '../../check.js'
+import type { Check } from '../../findings/check.js'
 import type { Hosts } from '../host.js'
 
 export const nodeImage: Check<Hosts> = {

@@ -2,12 +2,12 @@
 import { isQuantity, quantityValue } from '../../../api/quantity.js'
 import { sh } from '../../../base/shell-word.js'
 import { kubeletFields } from '../../../kubelet/configuration/kubelet-fields.js'
-import type { Check, Finding } from '../../check.js'
-import { machineSubject } from '../../subject.js'
+import type { Check, Finding } from '../../findings/check.js'
+import { machineSubject } from '../../objects/subject.js'
 import { type FileSystem, fileSystems } from '../file-systems.js'
 import type { Hosts } from '../host.js'
 import { ifReadable, perHost, type VisibleHost } from '../per-host.js'
-import { replaceMatch, sedLiteral } from '../scripts.js'
+import { replaceMatch, sedLiteral } from '../../checks/scripts.js'
 import { type Kubelet, kubeletOn, perKubelet, settingText, thenRestart } from './kubelet.js'
 
 /** The directories that a node writes to, with the name of their file system in eviction signals. */

@@ -2,7 +2,7 @@
 import { requestInfo } from '../../../../src/apiserver/request-info.js'
 import { selectorOf } from '../../../../src/doctor/files/export-client.js'
 import type { Client } from '../../../../src/client/client.js'
-import type { Reply } from '../../../../src/doctor/bundle/format.js'
+import type { Reply } from '../../../../src/doctor/reads/reply.js'
 import { clientOver } from '../../../../src/doctor/bundle/replies.js'
 import { logPath, type Snapshot } from './snapshot.js'
 

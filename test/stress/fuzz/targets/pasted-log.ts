@@ -1,7 +1,7 @@
 /** A pasted log of a component: it never proves a cluster healthy, and the line endings of Windows change nothing. */
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { diagnoseText } from '../../../../src/doctor/components/testdata/diagnose-text.js'
+import { diagnoseText } from '../../../../src/doctor/errors/components/testdata/diagnose-text.js'
 import { recordedLines } from '../log-lines.js'
 import type { Target } from '../target.js'
 
@@ -28,6 +28,6 @@ export const target: Target = {
     assert.deepEqual(await diagnoseText(text.replace(/\r?\n/g, '\r\n')), diagnosis)
   },
   valid: fc
-    .tuple(prefix, recordedLines('src/doctor/components/testdata/recorded'))
+    .tuple(prefix, recordedLines('src/doctor/errors/components/testdata/recorded'))
     .map(([start, lines]) => lines.map((line) => start + line).join('\n')),
 }

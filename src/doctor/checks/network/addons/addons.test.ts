@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { diagnose, examine } from '../../../diagnose.js'
+import { diagnose } from '../../../verdict/diagnose.js'
+import { examine } from '../../../findings/examination.js'
 import { expectCommandRules } from '../../../testdata/command-rules.js'
 import { crashLoop } from '../../application/crash-loop.js'
 import { explainedByPodSpec } from '../../application/pod-spec.js'

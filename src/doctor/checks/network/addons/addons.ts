@@ -4,9 +4,9 @@ import type { DaemonSet, Deployment } from '../../../../api/types/apps-v1.js'
 import type { Container, Node, Pod, PodSpec } from '../../../../api/types/core-v1.js'
 import { osLabel } from '../../../../api/well-known.js'
 import { targetNode } from '../../../../controllers/daemonset/daemon-pods.js'
-import type { Snapshot } from '../../../snapshot.js'
-import { networkSubject, specSubject, type Subject, subjectOf, subjectText } from '../../../subject.js'
-import { entriesIn, inNamespace } from '../../lookups.js'
+import type { Snapshot } from '../../../snapshot/snapshot.js'
+import { networkSubject, specSubject, type Subject, subjectOf, subjectText } from '../../../objects/subject.js'
+import { entriesIn, inNamespace } from '../../../objects/lookups.js'
 
 export interface Addon {
   readonly role: 'dns' | 'proxy' | 'network'

@@ -1,4 +1,4 @@
-import type { Check } from '../../../check.js'
+import type { Check } from '../../../findings/check.js'
 import { addonCoverage } from './addon-coverage.js'
 import { addonPermissions } from './addon-permissions.js'
 import { coredns } from './coredns.js'

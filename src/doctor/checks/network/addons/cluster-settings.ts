@@ -1,9 +1,7 @@
 /** Reads the network settings that kubeadm and Quorate record in ConfigMaps. Other installers record none. */
-import type { ConfigMap } from '../../../../api/types/core-v1.js'
-import { yamlIn } from '../../../parsing.js'
-import { readObject } from '../../../read-object.js'
-import type { Snapshot } from '../../../snapshot.js'
-import type { Subject } from '../../../subject.js'
+import { readConfigMap } from '../../../snapshot/config-maps.js'
+import { yamlIn } from '../../../objects/parsing.js'
+import type { Snapshot } from '../../../snapshot/snapshot.js'
 import { compactNodesGate } from '../../../../adm/config/feature-gates.js'
 
 export interface ClusterSettings {
@@ -23,10 +21,6 @@ interface Recorded {
   readonly featureGates?: Readonly<Record<string, boolean>>
   readonly clusterDNS?: readonly string[]
   readonly clusters?: readonly { readonly cluster?: { readonly server?: string } }[]
-}
-
-export function readConfigMap(cluster: Snapshot, { namespace, name }: Omit<Subject, 'kind'>): Promise<ConfigMap | undefined> {
-  return readObject(cluster, `/api/v1/namespaces/${encodeURIComponent(namespace)}/configmaps/${encodeURIComponent(name)}`)
 }
 
 export async function clusterSettings(cluster: Snapshot): Promise<ClusterSettings> {

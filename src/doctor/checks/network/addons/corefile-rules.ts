@@ -1,8 +1,8 @@
 /** The mistakes in a Corefile that parses. They are found before the pods reload it, and without their logs. */
 import { implementedPlugins, knownPlugins } from '../../../../dns/plugins/registry.js'
-import { editCommand } from '../../../kubectl.js'
-import { subjectText } from '../../../subject.js'
-import type { Mistake } from '../../conclusion.js'
+import { editCommand } from '../../../objects/kubectl.js'
+import { subjectText } from '../../../objects/subject.js'
+import type { Mistake } from '../../../findings/conclusion.js'
 import { isMisspelled } from '../nearest-workload.js'
 import { type Addon, isQuorateImage } from './addons.js'
 import { type Corefile, directivesNamed, forwardsToResolvConf } from './corefile.js'

@@ -1,9 +1,9 @@
 /** The repairs for the known messages of kube-proxy and of network add-ons. */
 import type { Pod } from '../../../../api/types/core-v1.js'
-import { type MessageId, messages } from '../../../components/messages.js'
-import { editCommand, kubectlOn, logCommand } from '../../../kubectl.js'
-import type { Snapshot } from '../../../snapshot.js'
-import { networkSubject, subjectText } from '../../../subject.js'
+import { type MessageId, messages } from '../../../errors/components/messages.js'
+import { editCommand, kubectlOn, logCommand } from '../../../objects/kubectl.js'
+import type { Snapshot } from '../../../snapshot/snapshot.js'
+import { networkSubject, subjectText } from '../../../objects/subject.js'
 import { adviceOn } from '../../node/on-node.js'
 import type { LogRule } from './addon-logs.js'
 import type { Addon } from './addons.js'

@@ -1,7 +1,7 @@
 /** Builds the command that edits a file in a ConfigMap. The file can hold credentials, so the command contains only the new words. */
 import { sh } from '../../../../base/shell-word.js'
-import { kubectlOn } from '../../../kubectl.js'
-import type { Subject } from '../../../subject.js'
+import { kubectlOn } from '../../../objects/kubectl.js'
+import type { Subject } from '../../../objects/subject.js'
 
 /** One key of a ConfigMap, as the doctor read it. */
 export interface ConfigMapFile {

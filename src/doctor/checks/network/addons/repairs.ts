@@ -1,8 +1,8 @@
 /** Builds the commands that repair an add-on. */
 import { sh } from '../../../../base/shell-word.js'
-import type { Advice } from '../../../check.js'
-import { kubectlOn, patchCommand } from '../../../kubectl.js'
-import type { Snapshot } from '../../../snapshot.js'
+import type { Advice } from '../../../findings/check.js'
+import { kubectlOn, patchCommand } from '../../../objects/kubectl.js'
+import type { Snapshot } from '../../../snapshot/snapshot.js'
 import { controlPlaneNodes, staticPods } from '../../control-plane/components.js'
 import { adviceOn } from '../../node/on-node.js'
 import type { Addon } from './addons.js'

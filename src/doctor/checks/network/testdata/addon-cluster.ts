@@ -1,8 +1,8 @@
 /** A kubeadm cluster that exists only as a list of objects, with the logs and kubelet responses that a test supplies. */
 import { builtinKind } from '../../../../api/registry.js'
 import { type KubeObject, parseApiVersion } from '../../../../api/object.js'
-import type { TextResponse } from '../../../cluster-view.js'
-import { type Snapshot, takeSnapshot } from '../../../snapshot.js'
+import type { TextResponse } from '../../../reads/cluster-view.js'
+import { type Snapshot, takeSnapshot } from '../../../snapshot/snapshot.js'
 import { dnsManifests } from '../../../../dns/manifests.js'
 import { networkManifests } from '../../../../network/manifests.js'
 import { kubeProxyManifests } from '../../../../proxy/manifests.js'

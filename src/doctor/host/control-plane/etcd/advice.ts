@@ -1,7 +1,7 @@
 /** Builds the commands that maintain etcd, with the tool that fits the cluster: `quorate etcd` for Quorate's, and etcdctl for others. */
 import { sh } from '../../../../base/shell-word.js'
 import type { Hosts } from '../../host.js'
-import { saveState } from '../../scripts.js'
+import { saveState } from '../../../checks/scripts.js'
 import { allInstances, type Instance } from '../instances.js'
 import { etcdRoster, workingMembers } from './roster.js'
 import { clientFilesOf, ownUrl } from './survey.js'

@@ -2,11 +2,18 @@
 import { hexId } from '../../../../adm/etcd/health/report.js'
 import { sh } from '../../../../base/shell-word.js'
 import { resources } from '../../../../client/resources.js'
-import { type Finding, withReason } from '../../../check.js'
-import { knownRemedy } from '../../../components/statement.js'
-import { isMessage } from '../../../components/messages.js'
-import { shownLines, errorLine } from '../../../log-lines.js'
-import { componentSubject, etcdMemberSubject, machineSubject, nodeSubject, oldMemberSubject, processSubject } from '../../../subject.js'
+import { type Finding, withReason } from '../../../findings/check.js'
+import { knownRemedy } from '../../../errors/components/statement.js'
+import { isMessage } from '../../../errors/components/messages.js'
+import { shownLines, errorLine } from '../../../logs/log-lines.js'
+import {
+  componentSubject,
+  etcdMemberSubject,
+  machineSubject,
+  nodeSubject,
+  oldMemberSubject,
+  processSubject,
+} from '../../../objects/subject.js'
 import type { Hosts } from '../../host.js'
 import { ifReadable } from '../../per-host.js'
 import { unitOn } from '../../systemd.js'

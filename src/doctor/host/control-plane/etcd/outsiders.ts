@@ -2,8 +2,15 @@
 import { hexId } from '../../../../adm/etcd/health/report.js'
 import { splitText } from '../../../../adm/etcd/health/text.js'
 import { sh } from '../../../../base/shell-word.js'
-import type { Advice, Finding } from '../../../check.js'
-import { componentSubject, etcdMemberSubject, machineSubject, oldMemberSubject, processSubject, type Subject } from '../../../subject.js'
+import type { Advice, Finding } from '../../../findings/check.js'
+import {
+  componentSubject,
+  etcdMemberSubject,
+  machineSubject,
+  oldMemberSubject,
+  processSubject,
+  type Subject,
+} from '../../../objects/subject.js'
 import type { Hosts } from '../../host.js'
 import { listFlag } from '../instances.js'
 import { addressOf } from '../urls.js'

@@ -1,7 +1,7 @@
 /** Builds the last step for a lost quorum. It is never among a finding's commands, because only the user knows that a host cannot return. */
 import { lostFlag } from '../../../../adm/etcd/lost-hosts.js'
 import { sh } from '../../../../base/shell-word.js'
-import { matchOf } from '../../../components/messages.js'
+import { matchOf } from '../../../errors/components/messages.js'
 import type { Hosts } from '../../host.js'
 import { type Instance, logOf } from '../instances.js'
 import { addressesOf, addressOf, isLoopback } from '../urls.js'

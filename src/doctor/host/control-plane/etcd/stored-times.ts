@@ -2,7 +2,7 @@
 import { decodeProtobuf } from '../../../../api/codec/protobuf.js'
 import type { Lease } from '../../../../api/types/coordination-v1.js'
 import type { ManagedFieldsEntry } from '../../../../api/types/meta-v1.js'
-import { unlessInvalid } from '../../../parsing.js'
+import { unlessInvalid } from '../../../objects/parsing.js'
 
 /** All are absent for a value that is encrypted or is not an object. They are by the clock of the API server or client that wrote them. */
 export interface StoredTimes {

@@ -1,6 +1,6 @@
 /** Rules for the addresses and ports on which a component listens and at which the kubelet probes it. */
 import type { Probe } from '../../../../api/types/core-v1.js'
-import { matchOf } from '../../../components/messages.js'
+import { matchOf } from '../../../errors/components/messages.js'
 import { sh } from '../../../../base/shell-word.js'
 import { parseIp } from '../../../../api/ip.js'
 import { hasWorkingEndpoint } from '../../host.js'

@@ -1,5 +1,5 @@
 /** Compares the API server's --etcd-servers with the URLs on which the etcd members listen. */
-import { nearestWord } from '../../../typos.js'
+import { nearestWord } from '../../../objects/typos.js'
 import { etcdAnswers } from '../etcd/survey.js'
 import { type Instance, listFlag, mostFrequent } from '../instances.js'
 import { type Address, addressesOf, addressOf, isLoopback, isWildcard, urlOf } from '../urls.js'

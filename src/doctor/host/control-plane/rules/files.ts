@@ -1,6 +1,6 @@
 /** Rules for the files that flags name, and for the volumes through which a container reads them. They do not verify certificates. */
 import { posix } from 'node:path'
-import { nearestWord } from '../../../typos.js'
+import { nearestWord } from '../../../objects/typos.js'
 import { isKubeadmFile } from '../../pki/roles.js'
 import { lineOf, prependItem, replaceField } from '../edits.js'
 import { expectedFlag } from '../expected.js'

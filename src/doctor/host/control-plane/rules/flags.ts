@@ -1,13 +1,13 @@
 /** Rules for flags that stop a component from starting. Flags change between releases, so all apply only to a failing component. */
 import { gitVersion } from '../../../../api/version.js'
-import { matchOf } from '../../../components/messages.js'
+import { matchOf } from '../../../errors/components/messages.js'
 import apiServerFlags from '../../../../component-base/flags/data/kube-apiserver.json' with { type: 'json' }
 import controllerManagerFlags from '../../../../component-base/flags/data/kube-controller-manager.json' with { type: 'json' }
 import schedulerFlags from '../../../../component-base/flags/data/kube-scheduler.json' with { type: 'json' }
 import { type FlagDefinition, FlagError, parseFlags } from '../../../../component-base/flags/flags.js'
 import { apiServerOwnFlags, controllerManagerOwnFlags, permissiveConfigFlag } from '../../../../component-base/flags/own-flags.js'
-import { errorLine } from '../../../log-lines.js'
-import { nearestWord } from '../../../typos.js'
+import { errorLine } from '../../../logs/log-lines.js'
+import { nearestWord } from '../../../objects/typos.js'
 import { replaceText } from '../edits.js'
 import { expectedFlag, isNodeSpecific } from '../expected.js'
 import { listFlag, pathOnHost } from '../instances.js'

@@ -1,8 +1,8 @@
 /** The rule for the flags with which the API server connects to kubelets. An unusual flag counts only if a request fails accordingly. */
 import { setFlag } from '../edits.js'
 import { listFlag } from '../instances.js'
-import { clipped } from '../../../text.js'
-import { networkSubject } from '../../../subject.js'
+import { clipped } from '../../../objects/text.js'
+import { networkSubject } from '../../../objects/subject.js'
 import { expectedFlag } from '../expected.js'
 import { type Problem, type Rule, type Site, wrongFlag } from './rule.js'
 

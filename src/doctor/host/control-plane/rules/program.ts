@@ -2,7 +2,7 @@
 import { posix } from 'node:path'
 import { quantityMilliValue, quantityValue } from '../../../../api/quantity.js'
 import { resources } from '../../../../client/resources.js'
-import { nearestWord } from '../../../typos.js'
+import { nearestWord } from '../../../objects/typos.js'
 import { lineOf, replaceField, replaceText, setQuantity } from '../edits.js'
 import { mostFrequent } from '../instances.js'
 import { componentNames } from '../manifests.js'

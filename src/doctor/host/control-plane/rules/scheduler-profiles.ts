@@ -1,10 +1,10 @@
 /** The rule for the profiles in the scheduler's configuration file. */
 import { resources } from '../../../../client/resources.js'
-import { fieldsOf } from '../../../checks/resources/fields.js'
+import { fieldsOf } from '../../../objects/fields.js'
 import { defaultScheduler } from '../../../checks/workload/unschedulable.js'
-import { yamlIn } from '../../../parsing.js'
-import { schedulerSubjects } from '../../../subject.js'
-import { podsText } from '../../../workloads.js'
+import { yamlIn } from '../../../objects/parsing.js'
+import { schedulerSubjects } from '../../../objects/subject.js'
+import { podsText } from '../../../objects/workloads.js'
 import { pathOnHost } from '../instances.js'
 import { listIfAllowed, type Rule } from './rule.js'
 

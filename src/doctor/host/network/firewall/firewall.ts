@@ -1,7 +1,7 @@
 /** Follows each path that the cluster needs through the firewall of each host, and reports the rules that drop it. */
-import { type Check, type Finding, withReason } from '../../../check.js'
-import { subjectText } from '../../../subject.js'
-import { distinctBy, grouped } from '../../../workloads.js'
+import { type Check, type Finding, withReason } from '../../../findings/check.js'
+import { subjectText } from '../../../objects/subject.js'
+import { distinctBy, grouped } from '../../../objects/workloads.js'
 import type { Hosts } from '../../host.js'
 import { allFindings, isVisible, unlessPartial } from '../../per-host.js'
 import { addressOf } from '../node-context.js'

@@ -1,7 +1,7 @@
 /** The paths between hosts. Except for the path to the kubelets, they come from files, so they are known while the API is down. */
 import { joinHostPort } from '../../../../base/host-port.js'
 import { probeTargets } from '../../../checks/network/container-ports.js'
-import { componentSubject, etcdMemberSubject, machineSubject, networkSubject, processSubject } from '../../../subject.js'
+import { componentSubject, etcdMemberSubject, machineSubject, networkSubject, processSubject } from '../../../objects/subject.js'
 import { etcdAnswers } from '../../control-plane/etcd/survey.js'
 import { hasWorkingEndpoint } from '../../host.js'
 import { type Instance, listFlag } from '../../control-plane/instances.js'

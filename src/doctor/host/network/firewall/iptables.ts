@@ -1,6 +1,6 @@
 /** Reads the tables that can drop packets from the output of iptables-save. */
 import { sh } from '../../../../base/shell-word.js'
-import { saveState } from '../../scripts.js'
+import { saveState } from '../../../checks/scripts.js'
 import {
   type Allowance,
   anyOf,

@@ -2,8 +2,8 @@
 import { groupBy } from '../../../../api/lists.js'
 import { isRecord } from '../../../../base/record.js'
 import { sh } from '../../../../base/shell-word.js'
-import { grouped } from '../../../workloads.js'
-import { withNetworkBackup } from '../../scripts.js'
+import { grouped } from '../../../objects/workloads.js'
+import { withNetworkBackup } from '../../../checks/scripts.js'
 import { policyChain } from './iptables.js'
 import {
   type Allowance,

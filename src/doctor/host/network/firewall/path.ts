@@ -1,5 +1,5 @@
 /** A connection that a cluster needs. */
-import type { Subject } from '../../../subject.js'
+import type { Subject } from '../../../objects/subject.js'
 
 /** The client or the server of a connection. */
 export interface End {

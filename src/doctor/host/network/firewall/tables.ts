@@ -1,5 +1,5 @@
 /** Lists the firewall rules of a host. ufw and firewalld write theirs to iptables or nftables. */
-import { clipped } from '../../../text.js'
+import { clipped } from '../../../objects/text.js'
 import { ifReadable, readEach, type VisibleHost } from '../../per-host.js'
 import { failedRead, type HostView, unreadable } from '../../view.js'
 import { parseIptables } from './iptables.js'

@@ -1,0 +1,126 @@
+/** Finds the kind of failure that a line reports, whichever program wrote it. */
+import { addressIn, bounded } from '../../logs/facts.js'
+import { tolerated } from '../../logs/kinds.js'
+import { housekeeping, phrases } from '../../logs/phrases.js'
+import { withoutCredentials } from '../../objects/text.js'
+import { admissionRules } from './admission.js'
+import { isComponent } from './advice.js'
+import { apiAccessRules } from './api-access.js'
+import { apiKindRules } from './api-kinds.js'
+import { certificateRules } from './certificates.js'
+import { chartRules } from './charts.js'
+import { clientRules } from './clients.js'
+import { cloudRules } from './cloud.js'
+import { connectionRules } from './connections.js'
+import { dataRules } from './data.js'
+import { databaseRules } from './databases.js'
+import type { Circumstances, FailureKind, LoggedError, Rule, Values } from './failure-kind.js'
+import { fileRules } from './files.js'
+import { generalRules } from './general.js'
+import { imageRules } from './images.js'
+import { ingressRules } from './ingress.js'
+import { invocationRules } from './invocation.js'
+import { kubectlRequestRules } from './kubectl-requests.js'
+import { limitRules } from './limits.js'
+import { loadBalancerRules } from './load-balancers.js'
+import { loginRules } from './logins.js'
+import { lookupRules } from './lookups.js'
+import { manifestRules } from './manifests.js'
+import { nodeRejectionRules } from './node-rejections.js'
+import { peerRules } from './peers.js'
+import { permissionRules } from './permissions.js'
+import { podStartRules } from './pod-start.js'
+import { provisioningRules } from './provisioning.js'
+import { pullRules } from './pulls.js'
+import { releaseRules } from './releases.js'
+import { runtimeRules } from './runtimes.js'
+import { serviceLinkRules, settingRules } from './settings.js'
+import { validationRules } from './validation.js'
+import { valueRules } from './values.js'
+import { volumeRules } from './volumes.js'
+
+/** The first rule that applies counts, so a message such as that of a failed pull precedes the errors that it quotes. */
+const orderedRules: readonly Rule[] = [
+  ...[...pullRules, ...podStartRules, ...nodeRejectionRules, ...provisioningRules, ...volumeRules].map((rule) => ({
+    ...rule,
+    subject: 'a pod',
+  })),
+  ...admissionRules,
+  ...manifestRules,
+  ...validationRules,
+  ...releaseRules,
+  ...chartRules,
+  ...loadBalancerRules,
+  ...serviceLinkRules,
+  ...apiAccessRules,
+  ...apiKindRules,
+  ...clientRules,
+  ...limitRules,
+  ...certificateRules,
+  ...lookupRules,
+  ...cloudRules,
+  ...databaseRules,
+  ...valueRules,
+  ...loginRules,
+  ...runtimeRules,
+  ...imageRules,
+  ...permissionRules,
+  ...dataRules,
+  ...fileRules,
+  ...ingressRules,
+  ...peerRules,
+  ...connectionRules,
+  ...settingRules,
+  ...invocationRules,
+  ...kubectlRequestRules,
+  ...generalRules,
+]
+
+/** A wide class of errors applies only if no specific rule does. */
+export const rules: readonly Rule[] = orderedRules.toSorted((a, b) => Number(a.isGeneral ?? false) - Number(b.isGeneral ?? false))
+
+const nearbyMax = 20
+/** The errors that a network plugin quotes have other causes than they seem to, which the table of components knows. */
+const podNetworkSetup = /setup network for sandbox|NetworkPlugin cni failed|plugin type="/i
+const aboutContainer = /container process|Container creation error|"StartContainer"|MountVolume|kubernetes\.io~/
+const nodePath = /(?<![\w/])\/(?:etc\/(?:kubernetes|cni)|var\/lib\/(?:kubelet|kube-proxy|etcd|containerd|rancher))\//
+
+/** Restores the quotes that structured loggers escape, and hides credentials, because a kind repeats parts of the line. */
+const plain = (line: string): string => withoutCredentials(bounded(line).replace(/\\+(?=["'])/g, ''))
+
+/** Returns the kind of failure in a line, or undefined if the doctor knows none. */
+export function failureKindOf(text: string, circumstances: Circumstances): FailureKind | undefined {
+  const line = plain(text).replace(housekeeping, '')
+  if (podNetworkSetup.test(line)) return undefined
+  let error: LoggedError | undefined
+  for (const rule of rules) {
+    const values = valuesIn(rule, line)
+    // The words of a wide class also occur in the notice that a program does without something.
+    if (!values || (rule.isGeneral && tolerated.test(line))) continue
+    error ??= loggedError(line, circumstances)
+    if (rule.isForPods && isComponent(error)) continue
+    const explanation = rule.explain(error, values)
+    const { id, subject, isGeneral, canPass = false } = rule
+    if (explanation) return { id, subject, isGeneral, commands: [], canPass, ...explanation }
+  }
+  return undefined
+}
+
+function loggedError(line: string, circumstances: Circumstances): LoggedError {
+  const nearby = (circumstances.nearby ?? []).slice(-nearbyMax).map(plain)
+  return { ...circumstances, ...addressIn(line), writer: concernOf(line, circumstances), line, nearby }
+}
+
+/** The kubelet and the runtimes also log the errors of pods, and only the programs of a node use these paths. */
+function concernOf(line: string, { writer }: Circumstances): Circumstances['writer'] {
+  if (writer === 'component') return aboutContainer.test(line) ? 'event' : writer
+  return writer === 'unknown' && nodePath.test(line) && !aboutContainer.test(line) ? 'component' : writer
+}
+
+/** Returns the named groups of the rule's first pattern that matches, or undefined if the rule is not about the line. */
+function valuesIn({ facts, patterns }: Rule, line: string): Values | undefined {
+  if (facts && !facts.some((fact) => phrases[fact].test(line))) return undefined
+  if (!patterns) return {}
+  const match = patterns.find((pattern) => pattern.test(line))?.exec(line)
+  return match ? (match.groups ?? {}) : undefined
+}
