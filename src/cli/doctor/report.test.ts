@@ -16,7 +16,8 @@ const cause = (more: object) => ({
   ...more,
 })
 
-const unhealthy = { verdict: 'unhealthy', observations: [], tooYoung: [], recentChanges: [] } as const
+const evidence = { entries: [], cut: { count: 0, objects: [] } }
+const unhealthy = { verdict: 'unhealthy', observations: [], evidence, tooYoung: [], recentChanges: [] } as const
 
 test('lists risks after failures and counts them separately', () => {
   const causes = [cause({}), cause({ cause: 'one copy', isRisk: true })]
@@ -62,10 +63,22 @@ test('no field can break a line or control the terminal', () => {
   expect(report(hostile)).toBe(report('FIELD').replaceAll('FIELD', shown))
 })
 
+test.each([
+  [[], 'The evidence in -o json has 5 other errors.'],
+  [
+    [cause({ check: 'evidence', cause: 'web logs: no price' })],
+    'Unexplained, and new or still recurring:\n  web logs: no price\n  and 4 more, which -o json lists',
+  ],
+])('counts the unexplained evidence that it does not show: %#', (observations, expected) => {
+  const all = { entries: [{ cause: 1 }, {}, {}], cut: { count: 3, objects: [] } }
+  const text = reportText({ ...unhealthy, causes: [cause({})], observations, evidence: all, notChecked: [], checked: 9 }, 'prod')
+  expect(text.split('\n\n').at(-1)).toBe(expected)
+})
+
 test('an inconclusive result is not an all-clear', () => {
   const notChecked = [{ check: 'crash-loop', why: 'no permission to read pods' }]
   const text = reportText(
-    { verdict: 'inconclusive', causes: [], observations: [], tooYoung: [], recentChanges: [], notChecked, checked: 2 },
+    { verdict: 'inconclusive', causes: [], observations: [], evidence, tooYoung: [], recentChanges: [], notChecked, checked: 2 },
     'prod',
   )
   expect(text).toMatch(/^prod: inconclusive \(2 checks\)\n\nEssential checks could not run.*crash-loop: no permission to read pods$/s)
@@ -74,7 +87,7 @@ test('an inconclusive result is not an all-clear', () => {
 test('an inconclusive result has only the advice of its own reasons', () => {
   const notChecked = ['api', 'logs'].map((check) => ({ check, why: 'throttled', remedy: 'Try again later.' }))
   const text = reportText(
-    { verdict: 'inconclusive', causes: [], observations: [], tooYoung: [], recentChanges: [], notChecked, checked: 2 },
+    { verdict: 'inconclusive', causes: [], observations: [], evidence, tooYoung: [], recentChanges: [], notChecked, checked: 2 },
     'prod',
   )
   expect(text).toContain('not shown.\nTry again later.\n\nNot checked:')
@@ -83,7 +96,7 @@ test('an inconclusive result has only the advice of its own reasons', () => {
 test('young objects are counted below an unchanged first line', () => {
   const tooYoung = Array.from({ length: 7 }, (_, index) => ({ kind: 'Pod', namespace: 'shop', name: `web-${index}`, state: 'not ready' }))
   const lines = reportText(
-    { verdict: 'healthy', causes: [], tooYoung, observations: [], recentChanges: [], notChecked: [], checked: 9 },
+    { verdict: 'healthy', causes: [], tooYoung, observations: [], evidence, recentChanges: [], notChecked: [], checked: 9 },
     'prod',
   ).split('\n')
   expect(lines.slice(0, 4)).toEqual([

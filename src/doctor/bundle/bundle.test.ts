@@ -68,7 +68,10 @@ describe('the bundle of a broken cluster', () => {
       rollback: [],
       remedy: cause.remedy.replace(/ Before the failure.*(?= Run:)/, ''),
     })
-    expect(await replay()).toEqual({ ...plain, hidesValues: undefined, causes: plain.causes.map(withoutChange) })
+    // A bundle keeps only the known words of a message.
+    const entries = plain.evidence.entries.map((entry) => ({ ...entry, text: expect.stringContaining(entry.text.slice(0, 40)) }))
+    const evidence = { ...plain.evidence, entries }
+    expect(await replay()).toEqual({ ...plain, hidesValues: undefined, causes: plain.causes.map(withoutChange), evidence })
   })
 
   test('is private, and has the objects without their secrets', () => {

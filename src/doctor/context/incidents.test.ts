@@ -32,8 +32,9 @@ const logging = (name, more) => incident(name, { isLogged: true, confidence: 'li
 const diagnosisOf = (all, young = []) => diagnose([{ found: linked(all, [], young), notChecked: [], checked: 1, isIncomplete: false }])
 const causes = (...all) => diagnosisOf(all).causes.map(({ check, leadsTo }) => [check, ...leadsTo])
 
-test('logged errors follow from a server that fails, or from another failure after the same change', () => {
-  expect(causes(logging('client', { needs: ['server'] }), incident('server'))).toEqual([['server', 'client']])
+test('logged errors follow from the server that they blame or from the same change, but not from a shared name', () => {
+  expect(causes(logging('client', { needs: ['server'] }), incident('server'))).toEqual([['server'], ['client']])
+  expect(causes(logging('client', { because: incident('server').finding.about }), incident('server'))).toEqual([['server', 'client']])
   const culprit = change('settings')
   expect(causes(logging('client', { culprit }), incident('server', { culprit }))).toEqual([['server', 'client']])
 })
@@ -52,11 +53,15 @@ test('logged errors are never the effect of their own effect', () => {
   expect(causes(controller, incident('held', { because: controller.finding.about }))).toEqual([['controller', 'held']])
 })
 
-test('errors without a change are no failure while their server is starting', () => {
-  const young = [workload('server')]
-  expect(diagnosisOf([logging('client', { needs: ['server'] })], young)).toMatchObject({ causes: [], observations: [{ cause: 'client' }] })
-  expect(diagnosisOf([logging('client', { needs: ['server'], culprit: change('client') })], young).verdict).toBe('unhealthy')
-  expect(diagnosisOf([logging('neighbor')], young).verdict).toBe('unhealthy')
+test('failed calls without a change are no failure while their server is starting', () => {
+  const verdictOf = (more) => {
+    const evidence = [logQuote('dial tcp 10.96.0.7:80: connect: connection refused')]
+    return diagnosisOf([logging('client', { needs: ['server'], evidence, ...more })], [workload('server')]).verdict
+  }
+  expect(verdictOf({})).toBe('healthy')
+  expect(verdictOf({ culprit: change('client') })).toBe('unhealthy')
+  expect(verdictOf({ needs: [] })).toBe('unhealthy')
+  expect(verdictOf({ evidence: [logQuote('OOM command not allowed')] })).toBe('unhealthy')
 })
 
 test('the same error is one cause, unless each workload has a change of its own', () => {

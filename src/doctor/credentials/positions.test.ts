@@ -144,3 +144,9 @@ test('shortening a line does not separate a password from its flag', () => {
 test('a word that is too long for a pattern is hidden', () => {
   expect(shown(`got ${random(100_000)}`)).toBe('got (hidden)')
 })
+
+test('a login after "Basic" and a short field of a Go struct are hidden, but not the words around them', () => {
+  expectHidden('sent Basic SECRET to the proxy', btoa('bob:plum'))
+  expectHidden('bad config {Host:db User:bob Pass:SECRET Port:5432}', 'plum')
+  for (const text of ['basic authentication is off', 'first pass: done', '{Host:db Pass:<nil>}']) expect(shown(text)).toBe(text)
+})

@@ -1,6 +1,7 @@
 /** Reads the API server's authorization errors from a container's log. */
 import type { Pod } from '../../api/types/core-v1.js'
 import { accountOf, type Subject } from '../objects/subject.js'
+import { unescaped } from './patterns.js'
 
 /** A request by a ServiceAccount that the API server denied. */
 export interface Denial {
@@ -35,8 +36,7 @@ function deniedRequest(line: string, pod: Pod): readonly Denial[] {
 /** Returns the denials in a log, newest first. With the pod, it also reads those that lack the API server's message. */
 export function denialsIn(lines: readonly string[], pod?: Pod): readonly Denial[] {
   return lines.toReversed().flatMap((line) => {
-    // Restore the quotes, which structured loggers escape or replace.
-    const match = denied.exec(line.replace(/\\u0022|&quot;|&#34;|'/g, '"').replaceAll('\\', ''))
+    const match = denied.exec(unescaped(line).replaceAll("'", '"'))
     if (!match) return pod ? deniedRequest(line, pod) : []
     const [, objectName = '', home = '', name = '', verb = '', resource = '', group = '', namespace = ''] = match
     return [{ account: { kind: 'ServiceAccount', namespace: home, name }, verb, resource, group, namespace, objectName }]

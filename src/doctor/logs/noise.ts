@@ -1,4 +1,5 @@
 /** The errors that working programs log. People often take them for the cause, so the doctor says that they are not. */
+import { matcherOf } from './patterns.js'
 
 const lookElsewhere = 'It needs no fix. If something fails, look for another error, also in the logs of other programs.'
 
@@ -78,4 +79,4 @@ export const noiseMessages = {
 
 const patterns: readonly RegExp[] = Object.values(noiseMessages).flatMap((row) => [...row.patterns])
 
-export const isNoise = (line: string): boolean => patterns.some((pattern) => pattern.test(line.replace(/\\+(?=")/g, '')))
+export const isNoise = (line: string): boolean => matcherOf(line).match(patterns) !== undefined

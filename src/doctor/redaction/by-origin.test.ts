@@ -94,3 +94,14 @@ describe.each([false, true])('the value of a Secret that was read, with --show-v
     expect(reported('postgres', 'a', ['patch {"value":"postgres"}'])?.commands).toHaveLength(1)
   })
 })
+
+test.each([
+  [fromSecret, 'strconv.Atoi: parsing "open-gate": invalid syntax', false],
+  [{}, 'strconv.Atoi: parsing "open-gate": invalid syntax', true],
+  [fromSecret, 'the queue "open-gate" is full', true],
+  [{ env: [...fromSecret.env, { name: 'MODE', value: 'open-gate' }] }, 'invalid mode "open-gate"', true],
+])('a pod with %j that logs %j shows the quoted value: %s', async (container, error, isShown) => {
+  const { diagnosis } = await collectScene({ objects: { pods: [crashingPod('web', container)] }, log: `FATAL ${error}` })
+  expect(JSON.stringify(diagnosis)).toContain(error.slice(0, 10))
+  expect(JSON.stringify(diagnosis).includes('open-gate')).toBe(isShown)
+})

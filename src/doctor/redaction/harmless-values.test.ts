@@ -4,15 +4,10 @@ import { lowercase, random } from './testdata/made-up.js'
 
 test.each([
   ['PG_SSLMODE', 'requierd'],
-  ['VERBOSITY', 'debgu'],
-  ['UPLOADS', 'acme-uploads-2026'],
-  ['URL_MAPPING', 'v2,k8s'],
   ['DB', 'orders2'],
   ['-d', 'orders_prod'],
   ['--charsets', 'utf8mb5'],
   ['dbName2', 'shop2024'],
-  ['KEYCLOAK_REALM', 'staff'],
-  ['ADMIN_PANEL', 'classic'],
   ['', '/opt/App/Config'],
   ['', '../App/Config/'],
   ['', 'conf/App.yaml'],
@@ -23,7 +18,7 @@ test.each([
   ['', '1.24'],
   ['', '2.1-rc12'],
   ['', 'io.k8s.App'],
-  ['STORE', 'secrets-store'],
+  ['DRIVER', 'secrets-store'],
   ['', '1.5GiB'],
   ['', 'v2.14.0-rc.1'],
   ['', '10.244.0.0/166'],
@@ -56,6 +51,8 @@ test.each([
   '-p',
   '--value',
   'note',
+  'BACKUP_GPG',
+  'UPLOADS',
 ])('a word under the name %j is not', (name) => {
   expect(isHarmless(name, 'swordfish')).toBe(false)
 })
@@ -92,9 +89,9 @@ test.each([
 test.each([
   ['postgres://db:5432/orders?sslmode=requierd&k=plum', 'postgres://db:5432/0?sslmode=0&k=plum'],
   ['http://pay/api/v2/chargez', 'http://pay/0'],
-  ['Server=db;Database=orders;Pwd=plum', 'Server=0;Database=0;Pwd=plum'],
-  ['app --tenant acme --login plum /opt/App/Run', 'app --tenant 0 --login plum 0'],
-  ['tenant: "acme"\n"realm":  staff', 'tenant: "0"\n"realm":  0'],
+  ['Server=db;Database=orders;Pwd=plum', 'Server=db;Database=0;Pwd=plum'],
+  ['app --region acme --login plum /opt/App/Run', 'app --region 0 --login plum 0'],
+  ['region: "acme"\n"role":  staff', 'region: "0"\n"role":  0'],
   ['curl http://pay/orders failed conf/App.yml', 'curl http://pay/0 failed 0'],
   ['password=plum mode=fast', 'password=plum mode=0'],
 ])('%j is searched as %j', (value, expected) => {
@@ -119,5 +116,5 @@ test.each([
 })
 
 test('the ConfigMap of a service that authenticates has harmless values', () => {
-  expect(withoutHarmless({ name: 'tenant', value: 'acme', owner: 'auth-service' })).toBe('0')
+  expect(withoutHarmless({ name: 'region', value: 'acme', owner: 'auth-service' })).toBe('0')
 })

@@ -133,7 +133,7 @@ test.each([
   ['a database', pod({ args: ['-d', 'zebra_prod'] }), 'database "zebra_prod" does not exist'],
   ['a path with capitals', variable('/opt/Zebra/App.json'), 'cannot open /opt/Zebra/App.json'],
   ['the settings in a URL', variable('postgres://db/zebra?sslmode=disabel'), 'cannot open postgres://db/zebra?sslmode=disabel'],
-  ['an entry of a ConfigMap', named('settings', { data: { tenant: 'zebra' } }), 'no tenant zebra'],
+  ['an entry of a ConfigMap', named('settings', { data: { region: 'zebra' } }), 'no region zebra'],
   ['the settings of a command line', pod({ command: ['app', '--user', 'zebra', 'mode=okapi'] }), 'app --user zebra mode=okapi failed'],
   ['a longer name', variable('zebra'), 'Service shop/zebra-db does not exist'],
 ])('%s stays in the report', (_, object, text) => {
@@ -170,18 +170,18 @@ test('generated names of interfaces, regions and modes stay, but not under the n
 })
 
 test.each([
-  [{ connection: { tenant: 'zebra' } }, 'got zebra'],
-  [{ credentials: [{ shop: { tenant: 'zebra' } }] }, 'got (hidden)'],
+  [{ connection: { channel: 'zebra' } }, 'got zebra'],
+  [{ credentials: [{ shop: { channel: 'zebra' } }] }, 'got (hidden)'],
 ])('the custom resource %j gives %j', (spec, expected) => {
   expect(reported(named('a', { spec }), 'got zebra', { group: 'example.com' })?.cause).toBe(expected)
 })
 
 test.each([
-  ['TENANT', 'got zebra'],
+  ['QUEUE', 'got zebra'],
   ['DB_PASSWORD', 'got (hidden)'],
 ])('an entry of a ConfigMap that fills %s gives %j', (name, expected) => {
-  const env = [{ name, valueFrom: { configMapKeyRef: { name: 'settings', key: 'shop' } } }]
-  const items = [pod({ env }), named('settings', { data: { shop: 'zebra' } })]
+  const env = [{ name, valueFrom: { configMapKeyRef: { name: 'settings', key: 'queue' } } }]
+  const items = [pod({ env }), named('settings', { data: { queue: 'zebra' } })]
   const diagnosis = { ...blank, causes: [{ ...blankCause, cause: 'got zebra' }] }
 
   expect(redactedReport(diagnosis, { secretsRead: () => [], objectsRead: () => [{ group: '', items }] }).causes[0]?.cause).toBe(expected)
@@ -194,7 +194,8 @@ test('a harmless value is hidden if it is also a password', () => {
 })
 
 const blankCause = { cause: '', about: [], evidence: [], leadsTo: [], advice: '', remedy: '', commands: [] }
-const blank = { causes: [], observations: [], notChecked: [], tooYoung: [] }
+const cut = { count: 0, objects: [] }
+const blank = { causes: [], observations: [], evidence: { entries: [], cut }, notChecked: [], tooYoung: [] }
 const withPassword = { secretsRead: () => [], objectsRead: () => [{ group: '', items: [variable('hunter2')] }] }
 
 test.each([
@@ -204,6 +205,7 @@ test.each([
   ['effects', (text) => ({ causes: [{ ...blankCause, leadsTo: [text] }] })],
   ['advice', (text) => ({ causes: [{ ...blankCause, advice: text, remedy: `${text}: true`, commands: ['true'] }] })],
   ['observations', (text) => ({ observations: [{ ...blankCause, cause: text }] })],
+  ['unexplained evidence', (text) => ({ evidence: { entries: [{ object: 'Pod a', text }], cut } })],
   ['unchecked parts', (text) => ({ notChecked: [{ check: 'a', why: text }] })],
   ['young objects', (text) => ({ tooYoung: [{ name: 'a', state: text }] })],
 ])('a password in the %s is hidden, and nothing else changes', (_, partWith) => {

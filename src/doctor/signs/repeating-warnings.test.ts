@@ -17,7 +17,7 @@ function warningOf(apiVersion, kind, fields = {}) {
 
 /** Diagnoses an export that has a working pod and the objects. */
 async function exported(...objects) {
-  const directory = mkdtempSync(join(tmpdir(), 'reported-errors-'))
+  const directory = mkdtempSync(join(tmpdir(), 'repeating-warnings-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const pod = podOf('till', { container: { image: 'till:1' }, startedMs: Date.parse(ago(0)) })
   const service = objectOf('Service', 'till', {}, { spec: { selector: { app: 'till' }, ports: [{ port: 80 }] } })
@@ -39,7 +39,7 @@ test.each([
 
 test.each([
   ['has stopped', warningOf('v1', 'PersistentVolumeClaim', { firstTimestamp: ago(90), lastTimestamp: ago(60) }), 0],
-  ['came only twice', warningOf('v1', 'PersistentVolumeClaim', { count: 2 }), 0],
+  ['came only twice', warningOf('v1', 'PersistentVolumeClaim', { count: 2 }), 1],
   ['is about a deleted object', warningOf('v1', 'Service'), 0],
   ['is only a remark', warningOf('v1', 'PersistentVolumeClaim', { reason: 'PolicyViolation' }), 1],
 ])('a warning that %s leaves an export healthy', async (_, warning, count) => {
@@ -62,9 +62,7 @@ test('a fatal error is shown although more lines follow it', async () => {
   })
 
   expect(verdict).toBe('healthy')
-  expect(sentences(observations)).toEqual([
-    'container main of Pod shop/till is ready, but has logged a fatal error: the printer thread died',
-  ])
+  expect(sentences(observations)).toEqual(['container main of Pod shop/till logs (2m ago): the printer thread died'])
 })
 
 test.each([

@@ -2,6 +2,7 @@
 import { findCondition } from '../../api/conditions.js'
 import type { KubeObject } from '../../api/object.js'
 import type { ContainerStateTerminated, ContainerStatus, Pod } from '../../api/types/core-v1.js'
+import { ownRestarts, wasStoppedWithItsNode } from '../checks/application/restarts.js'
 import { type Fields, fieldsOf, textOf } from '../objects/fields.js'
 import { conditionsIn, failureIn, nestedFailureIn, reportsHold, reportsWaiting } from '../resources/status.js'
 import type { Snapshot } from '../snapshot/snapshot.js'
@@ -21,7 +22,7 @@ const joined = (...parts: readonly unknown[]): string => parts.filter(Boolean).j
 export function statusSigns(cluster: Snapshot): readonly Sign[] {
   const { known, nowMs, workloadOf } = cluster
   const ofPods = (known.pods ?? []).flatMap((pod) =>
-    podStates(pod, nowMs).map((state) => signOf({ subject: workloadOf(pod), pods: [subjectOf('Pod', pod)], nowMs }, state)),
+    podStates(cluster, pod).map((state) => signOf({ subject: workloadOf(pod), pods: [subjectOf('Pod', pod)], nowMs }, state)),
   )
   const ofOthers = cluster.objectsRead().flatMap(({ kind, items }) => {
     if (!kind || otherwiseCovered.has(kind)) return []
@@ -39,7 +40,8 @@ function signOf(owner: Pick<Sign, 'subject' | 'pods' | 'nowMs'>, state: State): 
   return { ...owner, source: 'status', severity: 'error', count: 1, firstMs: state.lastMs, isCurrent: true, ...state }
 }
 
-function podStates(pod: Pod, nowMs: number): readonly State[] {
+function podStates(cluster: Snapshot, pod: Pod): readonly State[] {
+  const { nowMs } = cluster
   const { phase, reason, message } = pod.status ?? {}
   if (phase === 'Succeeded') return []
   const scheduled = findCondition(pod, 'PodScheduled')
@@ -48,12 +50,12 @@ function podStates(pod: Pod, nowMs: number): readonly State[] {
     ...(reason ? [{ text: joined(reason, message), lastMs: sinceMs }] : []),
     ...(scheduled?.status === 'False' ? [{ text: joined('not scheduled', scheduled.message), lastMs: sinceMs }] : []),
   ]
-  const all = [...own, ...statusesOf(pod).flatMap((status) => containerStates(status, sinceMs, nowMs))]
+  const all = [...own, ...statusesOf(pod).flatMap((status) => containerStates(cluster, pod, status, sinceMs))]
   const isOver = (lastMs: number): boolean => phase === 'Failed' && !isNewOrRecurring(nowMs, { firstMs: lastMs, lastMs })
   return all.map((state) => (pod.metadata.deletionTimestamp || isOver(state.lastMs) ? { ...state, isCurrent: false } : state))
 }
 
-function containerStates(status: ContainerStatus, sinceMs: number, nowMs: number): readonly State[] {
+function containerStates(cluster: Snapshot, pod: Pod, status: ContainerStatus, sinceMs: number): readonly State[] {
   const { name: container, ready, restartCount, state: { waiting, running, terminated } = {}, lastState } = status
   const result: State[] = []
   // Such a container only waits for another one, which has the reason.
@@ -63,7 +65,8 @@ function containerStates(status: ContainerStatus, sinceMs: number, nowMs: number
   if (terminated?.exitCode) result.push({ container, text: exitText(terminated), lastMs: msOf(terminated.finishedAt) })
   else if (lastState?.terminated) {
     const lastMs = msOf(lastState.terminated.finishedAt)
-    const isCurrent = isNewOrRecurring(nowMs, { firstMs: lastMs, lastMs })
+    const isOwn = (): boolean => ownRestarts(cluster, { pod, status }) > 0 && !wasStoppedWithItsNode(cluster, { pod, status })
+    const isCurrent = isNewOrRecurring(cluster.nowMs, { firstMs: lastMs, lastMs }) && isOwn()
     result.push({ container, text: `its last run ${exitText(lastState.terminated)}`, count: restartCount, lastMs, isCurrent })
   }
   return result

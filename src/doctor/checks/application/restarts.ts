@@ -20,7 +20,7 @@ const instantMs = 1_000
 const podsByNode = perRun((cluster) => groupBy(cluster.pods, ({ spec }) => spec?.nodeName))
 
 /** Returns the number of restarts that the reboots of the container's node cannot explain. */
-export function ownRestarts(cluster: Snapshot, { pod, status }: PodContainer): number {
+export function ownRestarts(cluster: Snapshot, { pod, status }: Pick<PodContainer, 'pod' | 'status'>): number {
   const restarts = status?.restartCount ?? 0
   return restarts && Math.max(0, restarts - restartsPerReboot * rebootsSince(cluster, pod))
 }
@@ -38,7 +38,7 @@ function rebootsSince(cluster: Snapshot, pod: Pod): number {
 }
 
 /** Returns whether the container's last run ended together with that of a node agent, as in a reboot, an upgrade or `restart-components`. */
-export function wasStoppedWithItsNode(cluster: Snapshot, { pod, status }: PodContainer): boolean {
+export function wasStoppedWithItsNode(cluster: Snapshot, { pod, status }: Pick<PodContainer, 'pod' | 'status'>): boolean {
   const [startedMs, stoppedMs] = [Date.parse(lastRunOf(status)?.startedAt ?? ''), stoppedAtMs(status)]
   // A container that ends as soon as it starts was not stopped.
   if (!(stoppedMs - startedMs > instantMs)) return false

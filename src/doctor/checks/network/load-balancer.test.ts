@@ -25,7 +25,20 @@ test('a Service that waits too long for an address is reported with any warning 
   expect(await patient.findings(loadBalancer)).toEqual([])
   await patient.clock.advance(301_000)
   expect(await patient.findings(loadBalancer)).toMatchObject([
-    { cause: 'no load balancer controller has assigned an address to Service default/a and 1 more', confidence: 'likely' },
+    { cause: 'the load balancer controller has assigned no address to Service default/a and 1 more', confidence: 'likely' },
     { cause: 'Service default/refused has no load balancer: Error syncing load balancer: quota exceeded' },
   ])
+
+  await services.delete('default', 'done')
+  const [withoutController] = await patient.findings(loadBalancer)
+  expect(withoutController).toMatchObject({
+    cause: expect.stringMatching(/^no load balancer controller/),
+    remedy: expect.stringContaining('MetalLB'),
+  })
+
+  const labels = { 'svccontroller.k3s.cattle.io/svcname': 'a' }
+  const spec = { containers: [{ name: 'lb', image: 'klipper-lb' }] }
+  await patient.client.resource(resources.pods).create({ metadata: { namespace: 'default', name: 'svclb-a', labels }, spec })
+  const [ofK3s] = await patient.findings(loadBalancer)
+  expect([ofK3s.because, ofK3s.remedy]).toMatchObject([[{ name: 'svclb-a' }], expect.not.stringContaining('MetalLB')])
 })

@@ -1,10 +1,11 @@
 /** Finds the known messages in the lines of a log. */
 import { bounded } from '../../logs/facts.js'
+import { matcherOf, type Values } from '../../logs/patterns.js'
 import type { TimedLine } from '../../reads/logs.js'
 import { withoutCredentials } from '../../objects/text.js'
 import type { Component } from './component.js'
-import type { Message, Values } from './message.js'
-import { matchOf, type MessageId, messageIds, messages, unescaped } from './messages.js'
+import type { Message } from './message.js'
+import { matchOf, type MessageId, messageIds, messages } from './messages.js'
 import { isHarmless } from '../../logs/milestones.js'
 
 /** All occurrences of one message. */
@@ -31,11 +32,11 @@ export function matchesIn(lines: readonly TimedLine[], writer: Writer, fatalLine
   const found = new Map<MessageId, { line: TimedLine; pattern: number }[]>()
   for (const line of lines) {
     if (isHarmless(line.text)) continue
-    const text = unescaped(bounded(line.text))
+    const { match } = matcherOf(bounded(line.text))
     for (const id of ids) {
       if (messages[id].is === 'exit' && !fatalLines.includes(line)) continue
-      const pattern = messages[id].patterns.findIndex((each) => each.test(text))
-      if (pattern < 0) continue
+      const pattern = match(messages[id].patterns)?.at
+      if (pattern === undefined) continue
       const earlier = found.get(id) ?? []
       earlier.push({ line, pattern })
       found.set(id, earlier)

@@ -1,5 +1,6 @@
 /** The form of a row in the table of messages, and how its texts are filled in. */
 import { sh } from '../../../base/shell-word.js'
+import type { Values } from '../../logs/patterns.js'
 import type { Component } from './component.js'
 
 /**
@@ -43,8 +44,6 @@ export interface Message {
   readonly isLikely?: true
 }
 
-export type Values = Readonly<Record<string, string | undefined>>
-
 const placeholder = /\{(\w+)(?:\|([^{}]*))?\}/g
 
 /** Returns a sentence with its placeholders replaced. */
@@ -57,10 +56,4 @@ export function filledCommand(template: string, values: Values): string | undefi
   const isComplete = [...template.matchAll(placeholder)].every(([, name = '', fallback]) => values[name] || fallback)
   if (!isComplete) return undefined
   return template.replace(placeholder, (_, name: string, fallback: string) => sh`${values[name] || fallback}`)
-}
-
-/** Returns the named groups of the first pattern that matches the line, or undefined if none does. */
-export function valuesIn({ patterns }: Message, line: string): Values | undefined {
-  const match = patterns.find((pattern) => pattern.test(line))?.exec(line)
-  return match ? (match.groups ?? {}) : undefined
 }

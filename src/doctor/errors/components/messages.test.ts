@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { wrappings } from '../../testdata/wrappings.js'
 import { installationOf } from './installations.js'
 import { matchesIn } from './matches.js'
 import { filledCommand } from './message.js'
@@ -23,6 +24,14 @@ test('every message has a sample', () => {
 
 test.each(samples)('no earlier row takes the sample of $id', ({ id, writer, text }) => {
   expect(matchIn(text, writer)?.id).toBe(id)
+})
+
+test.each(Object.keys(wrappings))('every sample matches with %s', (name) => {
+  expect(samples.filter(({ id, writer, text }) => matchIn(wrappings[name](text), writer)?.id !== id)).toEqual([])
+})
+
+test.each(['[WARNING] plugin/kubernetes: starting server', '[ERROR] plugin/cache: no entry'])('%s is no mistake in a Corefile', (text) => {
+  expect(matchIn(text, 'coredns')?.id).not.toBe('corefileInvalid')
 })
 
 test.each(messageIds)('every pattern of %s has the values that its sentences need', (id) => {

@@ -1,5 +1,6 @@
 /** The one table of the messages of Kubernetes' components. It serves the checks of hosts, of pods and of plain text. */
-import { type Message, type Values, valuesIn } from './message.js'
+import { matcherOf, type Values } from '../../logs/patterns.js'
+import type { Message } from './message.js'
 import { connectionMessages } from './messages/connections.js'
 import { controlPlaneMessages } from './messages/control-plane.js'
 import { corednsEffects, corednsMessages } from './messages/coredns.js'
@@ -59,11 +60,8 @@ export const endsWithWait = (id: MessageId): boolean =>
 /** Returns whether the message says only that a connection fails, whichever program logs it. A kind of failure says more. */
 export const isGeneral = (id: MessageId): boolean => !messages[id].from && (id in connectionMessages || id in credentialMessages)
 
-/** Returns a line without the backslashes that nested quoting adds, so that the patterns need not allow for them. */
-export const unescaped = (line: string): string => line.replace(/\\+(?=["'])/g, '')
-
 /** Returns the values of one message in a line, or undefined if the line is another message. */
-export const matchOf = (id: MessageId, line: string): Values | undefined => valuesIn(messages[id], unescaped(line))
+export const matchOf = (id: MessageId, line: string): Values | undefined => matcherOf(line).match(messages[id].patterns)?.values
 
 /** Returns whether a line is one of these messages. */
 export const isMessage = (line: string, ...ids: readonly MessageId[]): boolean => ids.some((id) => matchOf(id, line) !== undefined)

@@ -2,13 +2,13 @@
 import { failureKindOf } from '../kinds/classify.js'
 import type { Distribution } from '../kinds/distribution.js'
 import { briefMessage } from '../../logs/log-lines.js'
+import { unescaped } from '../../logs/patterns.js'
 import { type Component, displayName } from './component.js'
 import { explainLog } from './explain-log.js'
 import type { Explained } from './explained.js'
 import { installationOf, worksOn } from './installations.js'
 import type { Match } from './matches.js'
 import { filled, filledCommand } from './message.js'
-import { unescaped } from './messages.js'
 
 /** The words for the program that wrote a log, and for its node. */
 export interface Place {

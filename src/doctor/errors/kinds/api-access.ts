@@ -1,7 +1,8 @@
 /** The requests that the API server does not allow, and the clients that lack its address or their credentials. */
+import type { Values } from '../../logs/patterns.js'
 import { sh } from '../../../base/shell-word.js'
 import { inPod, isComponent, namespaceOf, podFields } from './advice.js'
-import type { Explanation, LoggedError, Rule, Values } from './failure-kind.js'
+import type { Explanation, LoggedError, Rule } from './failure-kind.js'
 import { isApiServer, newKubeconfig } from './servers.js'
 
 const quote = String.raw`(?:["']|&quot;|&#34;|\\u0022)`

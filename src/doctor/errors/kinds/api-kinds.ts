@@ -1,6 +1,7 @@
 /** The APIs that a cluster does not serve. */
+import type { Values } from '../../logs/patterns.js'
 import { knownMinors, removedApi, successorOf } from '../../../api/removals/removals.js'
-import type { Explanation, Rule, Values } from './failure-kind.js'
+import type { Explanation, Rule } from './failure-kind.js'
 
 /** Matches the groups of Kubernetes itself. Other groups under k8s.io, such as those of snapshots and gateways, are CRDs. */
 const builtinVersion =

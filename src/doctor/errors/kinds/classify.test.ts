@@ -4,6 +4,7 @@ import { Placeholders } from '../../allowlist/placeholders.js'
 import { vocabulary } from '../../credentials/vocabulary.js'
 import { redactWords } from '../../allowlist/words.js'
 import { brokenRules } from '../../testdata/command-rules.js'
+import { wrappings } from '../../testdata/wrappings.js'
 import { admissionRules } from './admission.js'
 import { failureKindOf, rules } from './classify.js'
 import { podStartRules } from './pod-start.js'
@@ -36,7 +37,12 @@ test.each(samples)('"$text" is explained as $id', ({ id, text, words }) => {
   expect(explanationOf(text)).not.toContain('undefined')
 })
 
+test.each(Object.keys(wrappings))('every sample has its kind with %s', (name) => {
+  expect(samples.filter(({ id, text }) => failureKindOf(wrappings[name](text), application)?.id !== id)).toEqual([])
+})
+
 test.each([
+  'INFO usage: 45% of the disk',
   'Connecting to tcp://10.96.0.7:5432',
   'REDIS_PORT=tcp://10.96.0.7:6379',
   'Listening on tcp://0.0.0.0:3000',

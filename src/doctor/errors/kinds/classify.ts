@@ -1,6 +1,7 @@
 /** Finds the kind of failure that a line reports, whichever program wrote it. */
 import { addressIn, bounded } from '../../logs/facts.js'
 import { tolerated } from '../../logs/kinds.js'
+import { matcherOf, unescaped } from '../../logs/patterns.js'
 import { housekeeping, phrases } from '../../logs/phrases.js'
 import { withoutCredentials } from '../../objects/text.js'
 import { admissionRules } from './admission.js'
@@ -14,7 +15,7 @@ import { cloudRules } from './cloud.js'
 import { connectionRules } from './connections.js'
 import { dataRules } from './data.js'
 import { databaseRules } from './databases.js'
-import type { Circumstances, FailureKind, LoggedError, Rule, Values } from './failure-kind.js'
+import type { Circumstances, FailureKind, LoggedError, Rule } from './failure-kind.js'
 import { fileRules } from './files.js'
 import { generalRules } from './general.js'
 import { imageRules } from './images.js'
@@ -85,16 +86,17 @@ const podNetworkSetup = /setup network for sandbox|NetworkPlugin cni failed|plug
 const aboutContainer = /container process|Container creation error|"StartContainer"|MountVolume|kubernetes\.io~/
 const nodePath = /(?<![\w/])\/(?:etc\/(?:kubernetes|cni)|var\/lib\/(?:kubelet|kube-proxy|etcd|containerd|rancher))\//
 
-/** Restores the quotes that structured loggers escape, and hides credentials, because a kind repeats parts of the line. */
-const plain = (line: string): string => withoutCredentials(bounded(line).replace(/\\+(?=["'])/g, ''))
+/** Hides credentials, because a kind repeats parts of the line. */
+const plain = (line: string): string => withoutCredentials(unescaped(bounded(line)))
 
 /** Returns the kind of failure in a line, or undefined if the doctor knows none. */
 export function failureKindOf(text: string, circumstances: Circumstances): FailureKind | undefined {
-  const line = plain(text).replace(housekeeping, '')
+  const { line, match } = matcherOf(bounded(text), (form) => withoutCredentials(form).replace(housekeeping, ''))
   if (podNetworkSetup.test(line)) return undefined
   let error: LoggedError | undefined
   for (const rule of rules) {
-    const values = valuesIn(rule, line)
+    if (rule.facts && !rule.facts.some((fact) => phrases[fact].test(line))) continue
+    const values = rule.patterns ? match(rule.patterns)?.values : {}
     // The words of a wide class also occur in the notice that a program does without something.
     if (!values || (rule.isGeneral && tolerated.test(line))) continue
     error ??= loggedError(line, circumstances)
@@ -115,12 +117,4 @@ function loggedError(line: string, circumstances: Circumstances): LoggedError {
 function concernOf(line: string, { writer }: Circumstances): Circumstances['writer'] {
   if (writer === 'component') return aboutContainer.test(line) ? 'event' : writer
   return writer === 'unknown' && nodePath.test(line) && !aboutContainer.test(line) ? 'component' : writer
-}
-
-/** Returns the named groups of the rule's first pattern that matches, or undefined if the rule is not about the line. */
-function valuesIn({ facts, patterns }: Rule, line: string): Values | undefined {
-  if (facts && !facts.some((fact) => phrases[fact].test(line))) return undefined
-  if (!patterns) return {}
-  const match = patterns.find((pattern) => pattern.test(line))?.exec(line)
-  return match ? (match.groups ?? {}) : undefined
 }

@@ -1,6 +1,7 @@
 /** A kind of failure is an error that many programs report in similar words, and that one setting or step fixes. */
 import type { Container, Pod } from '../../../api/types/core-v1.js'
 import type { FactKind, LogFact } from '../../logs/facts.js'
+import type { Values } from '../../logs/patterns.js'
 import type { Distribution } from './distribution.js'
 
 /** The evidence of who wrote a line, and of where that program runs. */
@@ -37,9 +38,6 @@ export interface LoggedError extends Circumstances, Omit<LogFact, 'kind'> {
 }
 
 export type Explanation = Pick<FailureKind, 'cause' | 'remedy'> & Partial<Pick<FailureKind, 'commands' | 'canPass'>>
-
-/** The named groups of a pattern. */
-export type Values = Readonly<Record<string, string | undefined>>
 
 /** Explains one kind of failure. A line must have one of the rule's facts and match one of its patterns, as far as it has any. */
 export interface Rule {

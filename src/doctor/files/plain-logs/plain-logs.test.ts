@@ -208,3 +208,10 @@ describe('other text', () => {
     expect(savedTexts({ 'README.md': crash(10, swap).join('\n'), 'notes.txt': 'error: buy milk' }).streams).toEqual([])
   })
 })
+
+test('a component that works gets no repair, and one that fails does', async () => {
+  const denied = 'failed to list *v1.Node: nodes is forbidden: User "system:kube-scheduler" cannot list resource "nodes" in API group ""'
+  const working = await diagnoseText([kubelet('E', 0, denied), ...routine(10)].join('\n'))
+  expect([working.causes, working.observations[0].advice]).toEqual([[], expect.stringContaining('change nothing yet')])
+  expect((await causesOf(crash(0, swap)))[0].advice).not.toContain('change nothing')
+})

@@ -7,14 +7,13 @@ import type { Ledger } from '../../../copy/read/ledger.js'
 import { type SavedLogs, unmatchedLog } from '../../../copy/read/logs.js'
 import { examineLogs } from '../plain-logs/examine-logs.js'
 import type { SavedTexts } from '../plain-logs/saved-texts.js'
-import type { ClusterExamination } from '../../context/cluster-examination.js'
 import type { Cause, Diagnosis } from '../../verdict/diagnose.js'
 import { type ExamineOptions, examineCluster } from '../../run/doctor.js'
 import { exportTarget, lackPrefix } from '../export-client.js'
 import { exportTime } from '../export-time.js'
 import { LogUse } from '../log-use.js'
-import type { Subject } from '../../objects/subject.js'
 import { type Built, build, printedAtMs } from './api-objects.js'
+import { asLogOf, crashedWithLog, withReplicasLinked } from './crashes.js'
 import { inventoryOf } from './inventory.js'
 import { withLeftovers } from './leftovers.js'
 import { isKubectlError, ownerOfLog } from './printed-logs.js'
@@ -81,7 +80,7 @@ export async function examinePrinted(input: PrintedInput, options: Pick<ExamineO
     deniedPrefix: lackPrefix,
     checks,
     besides: isNextToCrash ? asLogOf(ofLogs, crashedWithLog(crashes, logs)) : ofLogs,
-    complete: (found) => withLeftovers(found, open, nowMs),
+    complete: (found) => withReplicasLinked(withLeftovers(found, open, nowMs)),
   })
   return withoutPlaceholders({
     ...diagnosis,
@@ -92,20 +91,6 @@ export async function examinePrinted(input: PrintedInput, options: Pick<ExamineO
     checked: checks.length,
     notChecked: [lacksFields, ...diagnosis.notChecked.filter(({ why }) => why.startsWith('the check failed'))],
   })
-}
-
-/** Returns the crashed pods that a pasted log is about: those that its command names, or else the replicas of the only such workload. */
-function crashedWithLog(crashes: readonly Subject[], { texts }: SavedLogs): readonly Subject[] {
-  const workloadOf = ({ name }: Subject): string => name.replace(/-[^-]+$/, '')
-  const named = crashes.filter(({ namespace, name }) => [...texts.keys()].some((key) => key.startsWith(`${namespace}/${name}/`)))
-  const workloads = new Set((texts.size > 0 ? named : crashes).map(workloadOf))
-  if (named.length === 0 && workloads.size > 1) return []
-  return crashes.filter((pod) => workloads.has(workloadOf(pod))).map(({ kind, namespace, name }) => ({ kind, namespace, name }))
-}
-
-/** One crash is one cause, so the failure in the log takes the place of the bare status of those pods. */
-function asLogOf(examination: ClusterExamination, pods: readonly Subject[]): ClusterExamination {
-  return { ...examination, found: examination.found.map((each) => ({ ...each, because: [...(each.because ?? []), ...pods] })) }
 }
 
 /** Without a cause, the report shows one observation in full: the decisive line of a log, or else the first. */

@@ -393,3 +393,17 @@ describe('other text', () => {
     )
   })
 })
+
+test.each([
+  [['api-7d9c5b6f4-x2k9z', 'api-7d9c5b6f4-q8w2n'], 1],
+  [['api-7d9c5b6f4-x2k9z', 'mail-5b6f47d9c-q8w2n'], 2],
+])('the crashes of %j and the log of the first are %d causes', async (names, count) => {
+  const table = [
+    '$ kubectl get pods',
+    'NAME  READY  STATUS  RESTARTS  AGE',
+    ...names.map((name) => `${name}  0/1  CrashLoopBackOff  7 (2m ago)  20m`),
+  ]
+  const headlines = await headlinesOf([...table, `$ kubectl logs ${names[0]}`, 'Error: mkdir /data/cache: permission denied'].join('\n'))
+  expect(headlines).toHaveLength(count)
+  expect(headlines.join()).toContain('permission denied')
+})

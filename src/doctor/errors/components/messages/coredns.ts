@@ -56,7 +56,8 @@ export const corednsMessages = {
     is: 'cause',
     from,
     patterns: [
-      /(?:(?:plugin\/\w+: )?(?<!\S)\S{1,200}:(?<line>\d+) - (?:Error during parsing|Syntax error): |(?:^|(?<=reload failed: ))(?=plugin\/(?!reload)\w+: ))(?<message>.*)/,
+      // CoreDNS prints the error of a plugin's setup without a level, unlike its other messages. "^" would also match after a level.
+      /(?:(?:plugin\/\w+: )?(?<!\S)\S{1,200}:(?<line>\d+) - (?:Error during parsing|Syntax error): |(?:(?<!.)|(?<=reload failed: ))(?=plugin\/(?!reload)\w+: ))(?<message>.*)/,
     ],
     cause: 'the Corefile of CoreDNS is invalid',
     remedy: 'Correct the Corefile, and restart CoreDNS.',

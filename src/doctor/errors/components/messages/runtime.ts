@@ -10,7 +10,7 @@ export const runtimeMessages = {
     is: 'cause',
     from: ['containerd'],
     patterns: [
-      /failed to load plugin.{0,40}cri.{0,40}error="(?<message>.*?)"(?: \w+=.*)?$/,
+      /failed to load plugin.{0,40}cri.{0,40}error="(?<message>.*?)"(?: \w+=.*|"\}.*)?$/,
       /failed to load plugin" error="(?<message>.*?)" id=\S*cri/,
     ],
     cause: '{who} has not loaded its CRI plugin',
