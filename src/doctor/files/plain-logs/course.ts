@@ -59,7 +59,7 @@ function printsOn(log: readonly TimedLine[], at: number): boolean {
 }
 
 /** Returns whether the program expects an error, or logs routine work after its last occurrence. */
-export function goesOnAfter(log: readonly TimedLine[], error: TimedLine): boolean {
+export function keepsRunningAfter(log: readonly TimedLine[], error: TimedLine): boolean {
   return isExpected(error) || log.slice(log.findLastIndex(({ text }) => error.text.startsWith(text.trim())) + 1).some(isRoutine)
 }
 

@@ -8,7 +8,7 @@ import { componentSubject, machineSubject, type Subject } from '../../objects/su
 import { type Component, displayName, isService, isStaticPod, logScript } from '../../errors/components/component.js'
 import { withoutExitPrefix } from '../../errors/components/decisive-line.js'
 import { knownStatement, type Place, type Statement } from '../../errors/components/statement.js'
-import { goesOnAfter, isFailure } from './course.js'
+import { keepsRunningAfter, isFailure } from './course.js'
 import type { Reading } from './reading.js'
 import type { SavedStream } from './saved-texts.js'
 
@@ -52,10 +52,10 @@ export function findingOf(stream: SavedStream, reading: Reading): Finding {
   }
 }
 
-/** Working components log errors of every kind. An application's error gets its repair unless the log shows that it went on. */
+/** Working components log errors of every kind. An application's error gets its repair unless the log shows that it kept running. */
 function mayWork({ lines }: SavedStream, { course, match, line }: Reading, component: Component | undefined): boolean {
   if (isFailure(course)) return false
-  return course === 'past' || component !== undefined || match?.row.from !== undefined || goesOnAfter(lines, line)
+  return course === 'past' || component !== undefined || match?.row.from !== undefined || keepsRunningAfter(lines, line)
 }
 
 /** Returns the command that prints more of the log. Only a journal names its node, and there even etcd is a service. */
