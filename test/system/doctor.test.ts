@@ -33,7 +33,9 @@ describe.skipIf(!isOnPath('kubectl'))('quorate doctor (skipped without kubectl)'
 
   it('reports no failures on a new cluster, with exit code 0', async () => {
     const { code, stdout } = await cluster.tryQuorate('doctor')
-    expect(stdout).toMatch(/^quorate-doctor: no failures found \(\d+ checks\)\n\nNo traffic was tried\. .*\n$/)
+    expect(stdout).toMatch(
+      /^quorate-doctor: no failures found \(\d+ checks\)\n\n(?:The evidence in -o json has .*\n\n)?No traffic was tried\. .*\n$/,
+    )
     expect(code).toBe(0)
   })
 

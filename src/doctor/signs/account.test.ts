@@ -65,6 +65,19 @@ describe('the log of a container that works', () => {
   })
 })
 
+test.each([
+  ['as it starts', 1, 0.5, 0],
+  ['a while ago', 600, 5, 0],
+  ['now', 600, 0.5, 1],
+])('an error that the replicas of a component log %s is shown at most once', async (_, startedMinutes, minutes, shown) => {
+  const names = ['kube-proxy-a', 'kube-proxy-b']
+  const pods = names.map((name) => pod(name, { startedMs: minutesAgo(startedMinutes) }))
+  for (const { metadata } of pods) metadata.namespace = 'kube-system'
+  const log = logWith([minutes, 'ERROR the new rules are rejected'])
+  const diagnosis = await diagnosisOf(pods, Object.fromEntries(names.map((name) => [name, log])))
+  expect([textsOf(diagnosis).length, shownOf(diagnosis).length]).toEqual([2, shown])
+})
+
 test('the evidence of a failure names its cause, and is not shown again', async () => {
   const log = [{ ms: minutesAgo(1), text: 'FATAL the schema is too new' }]
   const diagnosis = await diagnosisOf([pod('web', { isCrashing: true })], { web: log })

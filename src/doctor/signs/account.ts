@@ -5,11 +5,12 @@ import { quotedFrom } from '../logs/evidence.js'
 import { kubectlOn, logCommand } from '../objects/kubectl.js'
 import { withoutFraming } from '../logs/log-framing.js'
 import { bounded } from '../logs/facts.js'
+import { unescaped } from '../logs/patterns.js'
 import { errorSignature } from '../logs/signature.js'
 import { isInfrastructure, type Subject, subjectText } from '../objects/subject.js'
 import { clipped, withoutCredentials } from '../objects/text.js'
 import type { Judged } from '../findings/verdict.js'
-import { grouped } from '../objects/workloads.js'
+import { distinctBy, grouped } from '../objects/workloads.js'
 import { fileKind, severityOrder, type Sign } from './sign.js'
 
 /** The value of `evidence` in `-o json`, so its keys are a public interface. */
@@ -65,8 +66,19 @@ export function accountFor(signs: readonly Sign[], { causes, remarks, young, nam
   const isRemarked = coverageOf(remarks)
   const starting = new Set(young.map(subjectText))
   const isStarting = (sign: Sign): boolean => sign.source !== 'log' && objectsOf(sign).some((object) => starting.has(object))
-  const open = ranked.filter((sign) => !sign.cause && sign.isCurrent && sign.severity !== 'minor' && !isRemarked(sign) && !isStarting(sign))
-  return { evidence: withinBudget(ranked), unexplained: open.slice(0, unexplainedMax).map(observationOf) }
+  // Every component complains while the API or its store fails.
+  const isApiFailing = causes.some(({ root, isFailure }) => isFailure && root.isClusterWide)
+  const open = ranked
+    .filter(
+      ({ cause, isCurrent, severity, isOfComponent }) => !cause && isCurrent && severity !== 'minor' && !(isOfComponent && isApiFailing),
+    )
+    .filter((sign) => !isRemarked(sign) && !isStarting(sign))
+  // Each replica of a component is an object of its own.
+  const distinct = distinctBy(
+    open,
+    (sign) => `${sign.isOfComponent ? sign.container : subjectText(sign.subject)} ${errorSignature(sign.text)}`,
+  )
+  return { evidence: withinBudget(ranked), unexplained: distinct.slice(0, unexplainedMax).map(observationOf) }
 }
 
 const objectsOf = ({ subject, pods }: Sign): readonly string[] => [subject, ...pods].map(subjectText)
@@ -137,7 +149,7 @@ function entryOf({ source, subject, pods: [pod], container, text, count, firstMs
 }
 
 function observationOf({ source, subject, pods: [pod], container, text, count, lastMs, nowMs }: Sign): Found {
-  const when = [count > 1 && `${count} times`, lastMs > 0 && `${count > 1 ? 'last ' : ''}${humanDuration(nowMs - lastMs)} ago`]
+  const when = [count > 1 && `${count} times`, lastMs > 0 && `${count > 1 ? 'last ' : ''}${humanDuration(Math.max(0, nowMs - lastMs))} ago`]
   const times = when.filter(Boolean).join(', ')
   const verb = { log: 'logs', event: 'has a warning', status: 'has the status' }[source]
   return {
@@ -145,7 +157,7 @@ function observationOf({ source, subject, pods: [pod], container, text, count, l
     area: 'application',
     isObservation: true,
     cause: `${container ? `container ${container} of ` : ''}${subjectText(subject)} ${verb}${times && ` (${times})`}`,
-    message: source === 'log' ? withoutFraming(text) : text,
+    message: source === 'log' ? unescaped(withoutFraming(text)) : text,
     about: [pod ?? subject],
     evidence: [],
     remedy: 'No check explains this. If users report a problem, start here.',

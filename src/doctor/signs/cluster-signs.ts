@@ -3,6 +3,7 @@ import { isReady } from '../../api/conditions.js'
 import { keyOf } from '../../api/object.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { messageOf } from '../../base/errors.js'
+import { isPartOfCluster } from '../checks/application/logged-failures.js'
 import { workloadLogs } from '../checks/application/workload-logs.js'
 import type { ReadLog } from '../logs/read.js'
 import { unlessFailed } from '../reads/out-of-reach.js'
@@ -38,6 +39,7 @@ async function containerSigns(cluster: Snapshot): Promise<readonly Sign[]> {
       pods: [subjectOf('Pod', pod)],
       container,
       startedMs: msOf((isOfLastRun(log) ? lastRunOf(status) : status?.state?.running)?.startedAt),
+      isOfComponent: isPartOfCluster(pod),
       isOfFailedRun: isOfLastRun(log) || !(status?.ready ?? isReady(pod)),
     }
     return logSigns(digest, origin, cluster.nowMs)

@@ -9,7 +9,7 @@ import { retry } from '../logs/phrases.js'
 import { tailLines } from '../reads/logs.js'
 import { isNewOrRecurring, type Severity, type Sign } from './sign.js'
 
-export interface LogOrigin extends Pick<Sign, 'subject' | 'pods' | 'container' | 'isOfFailedRun'> {
+export interface LogOrigin extends Pick<Sign, 'subject' | 'pods' | 'container' | 'isOfFailedRun' | 'isOfComponent'> {
   /** The start of the container's run, or 0 if it is unknown. */
   readonly startedMs: number
 }
@@ -17,12 +17,16 @@ export interface LogOrigin extends Pick<Sign, 'subject' | 'pods' | 'container' |
 /** A template with more wordings than this has a value in it, such as a user's name. */
 const wordingsMax = 4
 const startMs = 60_000
+/** Components retry at least once a minute. */
+const componentRetryMs = 120_000
 
 export function logSigns({ entries: log, templates }: Digest, { startedMs, ...origin }: LogOrigin, nowMs: number): readonly Sign[] {
   const remarks = templatesOf(log.filter((entry) => !isTrouble(entry) && isRemarkable(entry)))
   const lastRoutineAt = log.findLastIndex(isRoutine)
   const isCurrent = (latest: LogEntry, firstMs: number): boolean => {
     const at = log.lastIndexOf(latest)
+    // A component logs errors while it starts, and whenever another one restarts.
+    if (origin.isOfComponent && latest.kind !== 'fatal') return latest.ms > Math.max(startedMs + startMs, nowMs - componentRetryMs)
     // Nothing shows that a program has overcome a fatal error, or one with which its log ends.
     if (latest.kind === 'fatal' || (isError(latest) && at > lastRoutineAt)) return true
     if (latest.ms === 0) return at >= log.length - tailLines

@@ -25,6 +25,8 @@ export interface Sign {
   readonly nowMs: number
   /** True if it is new or still recurs. */
   readonly isCurrent: boolean
+  /** True for the log of a program of the cluster itself. */
+  readonly isOfComponent?: boolean
   /** True for the log of a run that has ended, or that is not ready. */
   readonly isOfFailedRun?: boolean
 }

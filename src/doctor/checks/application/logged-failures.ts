@@ -46,7 +46,7 @@ export const loggedFailures: Check = {
 type FirstLog = ReplicaLog & { readonly others: readonly Pod[] }
 
 /** Returns whether the pod has checks of its own, unlike other controllers in kube-system. It logs errors whenever a node restarts. */
-function isPartOfCluster(pod: Pod): boolean {
+export function isPartOfCluster(pod: Pod): boolean {
   const { namespace, name = '' } = pod.metadata
   return isMirrorPod(pod) || (namespace === 'kube-system' && (pod.spec?.hostNetwork === true || coreAddon.test(name)))
 }
