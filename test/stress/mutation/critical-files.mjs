@@ -66,9 +66,10 @@ export const criticalPaths = {
   ],
   'Prints a secret': [
     'src/copy/read/values.ts',
-    'src/doctor/redaction/credential-values.ts',
-    'src/doctor/redaction/known-credentials.ts',
-    'src/doctor/redaction/named-credentials.ts',
+    'src/doctor/allowlist/credential-values.ts',
+    'src/doctor/credentials/known-credentials.ts',
+    'src/doctor/credentials/named-credentials.ts',
+    'src/doctor/redaction/parse-errors.ts',
     'src/doctor/redaction/replacer.ts',
     'src/doctor/redaction/report.ts',
   ],
