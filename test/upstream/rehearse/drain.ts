@@ -42,8 +42,10 @@ async function evictAll(observer: Observer, nodes: readonly string[], quietMs: n
   await observer.until(`the drain of ${nodes.join()} is finished or blocked`, async () => {
     if (clock.monotonic() >= retryAtMs) {
       retryAtMs = clock.monotonic() + retryMs
+      // Read this first: a budget that stops counting an eviction after it has denied these ones would allow the next attempt.
+      const wasAwaiting = await awaitsDeletion(observer)
       const evicted = await Promise.all(remaining().map((pod) => evict(observer, pod)))
-      if (!evicted.includes(true) && (await isQuiet()) && !(await awaitsDeletion(observer))) return true
+      if (!evicted.includes(true) && !wasAwaiting && (await isQuiet())) return true
     }
     return remaining().length === 0
   })
