@@ -386,8 +386,8 @@ const systemTestsInSource = [
   'src/e2e/e2e.test.ts',
   'src/lb/virtual-ip/virtual-ip.test.ts',
   'src/rehearse/{confirmation,drain,invariance,loss,play/player,rehearse}.test.ts',
-  'src/rehearse/{admission/admission,fixes/prove,services/outcomes,upgrade/upgrade}.test.ts',
-  'src/rehearse/{fixes/scalable,forecast/agreement,forecast/forecast,services/excluded-nodes,unknowns/verdict}.test.ts',
+  'src/rehearse/{admission/admission,services/outcomes,upgrade/upgrade}.test.ts',
+  'src/rehearse/{forecast/agreement,forecast/forecast,services/excluded-nodes,unknowns/verdict}.test.ts',
   'src/sdk/{control-planes,runtime/contents}.test.ts',
   // These start etcd, create network namespaces, or replay recorded cases for minutes.
   'src/adm/etcd/{etcd-operations,histories,restore-on-etcd}.test.ts',

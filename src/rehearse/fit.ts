@@ -2,7 +2,7 @@
 import { isReady } from '../api/conditions.js'
 import { labelSelectorOf } from '../api/selectors/label.js'
 import { isTolerated, requiredNodeMatcher } from '../api/selectors/node.js'
-import type { Node, Pod, PodSpec, TopologySpreadConstraint } from '../api/types/core-v1.js'
+import type { Node, Pod, PodAffinityTerm, PodSpec, TopologySpreadConstraint } from '../api/types/core-v1.js'
 import { amountOf, type PodRequests, podRequests } from '../scheduler/cache/requests.js'
 
 /** Returns the working nodes that the pod's node selector, node affinity and tolerations allow. */
@@ -41,10 +41,13 @@ export function shareOf(pods: readonly Pod[], node: Node): number {
 }
 
 /** Returns whether a required anti-affinity allows only one such pod in each domain. */
-export function repelsOwnPods({ metadata, spec }: Pod, key: string): boolean {
-  const terms = spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
-  return terms.some(({ topologyKey, labelSelector, namespaces = [] }) => {
-    const coversNamespace = namespaces.length === 0 || namespaces.includes(metadata.namespace ?? '')
-    return topologyKey === key && coversNamespace && labelSelectorOf(labelSelector).matches(metadata.labels ?? {})
-  })
+export function repelsOwnPods(pod: Pod, key: string): boolean {
+  const terms = pod.spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
+  return terms.some((term) => term.topologyKey === key && selectsOwnPod(term, pod))
+}
+
+/** Takes a term of an anti-affinity or a topology spread constraint of the pod. */
+export function selectsOwnPod({ labelSelector, namespaces = [] }: PodAffinityTerm, { metadata }: Pod): boolean {
+  const coversNamespace = namespaces.length === 0 || namespaces.includes(metadata.namespace ?? '')
+  return coversNamespace && labelSelectorOf(labelSelector).matches(metadata.labels ?? {})
 }

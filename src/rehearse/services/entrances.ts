@@ -33,16 +33,18 @@ export interface Entrance {
 }
 
 const namesOf = (pods: readonly Pod[]): string => someOf(pods.map(({ metadata }) => metadata.name ?? ''))
+/** Services whose names differ only in their numbers are the addresses of a workload's members. */
+const familyOf = ({ key, workload }: Pick<Entrance, 'key' | 'workload'>): string => `${workload.id} ${key.replace(/\d+/g, '')}`
 const selectsIdentity = ({ spec }: Service): boolean => identityLabels.some((label) => spec?.selector?.[label] !== undefined)
 
 export function entrancesOf(start: Pick<Start, 'inventory' | 'services'>, calls: readonly ServiceCall[]): Entrance[] {
   const { inventory } = start
   const backends = backendsOf(start)
-  const ofOneWorkload = backends.filter(({ pods, workloads }) => workloads.length === 1 && pods.some(isServing))
-  const addresses = memberAddresses(ofOneWorkload)
-  const selected = ofOneWorkload
-    .filter((each) => !addresses.has(each))
-    .flatMap(({ key, service, pods, workloads: [workload] }) => (workload ? { key, service, workload, pods: pods.filter(isServing) } : []))
+  const ofOneWorkload = backends.flatMap(({ key, service, pods, workloads: [workload, other] }) =>
+    workload && !other && pods.some(isServing) ? { key, service, workload, pods: pods.filter(isServing) } : [],
+  )
+  const addresses = memberAddresses(ofOneWorkload, backends)
+  const selected = ofOneWorkload.filter((each) => !addresses.has(each))
   return [
     ...selected.flatMap((each) => [...bySelector(each, inventory), ...byLoadBalancer(each, inventory), ...byExternalIp(each, inventory)]),
     ...byPodName(ofOneWorkload, calls, inventory),
@@ -99,7 +101,7 @@ function byAlias(backends: readonly Backends[]): Entrance[] {
     const workload = pod && target?.workloads.find(({ pods }) => pods.includes(pod))
     return pod && workload && !service.metadata.ownerReferences?.length ? { key, workload, pods: [pod] } : []
   })
-  const families = groupBy(aliases, ({ key, workload }) => `${workload.id} ${key.replace(/\d+/g, '')}`)
+  const families = groupBy(aliases, familyOf)
   return [...families.values()]
     .flatMap((family) => (family.length === 1 ? family : []))
     .map((alias) => {
@@ -109,14 +111,14 @@ function byAlias(backends: readonly Backends[]): Entrance[] {
 }
 
 /** The members of a cluster name each other, a client that names several can use any, and a Job can run again. */
-function byPodName(backends: readonly Backends[], calls: readonly ServiceCall[], inventory: Inventory): Entrance[] {
+function byPodName(selected: readonly Selected[], calls: readonly ServiceCall[], inventory: Inventory): Entrance[] {
   const named = calls.filter(({ hostnames }) => hostnames?.length === 1)
   if (named.length === 0) return []
   const callerOf = callerIds(inventory)
-  const byKey = new Map(backends.map((each) => [each.key, each]))
+  const byKey = new Map(selected.map(({ key, workload }) => [key, workload]))
   return named.flatMap((call) => {
     const { service: key, hostnames: [hostname] = [] } = call
-    const [workload] = byKey.get(key)?.workloads ?? []
+    const workload = byKey.get(key)
     const pod = workload?.pods.find((each) => isServing(each) && each.metadata.name === hostname)
     const caller = callerOf(call)
     if (!workload || !pod || !caller || caller === workload.id || /^(?:Cron)?Job /.test(caller)) return []
@@ -126,19 +128,15 @@ function byPodName(backends: readonly Backends[], calls: readonly ServiceCall[],
 }
 
 /** Returns the Services of which each replica has one as its address, if clients can do without any one of them. */
-function memberAddresses(backends: readonly Backends[]): ReadonlySet<Backends> {
-  const pinned = backends.filter(({ service }) => selectsIdentity(service))
-  const families = groupBy(pinned, ({ key, workloads }) => `${workloads[0]?.id} ${key.replace(/\d+/g, '')}`)
-  const addressesMembers = (family: readonly Backends[]): boolean => {
-    const [
-      {
-        service,
-        workloads: [workload],
-      },
-    ] = family as [Backends]
-    if (!workload || family.length < workload.pods.length) return false
+function memberAddresses(selected: readonly Selected[], backends: readonly Backends[]): ReadonlySet<Selected> {
+  const pinned = selected.filter(({ service }) => selectsIdentity(service))
+  const addressesMembers = (family: readonly Selected[]): boolean => {
+    const [{ service, workload }] = family as [Selected]
+    if (family.length < workload.pods.length) return false
     if (isHeadless(service) || service.spec?.publishNotReadyAddresses || isVoting(workload)) return true
-    return backends.some((each) => each.pods.length > 1 && each.workloads.includes(workload) && !isHeadless(each.service))
+    const reachesSeveral = ({ pods, workloads }: Backends): boolean =>
+      pods.length > 1 && workloads.length === 1 && workloads[0] === workload
+    return backends.some((each) => reachesSeveral(each) && !isHeadless(each.service))
   }
-  return new Set([...families.values()].filter(addressesMembers).flat())
+  return new Set([...groupBy(pinned, familyOf).values()].filter(addressesMembers).flat())
 }

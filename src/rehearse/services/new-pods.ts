@@ -5,6 +5,7 @@ import { someOf } from '../phrases.js'
 import type { Start } from '../play/simulation.js'
 import type { Scenario } from '../scenarios.js'
 import { backendsOf } from './backends.js'
+import { hasDataVolume } from './peers.js'
 import { isVoting } from './quorum-systems.js'
 
 /** Returns a sentence if a drain could evict the last working replica while the new ones still start. */
@@ -24,7 +25,7 @@ export function rejoinCaveats({ inventory }: Start, namespaces: readonly string[
 }
 
 function keepsData({ pods }: Workload): boolean {
-  return pods.every(({ spec }) => spec?.volumes?.some((volume) => volume.persistentVolumeClaim ?? volume.hostPath))
+  return pods.every(({ spec }) => hasDataVolume(spec))
 }
 
 function lacksProbe({ kind, object }: Workload): boolean {

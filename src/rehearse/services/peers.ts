@@ -2,7 +2,7 @@
 import { groupBy } from '../../api/lists.js'
 import { keyOf } from '../../api/object.js'
 import { controllerOf } from '../../api/owner.js'
-import type { Pod } from '../../api/types/core-v1.js'
+import type { Pod, PodSpec } from '../../api/types/core-v1.js'
 import type { PodDisruptionBudget } from '../../api/types/policy-v1.js'
 import { isBatchPod, isBuiltInController, type Workload } from '../inventory.js'
 import type { ServedPorts } from './ports.js'
@@ -36,7 +36,12 @@ export function hasOneReplica({ object }: Workload): boolean {
 }
 
 export function hasStorage({ object }: Workload): boolean {
-  return object?.spec?.template?.spec?.volumes?.some((volume) => volume.persistentVolumeClaim ?? volume.hostPath) ?? false
+  return hasDataVolume(object?.spec?.template?.spec)
+}
+
+/** Returns whether a volume outlives the pod. */
+export function hasDataVolume(spec: PodSpec | undefined): boolean {
+  return spec?.volumes?.some((volume) => volume.persistentVolumeClaim ?? volume.hostPath) ?? false
 }
 
 /**

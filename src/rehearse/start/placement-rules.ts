@@ -1,8 +1,7 @@
 /** Reads the rules that keep the replicas of a manifest apart, and words what a result owes to them. */
-import { labelSelectorOf } from '../../api/selectors/label.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { hostnameLabel } from '../../api/well-known.js'
-import { isRequiredSpread } from '../fit.js'
+import { isRequiredSpread, selectsOwnPod } from '../fit.js'
 import { type Inventory, nodeNameOf, type Workload } from '../inventory.js'
 import { isInNamespaces } from '../namespaces.js'
 import { zoneOf } from '../node-labels.js'
@@ -21,14 +20,15 @@ export function hasPlacement(id: string, source: Inventory): boolean {
 }
 
 /** Returns the spread constraints and anti-affinities that select the pod itself. Any other has no effect on its replicas. */
-function rulesOf({ metadata, spec }: Pod): Rule[] {
+function rulesOf(pod: Pod): Rule[] {
+  const { spec } = pod
   const { requiredDuringSchedulingIgnoredDuringExecution: required = [], preferredDuringSchedulingIgnoredDuringExecution: preferred = [] } =
     spec?.affinity?.podAntiAffinity ?? {}
   return [
     ...(spec?.topologySpreadConstraints ?? []).map((constraint) => ({ ...constraint, isRequired: isRequiredSpread(constraint) })),
     ...required.map((term) => ({ ...term, isRequired: true })),
     ...preferred.map(({ podAffinityTerm }) => ({ ...podAffinityTerm, isRequired: false })),
-  ].filter(({ labelSelector }) => labelSelectorOf(labelSelector).matches(metadata.labels ?? {}))
+  ].filter((rule) => selectsOwnPod(rule, pod))
 }
 
 function isZonal({ topologyKey }: Rule): boolean {
