@@ -36,6 +36,7 @@ export const phrases = {
     /x509: |certificate.verify.failed|(?:error|problem|failed)\b.{0,60}self.signed.cert|signed.cert\w*.in.(?:cert|chain)|PKIX path|valid certification path|SSL certificate problem/,
     /unable to verify the first cert|certificate .*is not trusted|unable to get (?:local )?issuer cert|signed by unknown authority/,
     /certificate has expired|CertificateExpired|match certificate's altnames|no subject alternative|certificate verification failed/,
+    /tls: expired certificate|certificate is valid for|does not match any of DNSNames/,
   ),
   /** A proxy or a client library knows no working server. */
   'no-backend':

@@ -2,6 +2,7 @@
 import type { Container, Pod } from '../../../api/types/core-v1.js'
 import type { Advice } from '../../findings/check.js'
 import { componentNamed } from '../../errors/components/component.js'
+import { hasPlaceholder } from '../../errors/kinds/advice.js'
 import { failureKindOf } from '../../errors/kinds/classify.js'
 import { distributionIn } from '../../errors/kinds/distribution.js'
 import type { Circumstances, FailureKind } from '../../errors/kinds/failure-kind.js'
@@ -39,7 +40,9 @@ function circumstancesOf({ metadata, spec }: Pod, container?: Container): Omit<C
 function withKind(advice: Advice, kind: FailureKind | undefined, opening: string): Advice {
   if (!kind) return advice
   // A finding's commands must run as pasted, on the user's own machine.
-  const runnable = kind.commands.filter((command) => command.startsWith('kubectl ') && !/ exec |\b(?:POD|NAME|NAMESPACE)\b/.test(command))
+  const runnable = kind.commands.filter(
+    (command) => command.startsWith('kubectl ') && !command.includes(' exec ') && !hasPlaceholder(command),
+  )
   return {
     remedy: advice.remedy,
     explanation: `${opening} ${kind.cause}. ${kind.remedy}`,

@@ -51,4 +51,8 @@ test('a node without a network names the pod that should provide it', async () =
       about: [{ kind: 'Node', name: 'new' }],
     },
   ])
+
+  const ofDockershim = 'runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:docker: cni config uninitialized'
+  await nodes.updateStatus(nodeOf('new', [{ type: 'Ready', status: 'False', message: ofDockershim }]))
+  expect(await patient.findings(nodeNetwork)).toMatchObject([{ cause: 'node new has no pod network' }])
 })

@@ -5,7 +5,7 @@ import type { TimedLine } from '../../reads/logs.js'
 import { withoutCredentials } from '../../objects/text.js'
 import type { Component } from './component.js'
 import type { Message } from './message.js'
-import { matchOf, type MessageId, messageIds, messages } from './messages.js'
+import { matchOf, matchOfRow, type MessageId, messageIds, messages } from './messages.js'
 import { isHarmless } from '../../logs/milestones.js'
 
 /** All occurrences of one message. */
@@ -32,10 +32,10 @@ export function matchesIn(lines: readonly TimedLine[], writer: Writer, fatalLine
   const found = new Map<MessageId, { line: TimedLine; pattern: number }[]>()
   for (const line of lines) {
     if (isHarmless(line.text)) continue
-    const { match } = matcherOf(bounded(line.text))
+    const matcher = matcherOf(bounded(line.text))
     for (const id of ids) {
       if (messages[id].is === 'exit' && !fatalLines.includes(line)) continue
-      const pattern = match(messages[id].patterns)?.at
+      const pattern = matchOfRow(messages[id], matcher)?.at
       if (pattern === undefined) continue
       const earlier = found.get(id) ?? []
       earlier.push({ line, pattern })

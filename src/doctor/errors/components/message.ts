@@ -1,6 +1,10 @@
 /** The form of a row in the table of messages, and how its texts are filled in. */
 import { sh } from '../../../base/shell-word.js'
+import { assert } from '../../../base/errors.js'
 import type { Values } from '../../logs/patterns.js'
+import { phrases } from '../../logs/phrases.js'
+import { rules } from '../kinds/classify.js'
+import type { Rule } from '../kinds/failure-kind.js'
 import type { Component } from './component.js'
 
 /**
@@ -42,6 +46,16 @@ export interface Message {
   readonly isSummary?: true
   /** Marks a message that could have another explanation. */
   readonly isLikely?: true
+  /** The rule for an error that applications also log. It confirms a match of the patterns, and replaces the texts. */
+  readonly kind?: Rule
+}
+
+/** Returns the row for a kind of failure. It adds only what the error means in the log of a component. */
+export function shared(id: string, meaning: Pick<Message, 'is' | 'repeats' | 'lasts' | 'blames'>): Message {
+  const kind = rules.find((rule) => rule.id === id)
+  assert(kind, `a kind of failure has the ID ${id}`)
+  const patterns = kind.patterns ?? (kind.facts ?? []).map((fact) => phrases[fact])
+  return { ...meaning, kind, patterns, cause: '', remedy: '' }
 }
 
 const placeholder = /\{(\w+)(?:\|([^{}]*))?\}/g

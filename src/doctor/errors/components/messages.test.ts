@@ -41,6 +41,12 @@ test.each(messageIds)('every pattern of %s has the values that its sentences nee
   for (const { source } of patterns) expect(needed.filter((name) => !source.includes(`(?<${name}>`))).toEqual([])
 })
 
+test.each(samples.filter(({ id }) => messages[id].kind))('the kind of failure words $id', ({ writer, text }) => {
+  const { cause, remedy } = statementOf(matchIn(text, writer), { who: 'the kubelet' })
+
+  expect([cause, remedy]).toEqual([expect.stringMatching(/^the kubelet \w+ /), expect.stringMatching(/^[A-Z](?!.*in a pod).*\.$/)])
+})
+
 test('a command that confirms a cause changes nothing', () => {
   const readers =
     /^(?:cat|ls|grep|df|du|free|find|findmnt|namei|stat|uname|nproc|hostname|env|tail|ss|getent|pgrep|lsmod|modinfo|vmstat|dmesg -l|timedatectl$|sha256sum|openssl x509 -noout|curl -k -m|command -v|sysctl(?! -w)|swapon --show|ip (?:route$|-brief address|address show)|iptables-save|\S+ --version|systemd-detect-virt|journalctl -u|systemctl (?:show|--no-pager status)|(?:time )?crictl (?:ps|logs|images|pull)|ctr plugins ls|containerd config dump|docker (?:info|version)|kubectl (?:get|version|auth can-i)|kubeadm (?:certs check-expiration|token list|version|config (?:print|images list)))/
@@ -87,8 +93,10 @@ test('a sentence and its command have no password from their values', () => {
 const notKubeadm = ['EKS', 'GKE', 'AKS', 'k3s', 'RKE2', 'MicroK8s', 'k0s', 'Talos', 'OpenShift', 'minikube']
 
 test.each(notKubeadm)('no advice for %s has the commands or paths of kubeadm', (distribution) => {
-  const rows = Object.values(messages).filter(({ from }) => from?.join() !== 'kubeadm')
-  const statements = rows.map((row) => statementOf({ row, values: {} }, { who: 'the kubelet', component: 'kubelet', distribution }))
+  const rows = samples.map(({ id, text }) => ({ row: messages[id], values: { line: text.replaceAll('/etc/kubernetes', '/srv') } }))
+  const statements = rows
+    .filter(({ row }) => row.from?.join() !== 'kubeadm')
+    .map((match) => statementOf(match, { who: 'the kubelet', component: 'kubelet', distribution }))
 
   expect(statements.filter(({ remedy, script }) => /kubeadm|\/etc\/kubernetes/.test(`${remedy} ${script}`))).toEqual([])
 })

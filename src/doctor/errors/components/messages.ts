@@ -1,5 +1,7 @@
-/** The one table of the messages of Kubernetes' components. It serves the checks of hosts, of pods and of plain text. */
-import { matcherOf, type Values } from '../../logs/patterns.js'
+/** The table of the messages of Kubernetes' components. It serves the checks of hosts, of pods and of plain text. */
+import { addressIn } from '../../logs/facts.js'
+import { type Matcher, matcherOf, type PatternMatch, type Values } from '../../logs/patterns.js'
+import { failureKindOf } from '../kinds/classify.js'
 import type { Message } from './message.js'
 import { connectionMessages } from './messages/connections.js'
 import { controlPlaneMessages } from './messages/control-plane.js'
@@ -60,8 +62,17 @@ export const endsWithWait = (id: MessageId): boolean =>
 /** Returns whether the message says only that a connection fails, whichever program logs it. A kind of failure says more. */
 export const isGeneral = (id: MessageId): boolean => !messages[id].from && (id in connectionMessages || id in credentialMessages)
 
+/** The values of a kind of failure are its line and the port in it. An occurrence with a port is the more detailed one. */
+export function matchOfRow({ patterns, kind }: Message, { line, match }: Matcher): PatternMatch | undefined {
+  const found = match(patterns)
+  if (!found || !kind) return found
+  if (!failureKindOf(line, { writer: 'component' }, [kind])) return undefined
+  const { port } = addressIn(line)
+  return { at: port ? 0 : 1, values: { line, port: port?.toString() } }
+}
+
 /** Returns the values of one message in a line, or undefined if the line is another message. */
-export const matchOf = (id: MessageId, line: string): Values | undefined => matcherOf(line).match(messages[id].patterns)?.values
+export const matchOf = (id: MessageId, line: string): Values | undefined => matchOfRow(messages[id], matcherOf(line))?.values
 
 /** Returns whether a line is one of these messages. */
 export const isMessage = (line: string, ...ids: readonly MessageId[]): boolean => ids.some((id) => matchOf(id, line) !== undefined)

@@ -1,6 +1,8 @@
 /** Turns a known message into the sentences and the command of a finding. */
+import { hasPlaceholder } from '../kinds/advice.js'
 import { failureKindOf } from '../kinds/classify.js'
 import type { Distribution } from '../kinds/distribution.js'
+import type { FailureKind } from '../kinds/failure-kind.js'
 import { briefMessage } from '../../logs/log-lines.js'
 import { unescaped } from '../../logs/patterns.js'
 import { type Component, displayName } from './component.js'
@@ -35,6 +37,8 @@ export function statementOf({ row, values }: Pick<Match, 'row' | 'values'>, plac
   const { who, component, node } = place
   const isKubeadm = component === 'kubeadm' || row.from?.join() === 'kubeadm'
   const distribution = isKubeadm ? 'kubeadm' : place.distribution
+  const kind = row.kind && failureKindOf(values.line ?? '', { writer: 'component', distribution }, [row.kind])
+  if (kind) return statementOfKind(kind, who)
   const all = { ...values, ...installationOf(distribution, component), who, node: node || 'the node' }
   const message = values.message && briefMessage(withoutTrailingFields(values.message))
   return {
@@ -43,6 +47,11 @@ export function statementOf({ row, values }: Pick<Match, 'row' | 'values'>, plac
     remedy: filled(row.remedy, all).trim(),
     script: row.confirm && worksOn(distribution, row.confirm) ? filledCommand(row.confirm, all) : undefined,
   }
+}
+
+function statementOfKind({ cause, remedy, commands }: FailureKind, who: string): Statement {
+  const script = commands.filter((command) => !hasPlaceholder(command)).join('; ')
+  return { cause: `${who} ${cause}`, message: undefined, remedy, script: script || undefined }
 }
 
 /** Keeps a final quote that closes one in the message itself. */

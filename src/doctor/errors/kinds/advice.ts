@@ -15,6 +15,9 @@ export const theNamed = (noun: string, name: string | number | undefined): strin
 
 export const namespaceOf = ({ pod }: Circumstances): string => pod?.namespace || 'NAMESPACE'
 
+/** Returns whether a command lacks a name, so that it cannot run as pasted. */
+export const hasPlaceholder = (command: string): boolean => /\b(?:POD|NAME|NAMESPACE)\b/.test(command)
+
 /** Returns a command such as `kubectl describe pod web -n shop`. */
 export const onPod = (verb: string, circumstances: Circumstances): string =>
   sh`kubectl ${verb.split(' ')} ${circumstances.pod?.name ?? 'POD'} -n ${namespaceOf(circumstances)}`

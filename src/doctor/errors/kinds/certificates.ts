@@ -1,9 +1,12 @@
 /** The TLS connections that fail. */
+import { installationOf, worksOn } from '../components/installations.js'
 import { inPod, isComponent } from './advice.js'
-import type { Rule } from './failure-kind.js'
+import type { LoggedError, Rule } from './failure-kind.js'
 import { isApiServer, newKubeconfig, serverText } from './servers.js'
 
 const facts = ['untrusted-certificate'] as const
+
+const onNode = ({ distribution }: LoggedError, command: string): readonly string[] => (worksOn(distribution, command) ? [command] : [])
 
 export const certificateRules: readonly Rule[] = [
   {
@@ -73,9 +76,9 @@ export const certificateRules: readonly Rule[] = [
   {
     id: 'certificate-not-yet-valid',
     facts,
-    patterns: [/current time \S+ is before|certificate is not yet valid|CertificateNotYetValid/],
-    explain: () => ({
-      cause: 'rejects a certificate that is not valid yet by its clock',
+    patterns: [/current time (?<now>\S{1,40}) is before (?<start>[\w:+-]{1,40})|certificate is not yet valid|CertificateNotYetValid/],
+    explain: (_, { now, start }) => ({
+      cause: `rejects a certificate that is not valid yet by its clock${start ? `, which shows ${now} instead of ${start} or later` : ''}`,
       remedy: 'Synchronize the clocks of the nodes and of the host that issued the certificate.',
       commands: ['timedatectl'],
     }),
@@ -86,6 +89,10 @@ export const certificateRules: readonly Rule[] = [
     patterns: [/expired|validity check failed/i],
     explain(error) {
       const cause = `cannot connect to ${serverText(error)}, because a certificate has expired`
+      if (isComponent(error)) {
+        const remedy = `${installationOf(error.distribution, undefined).renew} If none has expired, check the clock.`
+        return { cause, remedy, commands: onNode(error, 'kubeadm certs check-expiration') }
+      }
       const remedy = 'Renew the certificate, and restart the server that uses it. If it has not expired, correct the clock.'
       const isControlPlane = isApiServer(error) || (error.distribution === 'kubeadm' && error.writer !== 'application')
       if (!isControlPlane) return { cause, remedy: `${remedy} In a cluster, it is usually in a Secret of the type kubernetes.io/tls.` }
@@ -103,7 +110,7 @@ export const certificateRules: readonly Rule[] = [
     explain: () => ({
       cause: "rejects the kubelet's serving certificate, which by default is self-signed and lacks the node's IP address",
       remedy:
-        "Set serverTLSBootstrap: true in each kubelet's configuration, and approve the requests. In a test cluster, the client can skip the check instead, as metrics-server does with --kubelet-insecure-tls.",
+        "Set serverTLSBootstrap: true in each kubelet's configuration, and approve the requests. In a test cluster, the client can skip the check instead, as metrics-server does with --kubelet-insecure-tls, and the API server without --kubelet-certificate-authority.",
       commands: ['kubectl get csr'],
     }),
   },
@@ -122,13 +129,18 @@ export const certificateRules: readonly Rule[] = [
     patterns: [
       /certificate is valid for .{1,600}?, not (?<name>[\w.:-]{0,200}\w)/,
       /cannot validate certificate for (?<name>[\w.:-]{1,60}) because/,
+      /"(?<name>[\w.:-]{1,60})" does not match any of DNSNames/,
       /wanted to match (?<name>[\w.-]{0,200}\w)/,
       /altnames|subject (?:alternative|name)|hostname mismatch|Common Name field/i,
     ],
     explain(error, { name = 'the name that it connects to' }) {
-      const place = isApiServer(error)
-        ? 'For the API server, that is apiServer.certSANs with kubeadm, and --tls-san with k3s or RKE2.'
+      const elsewhere = isComponent(error)
+        ? "The server's address may have changed."
         : "A Service needs NAME.NAMESPACE.svc. An ingress controller serves its default certificate if the Ingress's TLS Secret is missing or lacks the host."
+      const place =
+        isApiServer(error) && !isComponent(error)
+          ? 'For the API server, that is apiServer.certSANs with kubeadm, and --tls-san with k3s or RKE2.'
+          : elsewhere
       return {
         cause: `rejects a certificate whose subject alternative names (SANs) lack ${name}`,
         remedy: `Connect with a name that the certificate has, or issue it again with that name. ${place}`,
@@ -145,6 +157,11 @@ export const certificateRules: readonly Rule[] = [
       // A server logs this about a client.
       if (error.line.includes('TLS handshake error from')) return undefined
       const cause = `does not trust the CA that signed the certificate of ${serverText(error)}`
+      if (isComponent(error)) {
+        const remedy =
+          'Compare its CA with that of the server. Its kubeconfig or CA file may be left from an earlier cluster, or a proxy may intercept the connection.'
+        return { cause, remedy, commands: onNode(error, 'openssl x509 -noout -fingerprint -sha256 -in /etc/kubernetes/pki/ca.crt') }
+      }
       if (isApiServer(error)) {
         const remedy = `Its CA may be left from an earlier cluster, or a proxy intercepts the connection. ${newKubeconfig(error)} A client in a pod must trust /var/run/secrets/kubernetes.io/serviceaccount/ca.crt.`
         return { cause, remedy, commands: ['kubectl config view --minify'] }
@@ -153,7 +170,7 @@ export const certificateRules: readonly Rule[] = [
         'mount the CA from a ConfigMap, and point SSL_CERT_FILE or the setting of the application at it. For a public server, the image may lack the package ca-certificates.'
       const remedy =
         'Add that CA, or that of a proxy that inspects TLS, to its trust store, and check that the server sends its whole chain.'
-      return { cause, remedy: isComponent(error) ? remedy : `${remedy} ${inPod(error, step)}` }
+      return { cause, remedy: `${remedy} ${inPod(error, step)}` }
     },
   },
   {

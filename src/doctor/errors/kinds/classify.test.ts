@@ -128,7 +128,7 @@ test.each([
 
 test('every command only reads, and follows the rules for commands', () => {
   const readers =
-    /^(?:kubectl (?:get|describe|auth can-i|api-resources|version$|config (?:view|get-contexts)|exec .* -- (?:cat|df))|helm (?:repo )?list|cat|df|ls|lsblk|lsmod|namei|findmnt|getent|free|uname|ss|ip route$|sysctl(?! -w)|timedatectl$)/
+    /^(?:kubectl (?:get|describe|auth can-i|api-resources|version$|config (?:view|get-contexts)|exec .* -- (?:cat|df))|helm (?:repo )?list|cat|df|ls|lsblk|lsmod|namei|findmnt|getent|free|uname|ss|ip (?:route|-brief address)$|openssl x509 -noout|sysctl(?! -w)|timedatectl$)/
   const commands = samples.flatMap(({ text }) => [application, component].flatMap((each) => failureKindOf(text, each)?.commands ?? []))
 
   expect(commands.filter((command) => !readers.test(command))).toEqual([])

@@ -90,11 +90,11 @@ const nodePath = /(?<![\w/])\/(?:etc\/(?:kubernetes|cni)|var\/lib\/(?:kubelet|ku
 const plain = (line: string): string => withoutCredentials(unescaped(bounded(line)))
 
 /** Returns the kind of failure in a line, or undefined if the doctor knows none. */
-export function failureKindOf(text: string, circumstances: Circumstances): FailureKind | undefined {
+export function failureKindOf(text: string, circumstances: Circumstances, among: readonly Rule[] = rules): FailureKind | undefined {
   const { line, match } = matcherOf(bounded(text), (form) => withoutCredentials(form).replace(housekeeping, ''))
   if (podNetworkSetup.test(line)) return undefined
   let error: LoggedError | undefined
-  for (const rule of rules) {
+  for (const rule of among) {
     if (rule.facts && !rule.facts.some((fact) => phrases[fact].test(line))) continue
     const values = rule.patterns ? match(rule.patterns)?.values : {}
     // The words of a wide class also occur in the notice that a program does without something.

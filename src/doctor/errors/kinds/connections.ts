@@ -32,8 +32,9 @@ export const connectionRules: readonly Rule[] = [
     id: 'address-in-use',
     facts: ['address-in-use'],
     explain(error) {
-      const cause = `cannot listen on ${theNamed('port', error.port)}, which another process uses`
-      if (isComponent(error)) return { cause, remedy: 'Find that process, and stop it or move it to another port.', commands: ['ss -ltnp'] }
+      const cause = `cannot listen on ${theNamed('port', error.port)}, which another process already uses`
+      const onHost = 'Find that process, which is often an older instance, and stop it or move it to another port.'
+      if (isComponent(error)) return { cause, remedy: onHost, commands: [error.port ? `ss -ltnp sport = :${error.port}` : 'ss -ltnp'] }
       const step =
         'note that its containers share their ports, and that hostNetwork: true shares those of the node. Also check that command does not start the server twice.'
       return {
@@ -47,9 +48,10 @@ export const connectionRules: readonly Rule[] = [
     id: 'foreign-address',
     patterns: [/(?:\bbind|listen).{0,200}(?:cannot assign requested address|address not available|EADDRNOTAVAIL)/i],
     explain: (error) => ({
-      cause: 'cannot listen on an address that none of its interfaces has',
+      cause: `cannot listen on ${error.host ?? 'an address'}, which none of its interfaces has`,
+      commands: isComponent(error) ? ['ip -brief address'] : [],
       remedy: isComponent(error)
-        ? "Correct the listen address, or restore the node's earlier address."
+        ? "If the node's IP address has changed, assign the old one again, because certificates and kubeconfig files contain it. Otherwise, correct the listen address."
         : `Listen on one of its own addresses, or on 0.0.0.0 if every network that it is in may connect. ${inPod(error, "note that the addresses of Services and nodes are not the pod's own, which is in status.podIP.")}`,
     }),
   },

@@ -114,13 +114,14 @@ export const fileRules: readonly Rule[] = [
           `cannot create ${path}, because the directory ${posix.dirname(path)} does not exist`,
           'mount a volume at that directory, such as an emptyDir for temporary files, or create the directory in the image.',
         )
-      const cause = `cannot find ${path}`
       // Working programs also report the optional files that they lack, but none of a cluster's own files is optional.
       const canPass = !path.startsWith('/etc/kubernetes/')
-      if (isComponent(error)) return { cause, remedy: 'Restore the file, or correct its path.', commands: [sh`ls -l ${path}`], canPass }
+      const onHost = 'Restore the file, or correct its path. A pod sees only the files that its volumes mount.'
+      if (isComponent(error))
+        return { cause: `needs the file ${path}, which does not exist`, remedy: onHost, commands: [sh`ls -l ${path}`], canPass }
       const step =
         "provide it from the image or from a volume: compare the path with mountPath and with the keys of the ConfigMap or Secret. A volume hides the image's files under its mountPath, unless single files are mounted with subPath."
-      const explanation = inMounts(error, cause, step)
+      const explanation = inMounts(error, `cannot find ${path}`, step)
       return explanation && { ...explanation, canPass }
     },
   },

@@ -1,8 +1,11 @@
 /** The limits that a program has exhausted. */
 import { sh } from '../../../base/shell-word.js'
+import { phrases } from '../../logs/phrases.js'
 import { describePod, inPod, isComponent, podFields, whereItRuns } from './advice.js'
 import type { Explanation, LoggedError, Rule } from './failure-kind.js'
 import { pathBeside } from './paths.js'
+
+const exhausted = (name: string): string => `cannot watch files, because ${name} is exhausted on its node`
 
 /** Returns the advice for a sysctl that all pods of a node share. */
 const nodeSysctl = (error: LoggedError, name: string, value: string): Omit<Explanation, 'cause'> => ({
@@ -17,16 +20,16 @@ export const limitRules: readonly Rule[] = [
     facts: ['disk-full', 'too-many-files'],
     patterns: [/(?:inotify|watch).{0,300}no space left|file watchers|inotify watch|ENOSPC.{0,100}\bwatch|\bwatch\b.{0,200}ENOSPC/i],
     explain: (error) => ({
-      cause: "has exhausted the node's inotify watches",
+      cause: exhausted('fs.inotify.max_user_watches'),
       ...nodeSysctl(error, 'fs.inotify.max_user_watches', '524288'),
     }),
   },
   {
     id: 'inotify-instances',
     facts: ['too-many-files'],
-    patterns: [/inotify|fsnotify|watcher/i],
+    patterns: [/inotify|fsnotify|watcher|failed complete|Failed to allocate (?:directory watch|manager object)/i],
     explain: (error) => ({
-      cause: "has exhausted the node's inotify instances",
+      cause: exhausted('fs.inotify.max_user_instances'),
       ...nodeSysctl(error, 'fs.inotify.max_user_instances', '1024'),
     }),
   },
@@ -87,8 +90,8 @@ export const limitRules: readonly Rule[] = [
       const step =
         "raise the storage request of the PersistentVolumeClaim, which needs a StorageClass with allowVolumeExpansion. Files outside a PVC use the node's disk."
       return {
-        cause: `cannot write ${path ?? 'its files'}, because the file system has no free space or inodes`,
-        remedy: `Free up space on that file system, or enlarge it.${isComponent(error) ? '' : ` ${inPod(error, step)}`}`,
+        cause: `cannot write ${path ?? 'its files'}, because the disk is full or has no free inodes`,
+        remedy: `Free up space on that file system, or enlarge it. ${isComponent(error) ? "Delete nothing in etcd's data directory." : inPod(error, step)}`,
         commands: [whereItRuns(error, 'df -h'), whereItRuns(error, 'df -i')],
       }
     },
@@ -144,7 +147,7 @@ export const limitRules: readonly Rule[] = [
   },
   {
     id: 'out-of-memory',
-    facts: ['out-of-memory'],
+    patterns: [phrases['out-of-memory'], /result 'oom-kill'|killed by the OOM killer/],
     explain(error) {
       // The memory of a GPU has no limit in a pod.
       if (/CUDA|GPU|\bHIP\b/.test(error.line)) return undefined

@@ -138,10 +138,10 @@ describe('several logs', () => {
 
   test('a program that runs several components has one log, in which an old exit is past', async () => {
     const k3s = (second, text) => journal(second, 'k3s', text)
-    const exit = k3s(1, 'E0301 00:00:01.000000 9 server.go:1] "Error running ProxyServer" err="open /proc/a: no such file or directory"')
+    const exit = k3s(1, 'E0301 00:00:01.000000 9 server.go:1] "Error running ProxyServer" err="open /srv/a: no such file or directory"')
     const later = routine(10).map((_, at) => k3s(10 + at * 10, 'I0301 00:00:10.000000 9 kubelet_getters.go:1] "Pod status updated"'))
 
-    expect(await headlinesOf([exit, later[0]])).toEqual([expect.stringMatching(/^k3s on one cannot start/)])
+    expect(await headlinesOf([exit, later[0]])).toEqual([expect.stringMatching(/^k3s on one needs the file/)])
     expect(await headlinesOf([exit, later])).toEqual([])
   })
 

@@ -9,6 +9,8 @@ import type { LogRule } from './addon-logs.js'
 import type { Addon } from './addons.js'
 import { patchContainerCommand, restartCommand } from './repairs.js'
 
+const raiseLimit = 'Raise that sysctl, also in /etc/sysctl.d.'
+
 export function daemonErrors(cluster: Snapshot, addon: Addon, pod: Pod): readonly LogRule[] {
   const node = pod.spec?.nodeName ?? ''
   const name = subjectText(addon.subject)
@@ -27,7 +29,7 @@ export function daemonErrors(cluster: Snapshot, addon: Addon, pod: Pod): readonl
       commands: [patchContainerCommand(addon, { securityContext: { privileged: true } })],
     },
     { id: 'conntrackSize', commands: [editConfig, restartCommand(addon)] },
-    onNode('inotifyInstances', 'sysctl -w fs.inotify.max_user_instances=8192'),
+    { id: 'inotifyInstances', ...adviceOn(cluster, node, raiseLimit, 'sysctl -w fs.inotify.max_user_instances=8192') },
     onNode('ipvsModules', 'modprobe -a ip_vs ip_vs_rr ip_vs_wrr ip_vs_sh nf_conntrack'),
     { ...onNode('bridgeNetfilter', loadBridgeNetfilter), because: [networkSubject('BridgeModule', node)] },
     { id: 'flannelRange', commands: [editConfig, restartCommand(addon)] },

@@ -1,6 +1,6 @@
 /** The messages of a component that cannot reach another, or exits for that reason. Any more specific message explains them. */
 import { components, controlPlane } from '../component.js'
-import type { Message } from '../message.js'
+import { type Message, shared } from '../message.js'
 
 const address = String.raw`[\w.:[\]-]{1,100}`
 const failure = String.raw`(?:(?:connect|getsockopt): )?(?<message>connection refused|i/o timeout|no route to host|network is unreachable)`
@@ -87,15 +87,7 @@ export const connectionMessages = {
     confirm: 'curl -k -m 5 https://{server}/livez',
     blames: ['kube-apiserver', 'etcd'],
   },
-  kubeletUnreachable: {
-    is: 'effect',
-    patterns: [new RegExp(`dial tcp (?<server>${address}:10250): ${failure}`)],
-    cause: '{who} cannot reach the kubelet at {server}',
-    remedy:
-      "Allow port 10250 from the cluster's own addresses in the firewall, and check that this is the node's right address. If it is not, set the kubelet's --node-ip.",
-    confirm: 'kubectl get nodes -o wide',
-    blames: ['kubelet'],
-  },
+  kubeletUnreachable: shared('kubelet-unreachable', { is: 'effect', blames: ['kubelet'] }),
   closedConnection: {
     is: 'effect',
     from: ['kubelet'],
@@ -129,11 +121,5 @@ export const connectionMessages = {
     cause: '{who} cannot connect to {server}',
     remedy: 'Check that the address is right, that its server is running, and that routes and firewalls allow the connection.',
   },
-  unknownHost: {
-    is: 'effect',
-    patterns: [/lookup (?<host>[\w.-]{1,253})(?: on \S+)?: (?<message>no such host|.{0,80}(?:timeout|refused|misbehaving|resolution))/],
-    cause: '{who} cannot resolve the host name {host}',
-    remedy: 'Check the name, and the DNS servers in /etc/resolv.conf.',
-    confirm: 'getent hosts {host}',
-  },
+  unknownHost: shared('lookup-on-node', { is: 'effect' }),
 } as const satisfies Record<string, Message>

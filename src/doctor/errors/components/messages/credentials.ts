@@ -1,6 +1,6 @@
 /** The messages about certificates, tokens and permissions between components. */
 import { type Component, components, controlPlane } from '../component.js'
-import type { Message } from '../message.js'
+import { type Message, shared } from '../message.js'
 
 const apiClients: readonly Component[] = components.filter((each) => each !== 'etcd' && each !== 'kube-apiserver')
 const checkExpiration = 'kubeadm certs check-expiration'
@@ -23,14 +23,7 @@ export const credentialMessages = {
     remedy: 'Restore the file if you have a copy. {rejoin}',
     confirm: 'ls -lL {file}',
   },
-  certificateNotYetValid: {
-    is: 'cause',
-    patterns: [/not yet valid: current time (?<now>\S{1,40}) is before (?<start>[\w:+-]{1,40})/],
-    cause: '{who} rejects a certificate that is not valid before {start}, because the clock of {node} shows {now}',
-    remedy: 'Synchronize the clocks of all nodes.',
-    confirm: 'timedatectl',
-    repeats: 3,
-  },
+  certificateNotYetValid: shared('certificate-not-yet-valid', { is: 'cause', repeats: 3 }),
   clientCertificateExpired: {
     is: 'cause',
     from: ['kube-apiserver', 'etcd', 'kubelet'],
@@ -39,40 +32,9 @@ export const credentialMessages = {
     remedy: "{renew} If none has expired, check the kubelets' certificates and the clocks.",
     confirm: checkExpiration,
   },
-  certificateExpired: {
-    is: 'cause',
-    patterns: [
-      /(?<![\w.-])(?<peer>[\w.-]{1,100}:(?:6443|8443|2379|2380|10250))\b.{0,400}(?:certificate has expired|tls: expired certificate)/,
-      /certificate has expired|tls: expired certificate/,
-    ],
-    cause: '{who} cannot connect to {peer|a server}, because a certificate has expired',
-    remedy: '{renew} If none has expired, check the clock.',
-    confirm: checkExpiration,
-    repeats: 3,
-  },
-  kubeletServingCertificate: {
-    is: 'cause',
-    patterns: [/:10250\b.{0,400}(?:signed by unknown authority|doesn't contain any IP SANs)/],
-    cause: "{who} rejects a kubelet's serving certificate, which by default is self-signed and lacks the node's IP address",
-    remedy:
-      "Set serverTLSBootstrap to true for each kubelet, and approve the requests. In a test cluster, the client can skip the check instead: remove the API server's --kubelet-certificate-authority, or pass --kubelet-insecure-tls to metrics-server.",
-    confirm: 'kubectl get csr',
-    repeats: 3,
-  },
-  certificateName: {
-    is: 'cause',
-    patterns: [
-      /certificate is valid for .{1,600}?, not (?<name>[\w.:-]{0,200}\w)/,
-      /cannot validate certificate for (?<name>\S{1,60}) because it doesn't contain any IP SANs/,
-      /not valid for any names, but wanted to match (?<name>[\w.-]{1,200})/,
-      /tls: "(?<name>[\w.:-]{1,60})" does not match any of DNSNames/,
-      /certificate relies on legacy Common Name field/,
-    ],
-    cause: '{who} rejects a certificate whose subject alternative names (SANs) lack {name|the host name}',
-    remedy: 'Connect with a name that the certificate has, or issue it again with that name or IP address. Its address may have changed.',
-    confirm: 'openssl x509 -noout -ext subjectAltName -in /etc/kubernetes/pki/apiserver.crt',
-    repeats: 3,
-  },
+  certificateExpired: shared('certificate-expired', { is: 'cause', repeats: 3 }),
+  kubeletServingCertificate: shared('kubelet-certificate', { is: 'cause', repeats: 3 }),
+  certificateName: shared('certificate-name', { is: 'cause', repeats: 3 }),
   certificateUsage: {
     is: 'cause',
     patterns: [/certificate specifies an incompatible key usage/],
@@ -88,18 +50,7 @@ export const credentialMessages = {
     confirm: checkExpiration,
     isLikely: true,
   },
-  unknownCa: {
-    is: 'cause',
-    patterns: [
-      /(?<![\w.-])(?<peer>[\w.-]{1,100}:(?:6443|8443|443|2379|2380))\b.{0,400}signed by unknown authority/,
-      /signed by unknown authority/,
-    ],
-    cause: '{who} does not trust the certificate of {peer|a server}, which is signed by another CA',
-    remedy:
-      'Compare its CA with that of the server. Its kubeconfig or CA file may be left from an earlier cluster, or a proxy may intercept the connection.',
-    confirm: 'openssl x509 -noout -fingerprint -sha256 -in /etc/kubernetes/pki/ca.crt',
-    repeats: 3,
-  },
+  unknownCa: shared('unknown-ca', { is: 'cause', repeats: 3 }),
   keyMismatch: {
     is: 'cause',
     patterns: [/private key (?:type )?does not match public key/],

@@ -1,6 +1,6 @@
 /** The messages with which any program rejects its flags, files or addresses. They are general, so the table lists them late. */
 import { components } from '../component.js'
-import type { Message } from '../message.js'
+import { type Message, shared } from '../message.js'
 
 export const flagMessages = {
   // The second form is that of Go's flag package, which etcd uses.
@@ -37,25 +37,8 @@ export const flagMessages = {
 } as const satisfies Record<string, Message>
 
 export const fileMessages = {
-  portInUse: {
-    is: 'cause',
-    patterns: [
-      /:(?<port>\d{2,5}): (?:bind: )?address already in use/i,
-      /(?:EADDRINUSE|address already in use).{0,80}:(?<port>\d{2,5})\b/,
-      /address already in use/i,
-    ],
-    cause: '{who} cannot listen, because another process already uses port {port|of its address}',
-    remedy: 'Find that process, which is often an older instance, and stop it or move it to another port.',
-    confirm: 'ss -ltnp sport = :{port}',
-  },
-  foreignAddress: {
-    is: 'cause',
-    patterns: [/listen \w+ (?<address>\S{1,60}): bind: cannot assign requested address/],
-    cause: '{who} cannot listen on {address}, which is not an address of {node}',
-    remedy:
-      "If the node's IP address has changed, assign the old one again, because certificates and kubeconfig files contain it. Otherwise, correct the listen address.",
-    confirm: 'ip -brief address',
-  },
+  portInUse: shared('address-in-use', { is: 'cause' }),
+  foreignAddress: shared('foreign-address', { is: 'cause' }),
   noDefaultRoute: {
     is: 'exit',
     patterns: [/no default routes found|unable to (?:select an IP|find (?:suitable network address|default route))/i],
@@ -91,26 +74,9 @@ export const fileMessages = {
     remedy: 'Check that --kubeconfig is set, and that its file is not empty and has a current context.',
     confirm: 'ls -l /etc/kubernetes',
   },
-  missingFile: {
-    is: 'exit',
-    patterns: [/(?<![\w./@-])(?<file>\/[\w./@-]{1,200})["']?: no such file or directory/i, /ENOENT.{0,60}'(?<file>\/[\w./@-]{1,200})'/],
-    cause: '{who} cannot start, because the file {file} does not exist',
-    remedy: 'Restore the file, or correct its path. A pod sees only the files that its volumes mount.',
-    confirm: 'ls -l {file}',
-  },
-  deniedFile: {
-    is: 'exit',
-    patterns: [/(?<![\w./@-])(?<file>\/[\w./@-]{1,200})["']?: permission denied/i],
-    cause: '{who} has no permission to use {file}',
-    remedy: 'Correct the owner and mode of the file and its directories, and check whether SELinux or AppArmor denies the access.',
-    confirm: 'namei -l {file}',
-  },
-  missingProgram: {
-    is: 'exit',
-    patterns: [/exec: "(?<program>[\w./-]{1,200})": executable file not found/],
-    cause: '{who} cannot find the executable {program}',
-    remedy: 'Install it, or correct the command.',
-  },
+  missingFile: shared('missing-file', { is: 'exit' }),
+  deniedFile: shared('file-permission', { is: 'exit' }),
+  missingProgram: shared('missing-program', { is: 'exit' }),
   invalidSyntax: {
     is: 'exit',
     patterns: [
