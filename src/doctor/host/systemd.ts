@@ -24,7 +24,6 @@ export interface Unit {
   readonly execStart: readonly string[]
   /** The ID of the main process, or 0. */
   readonly pid: number
-  readonly exitStatus: number
   /** The number of automatic restarts since the last manual start. */
   readonly restarts: number
   /** Identifies the current or latest run in the journal. */
@@ -59,7 +58,6 @@ export async function unitOn(view: HostView, name: string): Promise<Unit | undef
     environment: new Map(wordsOf(one('Environment')).map(assignmentOf)),
     execStart: wordsOf(/argv\[\]=(.*?) ; ignore_errors=/.exec(one('ExecStart'))?.[1] ?? ''),
     pid: Number(one('MainPID')),
-    exitStatus: Number(one('ExecMainStatus')),
     restarts: Number(one('NRestarts')),
     invocation: one('InvocationID'),
   }

@@ -1,6 +1,5 @@
 /** Finds stored objects that no configured key can decrypt, from the API server's own error. */
 import { StatusError } from '../../../api/status.js'
-import { ConnectionError } from '../../../client/client.js'
 import { resources } from '../../../client/resources.js'
 import type { Finding } from '../../findings/check.js'
 import { isMessage, matchOf } from '../../errors/components/messages.js'
@@ -43,7 +42,7 @@ async function errorLines({ all: { api } }: Survey, files: readonly EncryptionFi
   try {
     if (api) await api.names(resources.secrets)
   } catch (error) {
-    if (!(error instanceof StatusError || error instanceof ConnectionError)) throw error
+    if (!(error instanceof StatusError)) throw error
     errors.push(error.message)
   }
   if (api && errors.length === 0) return []

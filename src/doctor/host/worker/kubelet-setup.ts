@@ -47,8 +47,6 @@ export interface KubeletSetup {
   readonly kubeconfigPath?: string
   /** Returns the effective value of a KubeletConfiguration field such as "staticPodPath", or undefined if no flag or file sets it. */
   setting(field: string): Setting | undefined
-  /** Returns the unit file, drop-in or environment file with the highest precedence that contains this text outside a comment. */
-  fileWith(text: string): string | undefined
 }
 
 /** Returns undefined if the host has no kubelet, or has not joined a cluster. */
@@ -62,7 +60,7 @@ export async function kubeletSetup(view: HostView): Promise<KubeletSetup | undef
   const kubeconfigPath = pathOf('kubeconfig')
   const configFiles = await readConfigFiles(view, pathOf('config'), flags.get('config-dir')?.value)
   if (!unit?.isRunning && configFiles[0]?.text === undefined && !(await hasJoined(view, kubeconfigPath))) return undefined
-  return { unit, commandLine, flags, configFiles, kubeconfigPath, fileWith, setting: (field) => settingOf(field, flags, configFiles) }
+  return { unit, commandLine, flags, configFiles, kubeconfigPath, setting: (field) => settingOf(field, flags, configFiles) }
 }
 
 /** Returns whether this is the Kubernetes kubelet. Quorate's kubelet is a subcommand. */

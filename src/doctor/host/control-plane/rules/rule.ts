@@ -1,10 +1,9 @@
 /** The contract for the rules that inspect one control plane component. configuration.ts runs them and reports the first problem. */
-import { ConnectionError } from '../../../../client/client.js'
 import type { KubeObject, TypedResource } from '../../../../api/object.js'
-import { StatusError } from '../../../../api/status.js'
 import type { Mention } from '../../../findings/check.js'
 import type { Evidence } from '../../../logs/evidence.js'
 import type { Subject } from '../../../objects/subject.js'
+import { unlessFailed } from '../../../reads/out-of-reach.js'
 import type { Hosts } from '../../host.js'
 import { type Edit, setFlag } from '../edits.js'
 import type { Instance } from '../instances.js'
@@ -64,10 +63,5 @@ export const neighbor = ({ all, host }: Site, component: string): Instance | und
 
 /** Lists objects that only add evidence. Returns none if the API is unavailable or denies the request. */
 export async function listIfAllowed<T extends KubeObject>({ api }: Hosts, resource: TypedResource<T>): Promise<readonly T[]> {
-  try {
-    return (await api?.list(resource)) ?? []
-  } catch (error) {
-    if (error instanceof StatusError || error instanceof ConnectionError) return []
-    throw error
-  }
+  return (api && (await unlessFailed(api.list(resource)))) ?? []
 }
