@@ -1,4 +1,5 @@
 /** The certificates and kubeconfigs of a kubeadm cluster, as listed in "PKI certificates and requirements" on kubernetes.io. */
+import { leaves } from '../../../adm/certs/specs.js'
 import type { ComponentName } from '../control-plane/manifests.js'
 
 export const pkiDirectory = '/etc/kubernetes/pki'
@@ -25,50 +26,25 @@ export interface PairRole extends Role {
   readonly flags?: readonly [certificate: string, key: string]
 }
 
-export const pairRoles: readonly PairRole[] = [
-  {
-    name: 'apiserver',
-    file: 'apiserver',
-    ca: 'ca',
-    usages: ['server'],
-    component: 'kube-apiserver',
-    flags: ['tls-cert-file', 'tls-private-key-file'],
-  },
-  {
-    name: 'apiserver-kubelet-client',
-    file: 'apiserver-kubelet-client',
-    ca: 'ca',
+/** The use of each certificate that `init` generates, in the order of the report. */
+const pairUses: Readonly<Record<string, Pick<PairRole, 'usages' | 'component' | 'flags'>>> = {
+  apiserver: { usages: ['server'], component: 'kube-apiserver', flags: ['tls-cert-file', 'tls-private-key-file'] },
+  'apiserver-kubelet-client': {
     usages: ['client'],
     component: 'kube-apiserver',
     flags: ['kubelet-client-certificate', 'kubelet-client-key'],
   },
-  {
-    name: 'front-proxy-client',
-    file: 'front-proxy-client',
-    ca: 'front-proxy-ca',
-    usages: ['client'],
-    component: 'kube-apiserver',
-    flags: ['proxy-client-cert-file', 'proxy-client-key-file'],
-  },
-  {
-    name: 'apiserver-etcd-client',
-    file: 'apiserver-etcd-client',
-    ca: 'etcd/ca',
-    usages: ['client'],
-    component: 'kube-apiserver',
-    flags: ['etcd-certfile', 'etcd-keyfile'],
-  },
-  { name: 'etcd-server', file: 'etcd/server', ca: 'etcd/ca', usages: ['server'], component: 'etcd', flags: ['cert-file', 'key-file'] },
-  {
-    name: 'etcd-peer',
-    file: 'etcd/peer',
-    ca: 'etcd/ca',
-    usages: ['server', 'client'],
-    component: 'etcd',
-    flags: ['peer-cert-file', 'peer-key-file'],
-  },
-  { name: 'etcd-healthcheck-client', file: 'etcd/healthcheck-client', ca: 'etcd/ca', usages: ['client'] },
-]
+  'front-proxy-client': { usages: ['client'], component: 'kube-apiserver', flags: ['proxy-client-cert-file', 'proxy-client-key-file'] },
+  'apiserver-etcd-client': { usages: ['client'], component: 'kube-apiserver', flags: ['etcd-certfile', 'etcd-keyfile'] },
+  'etcd-server': { usages: ['server'], component: 'etcd', flags: ['cert-file', 'key-file'] },
+  'etcd-peer': { usages: ['server', 'client'], component: 'etcd', flags: ['peer-cert-file', 'peer-key-file'] },
+  'etcd-healthcheck-client': { usages: ['client'] },
+}
+
+export const pairRoles: readonly PairRole[] = Object.entries(pairUses).flatMap(([name, use]) => {
+  const spec = leaves.find((leaf) => leaf.name === name)
+  return spec ? { ...use, name, file: spec.file, ca: spec.authority === 'etcd-ca' ? 'etcd/ca' : spec.authority } : []
+})
 
 /** The user and group that a client certificate needs for its permissions. */
 export interface Identity {
