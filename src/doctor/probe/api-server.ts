@@ -1,6 +1,6 @@
 import { joinHostPort } from '../../base/host-port.js'
-import { resources } from '../../client/resources.js'
 import { hasFailed, tryAddress } from '../../test-pods/attempts.js'
+import { apiServerEndpoints } from '../checks/network/services.js'
 import type { Check } from '../findings/check.js'
 import { controlPlaneNodes, staticPods } from '../checks/control-plane/components.js'
 import { unlessFailed } from '../reads/out-of-reach.js'
@@ -64,11 +64,7 @@ export const apiServerProbe: Check<Probing> = {
 const replyText = { open: 'connected', refused: 'the connection failed', silent: 'no response' } as const
 
 async function endpointsOf(cluster: Snapshot): Promise<readonly Endpoint[]> {
-  const slices = ((await unlessFailed(cluster.list(resources.endpointSlices))) ?? []).filter(
-    ({ metadata }) => metadata.namespace === namespace && metadata.labels?.['kubernetes.io/service-name'] === name,
-  )
-  return slices.flatMap(({ endpoints, ports }) => {
-    const port = ports?.[0]?.port
-    return port ? (endpoints ?? []).flatMap(({ addresses }) => addresses.map((ip) => ({ ip, port }))) : []
-  })
+  const slice = await unlessFailed(apiServerEndpoints(cluster))
+  const port = slice?.ports?.[0]?.port
+  return port ? (slice.endpoints ?? []).flatMap(({ addresses }) => addresses.map((ip) => ({ ip, port }))) : []
 }
