@@ -1,6 +1,7 @@
 /** Reads the settings of a TOML file, even if a mistake or a bundle's redaction has made parts of it invalid. */
-import { parse, TomlError } from 'smol-toml'
+import { parse } from 'smol-toml'
 import { isRecord } from '../../base/record.js'
+import { unlessInvalid } from '../objects/parsing.js'
 
 type Table = Readonly<Record<string, unknown>>
 
@@ -51,11 +52,4 @@ function firstStatement(header: string, lines: readonly string[]): Table {
   return partial
 }
 
-function tryParse(text: string): Table | undefined {
-  try {
-    return parse(text, { integersAsBigInt: 'asNeeded' })
-  } catch (error) {
-    if (error instanceof TomlError) return undefined
-    throw error
-  }
-}
+const tryParse = (text: string): Table | undefined => unlessInvalid(() => parse(text, { integersAsBigInt: 'asNeeded' }))

@@ -3,6 +3,7 @@
  * host, over SSH and from a bundle. It replaces private keys and known forms of tokens in the text that it returns (redact.ts).
  */
 import { QuorateError } from '../../base/errors.js'
+import { memoized } from '../../base/memoized.js'
 import { PartlyChecked } from '../findings/partly-checked.js'
 
 export interface HostView {
@@ -68,15 +69,6 @@ export function watchedView(view: HostView, report: (why: string) => void): Host
 
 /** Returns a view that reads each file and directory, and runs each program, once for all checks. */
 export function cachedView(view: HostView): HostView {
-  return { ...view, file: once(view.file), list: once(view.list), run: once(view.run) }
-}
-
-function once<Key, Result>(read: (key: Key) => Promise<Result>): (key: Key) => Promise<Result> {
-  const results = new Map<string, Promise<Result>>()
-  return (key) => {
-    const name = JSON.stringify(key)
-    const result = results.get(name) ?? read(key)
-    results.set(name, result)
-    return result
-  }
+  const run = memoized((argv) => view.run(JSON.parse(argv)))
+  return { ...view, file: memoized(view.file), list: memoized(view.list), run: (argv) => run(JSON.stringify(argv)) }
 }

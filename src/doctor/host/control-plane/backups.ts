@@ -4,6 +4,7 @@ import { backupSettingsPath, parseBackupSettings } from '../../../adm/config/bac
 import { unitName, unitPath } from '../../../adm/timers/task.js'
 import { sh } from '../../../base/shell-word.js'
 import type { Check, Finding } from '../../findings/check.js'
+import { unlessInvalid } from '../../objects/parsing.js'
 import type { Hosts } from '../host.js'
 import { perHost, type VisibleHost } from '../per-host.js'
 import type { HostView } from '../view.js'
@@ -37,12 +38,8 @@ export const backups: Check<Hosts> = {
 
 async function isTurnedOff(view: HostView): Promise<boolean> {
   const text = await view.file(backupSettingsPath)
-  try {
-    return parseBackupSettings(text).disabled === true
-  } catch {
-    // The backup fails for the same reason, and its status says why.
-    return false
-  }
+  // With invalid settings the backup fails too, and its status says why.
+  return unlessInvalid(() => parseBackupSettings(text))?.disabled === true
 }
 
 /** Returns whether a backup is running, or a node that is new or has just booted still waits for its first one. */

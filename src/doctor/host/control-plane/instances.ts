@@ -2,12 +2,13 @@
 import { sh } from '../../../base/shell-word.js'
 import { posix } from 'node:path'
 import { controlPlaneComponents } from '../../../manifests/control-plane.js'
+import { perRun } from '../../snapshot/per-run.js'
 import { componentUnit } from '../component-unit.js'
 import type { Host, Hosts } from '../host.js'
 import { ifReadable } from '../per-host.js'
 import { lastLinesOn } from '../pod-logs.js'
 import { commandLineOf, failureJournalOf, journalOf, type Unit, unitOn } from '../systemd.js'
-import type { HostView } from '../view.js'
+import type { HostEntry, HostView } from '../view.js'
 import { type Edit, editScript } from './edits.js'
 import { type ComponentName, componentManifests, hostPathOf, type Manifest } from './manifests.js'
 import { flagsIn } from '../../../base/flags-in.js'
@@ -29,23 +30,11 @@ export interface Instance {
 
 /** `quorate etcd install` writes the first file. Guides for etcd without a kubelet put the flags in the second. */
 const etcdServiceFiles = ['/etc/etcd/etcd.env', '/etc/systemd/system/etcd.service']
-const found = new WeakMap<HostView, Promise<readonly Instance[]>>()
 
 /** Returns the components of a host. Throws if the host cannot be read. */
-export function instancesOn(host: Host): Promise<readonly Instance[]> {
+export const instancesOn = perRun(async (host: Host): Promise<readonly Instance[]> => {
   const { view } = host
-  if (!view) return Promise.resolve([])
-  const instances = found.get(view) ?? readInstances(host, view)
-  found.set(view, instances)
-  return instances
-}
-
-/** Returns the components of all hosts that can be read. */
-export async function allInstances({ hosts }: Hosts): Promise<readonly Instance[]> {
-  return (await Promise.all(hosts.map(async (host) => (await ifReadable(instancesOn(host))) ?? []))).flat()
-}
-
-async function readInstances(host: Host, view: HostView): Promise<readonly Instance[]> {
+  if (!view) return []
   const pods = (await componentManifests(view)).map((manifest) => {
     const { component, file, text, flags } = manifest
     return { host, view, component, file, text, flags, manifest }
@@ -66,6 +55,11 @@ async function readInstances(host: Host, view: HostView): Promise<readonly Insta
     }),
   )
   return [...instances, ...services.filter(({ flags }) => flags.has('listen-client-urls')).slice(0, 1)]
+})
+
+/** Returns the components of all hosts that can be read. */
+export async function allInstances({ hosts }: Hosts): Promise<readonly Instance[]> {
+  return (await Promise.all(hosts.map(async (host) => (await ifReadable(instancesOn(host))) ?? []))).flat()
 }
 
 /** The flags are those that systemd has loaded. The file is the one with the most of them. */
@@ -80,7 +74,8 @@ async function serviceInstance(host: Host, view: HostView, component: ComponentN
 }
 
 /** Returns the items of a comma-separated flag. */
-export const listFlag = ({ flags }: Instance, name: string): readonly string[] => flags.get(name)?.split(',').filter(Boolean) ?? []
+export const listFlag = (instance: Instance | undefined, name: string): readonly string[] =>
+  instance?.flags.get(name)?.split(',').filter(Boolean) ?? []
 
 /** Returns the manifest if its volumes take effect. A node that is only a directory runs no containers. */
 export const containerOf = ({ view, manifest }: Instance): Manifest | undefined => (view.canRun ? manifest : undefined)
@@ -91,9 +86,14 @@ export function pathOnHost(instance: Instance, path: string): string | undefined
   return manifest ? hostPathOf(manifest, path) : path
 }
 
+/** Returns the entry of a path in its directory, without reading the file. */
+export async function entryAt(view: HostView, path: string): Promise<HostEntry | undefined> {
+  return (await view.list(posix.dirname(path))).find(({ name }) => name === posix.basename(path))
+}
+
 export async function exists(view: HostView, path: string): Promise<boolean> {
   const normalized = posix.resolve('/', path)
-  return normalized === '/' || (await view.list(posix.dirname(normalized))).some(({ name }) => name === posix.basename(normalized))
+  return normalized === '/' || (await entryAt(view, normalized)) !== undefined
 }
 
 /** Returns the most frequent value. Of equally frequent values, it returns the first. */

@@ -105,7 +105,7 @@ function disallowedProxy(survey: Survey, node: HostPki, credential: Credential):
   const [flag, usual] = ['requestheader-allowed-names', credential.role.name]
   const apiServer = node.components['kube-apiserver']
   const [leaf] = credential.certificate.certificates
-  const allowed = apiServer ? listFlag(apiServer, flag) : []
+  const allowed = listFlag(apiServer, flag)
   const name = leaf ? readCertificateNames(leaf).commonName : ''
   if (!apiServer || allowed.length === 0 || allowed.includes(name)) return []
   const value = [...allowed, name].join(',')

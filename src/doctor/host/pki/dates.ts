@@ -1,11 +1,12 @@
 /** Reports certificates by their dates. A cluster's certificates age together, so each state is one finding for all hosts. */
 import type { X509Certificate } from 'node:crypto'
+import { timestamp } from '../../../base/clock.js'
 import { dayMs } from '../../../base/duration.js'
 import { sh } from '../../../base/shell-word.js'
 import type { Advice, Finding } from '../../findings/check.js'
 import { certificatesSubject } from '../components.js'
 import type { Credential, HostPki } from './inventory.js'
-import { endMs, isoTime, type Pem, startMs } from './pem-files.js'
+import { endMs, type Pem, startMs } from './pem-files.js'
 import { fileText, shortName, subjectsOf, type User, usersOf } from './problem.js'
 import { renew } from './repairs.js'
 import { restartCommands } from './restart.js'
@@ -104,11 +105,11 @@ function findingOf(group: readonly Dated[], noun: string, advice: () => Advice, 
 const nameOf = ({ credential, file }: Dated): string => shortName(credential?.kubeconfig?.path ?? file.path)
 
 function periodText({ node, file, certificate, state }: Dated): string {
-  const period = state === 'early' ? `valid from ${isoTime(startMs(certificate))}` : `valid until ${isoTime(endMs(certificate))}`
+  const period = state === 'early' ? `valid from ${timestamp(startMs(certificate))}` : `valid until ${timestamp(endMs(certificate))}`
   return `${fileText(node, file)} on ${node.host.node}: ${period}`
 }
 
-const clockAdvice = (nowMs: number): string => `Check the clock, which shows ${isoTime(nowMs)}.`
+const clockAdvice = (nowMs: number): string => `Check the clock, which shows ${timestamp(nowMs)}.`
 
 function caAdvice({ all, nodes }: Survey, state: State): Advice {
   if (state === 'early') return { remedy: `${clockAdvice(all.nowMs)} If it is right, the CA was created while a clock was ahead.` }

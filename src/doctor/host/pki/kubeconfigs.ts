@@ -1,8 +1,8 @@
 /** Reads the credentials in a kubeconfig on a host. */
 import { posix } from 'node:path'
-import { messageOf } from '../../../base/errors.js'
-import { type Config, currentCluster, currentUser, entryNamed, parseKubeconfig } from '../../../client/kubeconfig/config.js'
+import { type Config, currentCluster, currentUser, entryNamed } from '../../../client/kubeconfig/config.js'
 import type { HostView } from '../view.js'
+import { parsedKubeconfig } from '../worker/kubeconfig.js'
 import { type Pem, parsePem, readPem } from './pem-files.js'
 import type { KubeconfigRole } from './roles.js'
 
@@ -44,12 +44,8 @@ export async function readKubeconfig(view: HostView, role: KubeconfigRole, path:
 function parsed(text: string | undefined, path: string): Config | string {
   if (text === undefined) return 'does not exist'
   if (text.trim() === '') return 'is empty'
-  let config: Config
-  try {
-    config = parseKubeconfig(text, path)
-  } catch (error) {
-    return `is not a valid kubeconfig: ${messageOf(error).replace(`${path}: `, '').split('\n', 1)[0]}`
-  }
+  const { config, error = '' } = parsedKubeconfig(text, path)
+  if (!config) return `is not a valid kubeconfig: ${error.replace(`${path}: `, '').split('\n', 1)[0]}`
   const { contexts, currentContext } = config
   return currentContext && !entryNamed(contexts, currentContext) ? `does not define its current context ${currentContext}` : config
 }

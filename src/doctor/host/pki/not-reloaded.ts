@@ -1,13 +1,15 @@
 /** Finds components that still use a certificate after it was replaced on disk. */
+import { timestamp } from '../../../base/clock.js'
 import type { Finding } from '../../findings/check.js'
 import { isMessage } from '../../errors/components/messages.js'
 import { logQuote } from '../../logs/evidence.js'
 import { servedCertificateSubject } from '../../objects/subject.js'
+import { entryAt } from '../control-plane/instances.js'
 import { lastLinesOn, startedMsOn } from '../pod-logs.js'
 import { runPatiently } from '../sockets.js'
 import type { Credential, HostPki } from './inventory.js'
 import { apiServerUrl, requiredNames } from './names.js'
-import { coversName, isCurrent, isoTime, parsePem, summaryOf } from './pem-files.js'
+import { coversName, isCurrent, parsePem, summaryOf } from './pem-files.js'
 import { fileText, subjectsOf } from './problem.js'
 import { restartCommands } from './restart.js'
 import type { Survey } from './survey.js'
@@ -73,9 +75,8 @@ async function staleClient(node: HostPki, credential: Credential): Promise<Stale
 /** Returns one line of evidence if the file is newer than its component's process. */
 async function changeAfterStart(node: HostPki, { role, certificate: { path } }: Credential): Promise<string[]> {
   const { view } = node.host
-  const at = path.lastIndexOf('/')
-  const [entries, startedMs] = await Promise.all([view.list(path.slice(0, at)), startedMsOn(view, role.component ?? '')])
-  const changedMs = entries.find(({ name }) => name === path.slice(at + 1))?.modifiedMs ?? 0
+  const [entry, startedMs] = await Promise.all([entryAt(view, path), startedMsOn(view, role.component ?? '')])
+  const changedMs = entry?.modifiedMs ?? 0
   if (startedMs === undefined || changedMs < startedMs + precisionMs) return []
-  return [`${fileText(node, { path })} changed at ${isoTime(changedMs)}, but ${role.component} started at ${isoTime(startedMs)}`]
+  return [`${fileText(node, { path })} changed at ${timestamp(changedMs)}, but ${role.component} started at ${timestamp(startedMs)}`]
 }

@@ -1,6 +1,7 @@
 /** Parses the certificates and keys that the doctor reads on a host. A private key arrives as its public key (redact.ts). */
 import { createPublicKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
+import { timestamp } from '../../../base/clock.js'
 import { withoutBrackets } from '../../../base/host-port.js'
 import { pemBlocks, pemCertificates } from '../../../base/pem.js'
 import { unlessInvalid } from '../../objects/parsing.js'
@@ -66,10 +67,8 @@ export function hostsIn(urls: string | undefined): string[] {
 export function summaryOf(certificate: X509Certificate): string {
   const { subject, issuer, fingerprint256 } = certificate
   const names = `subject ${oneLine(subject)}, issuer ${oneLine(issuer)}`
-  return `${names}, valid from ${isoTime(startMs(certificate))} to ${isoTime(endMs(certificate))}, SHA-256 ${fingerprint256.slice(0, 11)}`
+  return `${names}, valid from ${timestamp(startMs(certificate))} to ${timestamp(endMs(certificate))}, SHA-256 ${fingerprint256.slice(0, 11)}`
 }
 
 /** Node.js returns undefined for an empty name. */
 const oneLine = (name: string | undefined): string => name?.replaceAll('\n', ', ') ?? 'empty'
-
-export const isoTime = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`

@@ -1,5 +1,6 @@
 /** Finds a fenced cluster that may be the one to keep, and describes both ways forward. Only the operator knows which writes matter. */
 import { hasLeader } from '../../../../adm/etcd/health/report.js'
+import { timestamp } from '../../../../base/clock.js'
 import { sh } from '../../../../base/shell-word.js'
 import { endpointOf, storedReplacement } from '../../../../storage/etcd/fence/cluster-views.js'
 import { perRun } from '../../../snapshot/per-run.js'
@@ -63,7 +64,7 @@ async function withSuccessor(hosts: Hosts, roster: Roster, fenced: Side): Promis
   return {
     why: reasons[activity],
     evidence: [
-      ...(time ? [`the restore took place at about ${timeText(time.beganMs)}`] : []),
+      ...(time ? [`the restore took place at about ${timestamp(time.beganMs)}`] : []),
       ...writesText('the fenced cluster', writes),
       ...writesText('the restored cluster', currentWrites),
     ],
@@ -103,16 +104,14 @@ async function allFenced(hosts: Hosts, sides: readonly Side[]): Promise<FenceCho
   }
 }
 
-const timeText = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z')
-
 function writesText(cluster: string, writes: LastWrites | undefined): readonly string[] {
   if (!writes) return [`the last writes of ${cluster} were not read`]
   const servedMs = latest(writes.leases.map(({ renewedMs }) => renewedMs))
   return [
-    ...(servedMs === undefined ? [] : [`${cluster} last renewed a Lease at ${timeText(servedMs)}`]),
+    ...(servedMs === undefined ? [] : [`${cluster} last renewed a Lease at ${timestamp(servedMs)}`]),
     ...userWrites(writes)
       .slice(0, writesShown)
-      .map(({ name, userMs }) => `${cluster} wrote ${clipped(name)} at ${userMs === undefined ? 'an unknown time' : timeText(userMs)}`),
+      .map(({ name, userMs }) => `${cluster} wrote ${clipped(name)} at ${userMs === undefined ? 'an unknown time' : timestamp(userMs)}`),
   ]
 }
 

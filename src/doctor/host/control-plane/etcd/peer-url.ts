@@ -9,7 +9,7 @@ import { listFlag } from '../instances.js'
 import { etcdCommands } from './advice.js'
 import { type MemberState, mayHaveData, type Roster } from './roster.js'
 
-const advertisedBy = ({ instance }: MemberState): readonly string[] => (instance ? listFlag(instance, 'initial-advertise-peer-urls') : [])
+const advertisedBy = ({ instance }: MemberState): readonly string[] => listFlag(instance, 'initial-advertise-peer-urls')
 
 export function hasWrongPeerUrl(state: MemberState): boolean {
   const advertised = advertisedBy(state)

@@ -84,9 +84,8 @@ export function hasYielded({ members, outsiders }: Roster, { answer }: Place): b
   return answer?.status !== undefined && replacementOf(answer.status.clusterId, views)?.hasYielded === true
 }
 
-function aliasesOf(etcd: Instance | undefined): readonly string[] {
-  return etcd ? ['name', 'advertise-client-urls', 'initial-advertise-peer-urls'].flatMap((flag) => listFlag(etcd, flag)) : []
-}
+const aliasesOf = (etcd: Instance | undefined): readonly string[] =>
+  ['name', 'advertise-client-urls', 'initial-advertise-peer-urls'].flatMap((flag) => listFlag(etcd, flag))
 
 /** Throws EtcdUnreachable if no member responds and the reason does not show that they are down. */
 export function requireAnswer(answers: readonly EtcdAnswer[]): void {

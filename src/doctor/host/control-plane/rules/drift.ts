@@ -1,6 +1,5 @@
 /** Compares a component with its instances on the other control plane nodes. */
-import { posix } from 'node:path'
-import { type Instance, mostFrequent } from '../instances.js'
+import { entryAt, type Instance, mostFrequent } from '../instances.js'
 import { releaseOf } from './flags.js'
 import { type Rule, type Site, wrongFlag } from './rule.js'
 
@@ -78,10 +77,7 @@ async function modelFor(site: Site, valueOf: (instance: Instance) => string | un
   const dated = await Promise.all(
     site.all
       .filter(({ component }) => component === site.component)
-      .map(async (instance) => {
-        const entries = await instance.view.list(posix.dirname(instance.file))
-        return { instance, modifiedMs: entries.find(({ name }) => name === posix.basename(instance.file))?.modifiedMs ?? 0 }
-      }),
+      .map(async (instance) => ({ instance, modifiedMs: (await entryAt(instance.view, instance.file))?.modifiedMs ?? 0 })),
   )
   const oldestFirst = dated.sort((a, b) => a.modifiedMs - b.modifiedMs).map(({ instance }) => instance)
   const usual = mostFrequent(oldestFirst.map(valueOf))

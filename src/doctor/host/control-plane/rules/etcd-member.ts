@@ -29,7 +29,7 @@ export const wrongMemberUrls: Rule = async (site) => {
     const [advertised] = addressesOf(listFlag(site, advertise))
     if (!advertised || listeners.length === 0) continue
     const apiServer = field === 'clientUrls' ? neighbor(site, 'kube-apiserver') : undefined
-    const loopback = addressesOf(apiServer ? listFlag(apiServer, 'etcd-servers') : []).filter(
+    const loopback = addressesOf(listFlag(apiServer, 'etcd-servers')).filter(
       ({ host, port, scheme }) => isLoopback(host) && port === advertised.port && scheme === advertised.scheme,
     )
     const expected = [...new Set([...loopback, advertised].map(urlOf))].join(',')

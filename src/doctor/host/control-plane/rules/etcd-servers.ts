@@ -42,7 +42,6 @@ export const wrongEtcdServers: Rule = async (site) => {
 
 /** Returns the client URLs of the member on the API server's own host. kubeadm's member also listens on the loopback address. */
 function localUrls(etcd: Instance | undefined): readonly string[] {
-  if (!etcd) return []
   const advertised = addressesOf(listFlag(etcd, 'advertise-client-urls'))
   const listening = addressesOf(listFlag(etcd, 'listen-client-urls')).filter(({ host }) => !isWildcard(host))
   return [...advertised.map((address) => ({ ...address, host: '127.0.0.1' })), ...listening].map(urlOf)

@@ -4,9 +4,10 @@ import { matchOf } from '../../../errors/components/messages.js'
 import apiServerFlags from '../../../../component-base/flags/data/kube-apiserver.json' with { type: 'json' }
 import controllerManagerFlags from '../../../../component-base/flags/data/kube-controller-manager.json' with { type: 'json' }
 import schedulerFlags from '../../../../component-base/flags/data/kube-scheduler.json' with { type: 'json' }
-import { type FlagDefinition, FlagError, parseFlags } from '../../../../component-base/flags/flags.js'
+import { type FlagDefinition, parseFlags } from '../../../../component-base/flags/flags.js'
 import { apiServerOwnFlags, controllerManagerOwnFlags, permissiveConfigFlag } from '../../../../component-base/flags/own-flags.js'
 import { errorLine } from '../../../logs/log-lines.js'
+import { unlessInvalid } from '../../../objects/parsing.js'
 import { nearestWord } from '../../../objects/typos.js'
 import { replaceText } from '../edits.js'
 import { expectedFlag, isNodeSpecific } from '../expected.js'
@@ -57,13 +58,8 @@ export const invalidValue: Rule = (site) => {
 }
 
 function isValid(definition: FlagDefinition, value: string): boolean {
-  try {
-    parseFlags({ component: '', definitions: [definition], implemented: new Set([definition.name]) }, [`--${definition.name}=${value}`])
-    return true
-  } catch (error) {
-    if (error instanceof FlagError) return false
-    throw error
-  }
+  const table = { component: '', definitions: [definition], implemented: new Set([definition.name]) }
+  return unlessInvalid(() => parseFlags(table, [`--${definition.name}=${value}`])) !== undefined
 }
 
 const requiredFlags = /^(service-account-(issuer|key-file|signing-key-file)|tls-.*-file|kubeconfig|(peer-)?(cert|key|trusted-ca)-file)$/

@@ -14,10 +14,7 @@ import { clientAt, connectionTo, holds, remoteStation, type Station } from './st
 
 const instanceOn = ({ instances }: Station, name: string): Instance | undefined => instances.find(({ component }) => component === name)
 
-function flagOn(station: Station, component: string, flag: string): readonly string[] {
-  const instance = instanceOn(station, component)
-  return instance ? listFlag(instance, flag) : []
-}
+const flagOn = (station: Station, component: string, flag: string): readonly string[] => listFlag(instanceOn(station, component), flag)
 
 const stationAt = ({ stations }: Layout, address: string): Station =>
   stations.find((each) => holds(each, address)) ?? remoteStation(address)
