@@ -131,7 +131,7 @@ function withNeededValues(command: string, output: string, treatment: Treatment)
 
 /** The fields of `Hosts`, of an `EtcdAnswer` and of a finding that the doctor fills with its own words or with names. */
 const ownFields =
-  /^(?:check|area|confidence|kind|namespace|node|name|role|how|cluster|directory|root|sample|logFile|alarm|id|kubernetesUid|replaced|unknownComponents|\w+Id|\w+Command)$/
+  /^(?:check|area|confidence|kind|namespace|node|name|role|how|cluster|directory|root|sample|alarm|id|kubernetesUid|replaced|unknownComponents|\w+Id|\w+Command)$/
 
 /** Treats what the doctor has found out without a view or a client: the state of hosts and of the store, and the findings about access. */
 function treatFacts(facts: unknown, treatment: Treatment): unknown {

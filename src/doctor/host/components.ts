@@ -7,7 +7,7 @@ import { shownLines, errorLine } from '../logs/log-lines.js'
 import { apiServiceSubject, componentSubject, etcdMemberSubject, machineSubject, processSubject, type Subject } from '../objects/subject.js'
 import { clipped } from '../objects/text.js'
 import { componentUnit } from './component-unit.js'
-import { type FatalError, fatalErrorIn } from './fatal-error.js'
+import type { FatalError } from './fatal-error.js'
 import type { Host, HostComponent, Hosts, SharedPart } from './host.js'
 import { ifReadable, unlessPartial } from './per-host.js'
 import { lastLinesOn } from './pod-logs.js'
@@ -36,8 +36,8 @@ export const sharedParts: Check<Hosts> = {
 }
 
 /** Prefers a full disk to the log, which is usually on the same disk and so cannot record that error. */
-function fatalErrorOf({ logFile, fullDirectory }: SharedPart): FatalError | undefined {
-  if (fullDirectory === undefined) return logFile === undefined ? undefined : fatalErrorIn(logFile)
+function fatalErrorOf({ fatalError, fullDirectory }: SharedPart): FatalError | undefined {
+  if (fullDirectory === undefined) return fatalError
   return { message: `the disk of ${fullDirectory} is full`, remedy: 'Free up space on that disk, but delete nothing in that directory.' }
 }
 

@@ -10,6 +10,7 @@ import type { ClusterStatus } from '../../local/status/status.js'
 import { runProgram } from './run-program.js'
 import { diagnose } from '../verdict/diagnose.js'
 import { examine } from '../findings/examination.js'
+import { fatalErrorIn } from './fatal-error.js'
 import { hostChecks } from './checks.js'
 import { components as componentsCheck, sharedParts } from './components.js'
 import { directoryView } from './directory-view.js'
@@ -108,8 +109,8 @@ test('an unreadable manifest is reported with its path', async () => {
 
 test('a store that refuses to start is reported with its own error and recovery steps', async () => {
   const logFile = join(root, 'store.log')
-  const store = { name: 'store', isServing: false, message: 'down', startCommand: 'quorate start store', logFile } as const
-  const found = async () => (await examine(hostChecks, { nowMs, hosts: [], shared: [store] })).found
+  const store = { name: 'store', isServing: false, message: 'down', startCommand: 'quorate start store' } as const
+  const found = async () => (await examine(hostChecks, { nowMs, hosts: [], shared: [{ ...store, fatalError: fatalErrorIn(logFile) }] })).found
   const unexplained = [{ cause: "the cluster's store is down", remedy: 'Start the store.', commands: ['quorate start store'] }]
   expect(await found()).toMatchObject(unexplained)
 
@@ -127,6 +128,12 @@ test('a store that refuses to start is reported with its own error and recovery 
   expect(await found()).toMatchObject(unexplained)
 })
 
+test('the path of a log in a bundle makes the doctor read no file of this machine', async () => {
+  write('store.log', 'quorate: data.mdb is damaged\n')
+  const store = { name: 'store', isServing: false, message: '', startCommand: '', logFile: join(root, 'store.log') } as const
+  expect(await sharedParts.run({ nowMs, hosts: [], shared: [store] })).toMatchObject([{ cause: "the cluster's store is down" }])
+})
+
 test('a store that cannot be queried for alarms is listed as not checked', async () => {
   const storeAnswers = async () => [{ url: 'unix:///store.sock', node: 'store', problem: 'no response', isUnknown: true }]
   const { notChecked } = await examine(hostChecks, { nowMs, hosts: [], shared: [], storeAnswers })
@@ -142,7 +149,7 @@ test('a store that is down is explained by its full disk, although its log says 
 
 test('after space was freed, the log still explains why the store is down', async () => {
   write('store.log', 'Write error: No space left on device position 24576, size 262144quorate: the disk of /data/store is full\n')
-  const store = { name: 'store', isServing: false, message: '', startCommand: '', logFile: join(root, 'store.log') } as const
+  const store = { name: 'store', isServing: false, message: '', startCommand: '', fatalError: fatalErrorIn(join(root, 'store.log')) } as const
   const [finding] = await sharedParts.run({ nowMs, hosts: [], shared: [store] })
   expect(finding?.cause).toBe("the cluster's store is down: the disk of /data/store is full")
 })

@@ -3,6 +3,7 @@ import type { ImageFallbacks } from '../../local/engine/node-image/fallbacks.js'
 import type { Snapshot } from '../snapshot/snapshot.js'
 import type { FileSystem } from './file-systems.js'
 import type { EtcdAnswer } from './control-plane/etcd/answer.js'
+import type { FatalError } from './fatal-error.js'
 import type { HostView } from './view.js'
 
 export interface Host {
@@ -42,8 +43,8 @@ export interface HostComponent {
 export interface SharedPart extends HostComponent {
   readonly name: 'store' | 'load balancer'
   readonly startCommand: string
-  /** The log of its process, if it is a single process. */
-  readonly logFile?: string
+  /** The error that ends the log of its process, if it is a single process. */
+  readonly fatalError?: FatalError
   /** Its data directory, if the disk of that directory is full. */
   readonly fullDirectory?: string
 }

@@ -10,6 +10,7 @@ import { isEngine } from '../../local/engine/engine.js'
 import type { ComponentStatus, NodeStatus } from '../../local/status/probes.js'
 import type { ClusterStatus } from '../../local/status/status.js'
 import type { DoctorTarget } from './doctor.js'
+import { fatalErrorIn } from '../host/fatal-error.js'
 import { directoryView } from '../host/directory-view.js'
 import type { Host, SharedPart } from '../host/host.js'
 import { queryStore } from '../host/local-store.js'
@@ -93,7 +94,7 @@ function storePart({ name, paths }: LocalCluster, { store, tolerance }: ClusterS
     name: 'store',
     isServing: healthy >= store.quorum,
     startCommand: store.kind === 'embedded' ? commandOn(name, 'start store') : sh`quorate up ${name}`,
-    logFile: store.kind === 'embedded' ? paths.log('store') : undefined,
+    fatalError: store.kind === 'embedded' ? fatalErrorIn(paths.log('store')) : undefined,
     fullDirectory: isDiskFull(paths.store) ? paths.store : undefined,
     message: `${healthy} of ${total} members ${healthy === 1 ? 'is' : 'are'} healthy, ${store.quorum} needed`,
   }
