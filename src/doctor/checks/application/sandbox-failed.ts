@@ -90,13 +90,8 @@ function pluginAdvice(cluster: Snapshot, node: string, error: string): Advice {
 }
 
 function knownPluginAdvice(cluster: Snapshot, node: string, error: string): Advice | undefined {
-  if (error.includes('failed to assign an IP address to container'))
-    return {
-      remedy:
-        "The Amazon VPC CNI has no free address. Check that the node's subnet has some left, and that the instance type allows that many pods.",
-    }
   const { bridge } = matchOf('staleBridge', error) ?? {}
   if (bridge) return adviceOn(cluster, node, messages.staleBridge.remedy, sh`ip link delete ${bridge}`)
-  const known = (['pluginMissing', 'addressesExhausted', 'pluginVersion'] as const).find((id) => isMessage(error, id))
+  const known = (['subnetExhausted', 'pluginMissing', 'addressesExhausted', 'pluginVersion'] as const).find((id) => isMessage(error, id))
   return known && { remedy: messages[known].remedy }
 }

@@ -18,14 +18,6 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   [/^(?:FreeDiskSpaceFailed|ImageGCFailed|EvictionThresholdMet) /, 'Free the resource on the node, or give the node more of it.'],
   [/^(?:SystemOOM|OOMKilling) /, 'Set memory requests and limits that match the usage of the pods, or add memory to the node.'],
   [
-    /^Unhealthy Liveness /,
-    'If the application starts slowly, add a startupProbe or raise initialDelaySeconds. Otherwise, check the command, path and port of the livenessProbe.',
-  ],
-  [
-    /^Unhealthy Startup /,
-    'If the application starts slowly, raise failureThreshold in the startupProbe. Otherwise, check its log for errors.',
-  ],
-  [
     /^ContainerGCFailed .*larger than max/,
     'The node has too many exited containers for the kubelet to list. Remove them with the client of its container runtime.',
   ],
@@ -51,6 +43,8 @@ export function warningAdvice(reason: string, message: string, { kind, namespace
   const { probe, result = '' } = probeFailureIn(message) ?? {}
   const remedy = (probe && probeRemedy(probe, result)) ?? remedies.find(([pattern]) => pattern.test(`${reason} ${message}`))?.[1]
   if (remedy) return { remedy }
-  const known = failureKindOf(message, { writer: 'event', pod: kind === 'Pod' ? { namespace, name } : undefined })
+  // The kubelet has several wordings for a failed probe.
+  const text = probe ? `${probe} probe failed: ${result}` : message
+  const known = failureKindOf(text, { writer: 'event', pod: kind === 'Pod' ? { namespace, name } : undefined })
   return known && { remedy: known.remedy, commands: known.commands }
 }

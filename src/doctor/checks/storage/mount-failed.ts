@@ -28,16 +28,11 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     'The node lacks the client for that file system. Install it on every node, such as nfs-common, nfs-utils or cifs-utils.',
   ],
   [/access denied by server/, "Export that path to the nodes' addresses on the NFS server, and check the path in the volume."],
-  [/mount error\(13\)/, "Correct the account name and key in the volume's Secret, and check that the server allows the nodes."],
   [
     /Failed to resolve server|could not resolve address/,
     "The node mounts the volume, and does not use cluster DNS. Use the server's IP address, or a name that the node resolves.",
   ],
   [/reason given by server: No such file/, 'Create that directory on the NFS server, or correct the path in the volume.'],
-  [
-    /mount\.nfs4?: (?:Connection (?:timed out|refused)|No route)/,
-    "Check the server's address, and open TCP port 2049 from the nodes to it.",
-  ],
   [
     /hostPath type check failed|hostPath \S+ doesn't exist|path "[^"]*" does not exist/,
     'Create that path on the node, or correct the path and type of the volume. On kind and minikube, the node is a container or a VM.',
