@@ -18,11 +18,6 @@ export interface Traits extends Relation {
   readonly leadMs: number | undefined
 }
 
-interface Rule {
-  readonly name: string
-  readonly when: (change: Traits) => boolean
-}
-
 /** Objects that are installed together are created within this time. */
 export const installMs = 10_000
 const recentMs = 5 * 60_000
@@ -32,23 +27,15 @@ const deployer = /^(?:kubectl|helm|kustomize|argocd)/
 
 const isByOperator = ({ manager = '' }: Traits): boolean => !deployer.test(manager) && /operator|controller/.test(manager)
 
-const exclusions: readonly Rule[] = [
-  { name: 'a routine change', when: ({ isRoutine }) => isRoutine },
-  // Operators rewrite their objects all the time, so one of those changes precedes any failure.
-  {
-    name: "an operator's upkeep",
-    when: (change) => isByOperator(change) && !change.isOwn && !change.isNeeded && !change.isMentioned,
-  },
-]
-
-const weights: readonly (Rule & { readonly weight: number })[] = [
-  { name: 'the error mentions a field', weight: 4, when: ({ isMentioned }) => isMentioned },
-  { name: 'the object itself fails', weight: 3, when: ({ isOwn }) => isOwn },
-  { name: 'the failure followed soon', weight: 3, when: ({ leadMs = Infinity }) => leadMs >= -installMs && leadMs < recentMs },
-]
-
 /** Returns the name of the first rule by which the change cannot have caused the failure, if any. */
-export const exclusionOf = (change: Traits): string | undefined => exclusions.find(({ when }) => when(change))?.name
+export function exclusionOf(change: Traits): string | undefined {
+  if (change.isRoutine) return 'a routine change'
+  // Operators rewrite their objects all the time, so one of those changes precedes any failure.
+  return isByOperator(change) && !change.isOwn && !change.isNeeded && !change.isMentioned ? "an operator's upkeep" : undefined
+}
 
 /** Returns the weight of the evidence against the change. */
-export const weightOf = (change: Traits): number => weights.reduce((sum, { weight, when }) => sum + (when(change) ? weight : 0), 0)
+export function weightOf({ isMentioned, isOwn, leadMs = Infinity }: Traits): number {
+  const hasFailedSoonAfter = leadMs >= -installMs && leadMs < recentMs
+  return (isMentioned ? 4 : 0) + (isOwn ? 3 : 0) + (hasFailedSoonAfter ? 3 : 0)
+}
