@@ -1,4 +1,5 @@
 /** Infers from a pod's spec the ports on which it listens. */
+import { isReady } from '../../../api/conditions.js'
 import type { Container, ContainerPort, Pod, ServicePort } from '../../../api/types/core-v1.js'
 
 /** Returns the target of a Service port that does not name its targetPort. */
@@ -40,3 +41,8 @@ export function probeTargets({
 
 /** Returns the ports that the container's probes connect to. */
 export const probedPorts = (container: Container): readonly number[] => probeTargets(container).map(({ port }) => port)
+
+/** Returns whether the pod is ready, and has a TCP, HTTP or gRPC probe of the port. */
+export function passesProbe(pod: Pod, port: number): boolean {
+  return isReady(pod) && containersOf(pod).flatMap(probedPorts).includes(port)
+}

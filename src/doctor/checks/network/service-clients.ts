@@ -22,7 +22,7 @@ import { linesOf, type WorkloadLog, workloadLogs } from '../application/workload
 import type { Conclusion } from '../../findings/conclusion.js'
 import { inNamespace } from '../../objects/lookups.js'
 import { callProblem } from './call-problem.js'
-import { containersOf, declared, probedPorts } from './container-ports.js'
+import { containersOf, declared, passesProbe } from './container-ports.js'
 import { meantHost, missingServiceAdvice } from './meant-host.js'
 
 /** A young pod that has failed repeatedly for this long does not merely wait for its Service. */
@@ -213,10 +213,7 @@ function lostTraffic({ graph, known, nowMs }: Snapshot, { caller, call: { servic
   if (!/dial|connect(?!ion|ed)|refused/i.test(error.text) || /\bread\b|(?:returned|responded with|status)\W+5\d\d\b/i.test(error.text))
     return undefined
   // A closed port refuses a connection, so only a refusal needs a probe as proof that the backend listens.
-  const isProbed = (pod: Pod): boolean =>
-    containersOf(pod)
-      .flatMap(probedPorts)
-      .includes(targetPort(pod, used) ?? 0)
+  const isProbed = (pod: Pod): boolean => passesProbe(pod, targetPort(pod, used) ?? 0)
   const isListening = (pod: Pod): boolean =>
     settledMsOf(pod) > 0 && error.ms > settledMsOf(pod) + retriesMs && (error.fact?.kind === 'connection-timeout' || isProbed(pod))
   const backends = graph.backendsOf(service)

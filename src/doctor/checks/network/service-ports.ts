@@ -12,7 +12,7 @@ import { subjectOf } from '../../objects/subject.js'
 import { isPrinted } from '../../objects/unknown-spec.js'
 import { grouped, podsText } from '../../objects/workloads.js'
 import type { Conclusion } from '../../findings/conclusion.js'
-import { containersOf, declared, mentions, numberOf, portsText, probedPorts } from './container-ports.js'
+import { containersOf, declared, mentions, numberOf, passesProbe, portsText, probedPorts } from './container-ports.js'
 import { confirmation } from './service-doubts.js'
 import { labelsText, selectorSubject, servicePortPatch, serviceText } from './services.js'
 
@@ -103,11 +103,6 @@ function wrongProtocol(cluster: Snapshot, { service, pods }: ServiceWithPods, po
   if (probed && application) return problem
   // With only one sign of TCP, wait for a failing client.
   return { why: problem.why, remedy: "If the clients use TCP, correct the protocol of the Service's port.", isLatent: true }
-}
-
-/** Returns whether the pod is ready, and has a TCP, HTTP or gRPC probe of the port. */
-function passesProbe(pod: Pod, port: number): boolean {
-  return isReady(pod) && containersOf(pod).flatMap(probedPorts).includes(port)
 }
 
 /** Matches the ports for metrics, health and a mesh, which often have no Service. */

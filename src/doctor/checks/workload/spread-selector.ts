@@ -39,7 +39,6 @@ export const spreadSelector: Check = {
 }
 
 function countsPods({ labelSelector }: TopologySpreadConstraint, own: Pod, pods: readonly Pod[]): boolean {
-  if (!labelSelector) return false
   const { matches } = labelSelectorOf(labelSelector)
   return matches(own.metadata.labels) || inNamespace(pods, own.metadata.namespace).some(({ metadata }) => matches(metadata.labels))
 }

@@ -2,7 +2,7 @@ import { labelSelectorOf } from '../../../api/selectors/label.js'
 import type { Pod } from '../../../api/types/core-v1.js'
 import type { LabelSelector } from '../../../api/types/meta-v1.js'
 import { resources } from '../../../client/resources.js'
-import { changedAt, msSince } from '../../objects/age.js'
+import { isSettled } from '../../objects/age.js'
 import type { Check, Finding } from '../../findings/check.js'
 import { jsonPatch } from '../../objects/kubectl.js'
 import { unlessFailed } from '../../reads/out-of-reach.js'
@@ -13,9 +13,6 @@ import { nearestWorkload } from '../network/nearest-workload.js'
 import { allowedTrafficSubject, conclusivePolicies } from '../network/policies.js'
 import { labelsText } from '../network/services.js'
 import { templatesOf } from '../network/templates.js'
-
-/** These objects are often applied shortly before their workloads. */
-const graceMs = 60_000
 
 /** Finds policies and budgets that apply to no pod. Unused ones are common, so a workload must nearly match. */
 export const unmatchedSelectors: Check = {
@@ -33,9 +30,7 @@ export const unmatchedSelectors: Check = {
     const all = [
       ...(policies ?? []).map((object) => ({ kind: 'NetworkPolicy', object, field: 'podSelector', selector: object.spec?.podSelector })),
       ...(budgets ?? []).map((object) => ({ kind: 'PodDisruptionBudget', object, field: 'selector', selector: object.spec?.selector })),
-    ].filter(
-      ({ object, selector }) => selector?.matchLabels && !selector.matchExpressions && msSince(cluster.nowMs, changedAt(object)) > graceMs,
-    )
+    ].filter(({ object, selector }) => selector?.matchLabels && !selector.matchExpressions && isSettled(cluster, object))
     const lists = { deployments: cluster.known.deployments, networkPolicies: policies, podDisruptionBudgets: budgets }
     if (all.length === 0) return unlessUnknown([], lists)
     const templates = templatesOf(cluster)

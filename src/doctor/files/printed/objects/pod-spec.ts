@@ -1,5 +1,5 @@
 /** Reads the sections that the descriptions of pods and of pod templates share. */
-import type { PodSpec, Toleration, Volume } from '../../../../api/types/core-v1.js'
+import type { NodeCondition, PodSpec, Toleration, Volume } from '../../../../api/types/core-v1.js'
 import { date, timestampOf } from '../text/ages.js'
 import { containersIn } from './containers.js'
 import { Fields } from './fields.js'
@@ -58,19 +58,10 @@ function tolerationOf(line: string): Toleration[] {
   ]
 }
 
-export interface Condition {
-  readonly type: string
-  readonly status: string
-  readonly lastHeartbeatTime?: string | undefined
-  readonly lastTransitionTime?: string | undefined
-  readonly reason?: string | undefined
-  readonly message?: string | undefined
-}
-
 const conditionRow = new RegExp(String.raw`^([\w./-]+) +(True|False|Unknown)\b(?: +(${date}) +(${date}))?(?: +(\S+)(?: +(.+))?)?`)
 
 /** Returns the rows of the table Conditions, which has more columns for some kinds than for others. */
-export function conditionsIn(lines: readonly string[]): Condition[] {
+export function conditionsIn(lines: readonly string[]): NodeCondition[] {
   return lines.flatMap((line) => {
     const [, type, status, heartbeat, transition, reason, message] = conditionRow.exec(line) ?? []
     if (!type || !status) return []
