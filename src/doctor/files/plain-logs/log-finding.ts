@@ -18,6 +18,8 @@ const cut = /\S>$|…|\w\.\.\.\w/
 const noRepair =
   'Working programs also log this, and the text shows no harm, so change nothing yet. If something fails, pass a later part of the log, or run the doctor on the cluster.'
 
+const ifItFails = 'The text does not show a failure, so the next step is needed only if something does not work.'
+
 /** A log often lacks the name of its node, so findings link to each other by the component alone. */
 const subjectOf = (component: Component): Subject => componentSubject(component, '')
 
@@ -31,6 +33,7 @@ export function findingOf(stream: SavedStream, reading: Reading): Finding {
   const confirmation = withholdsRepair ? undefined : statement.script
   const script = kind && !withholdsRepair ? undefined : (confirmation ?? moreOfLog(stream, component))
   const advice = [
+    !isFailure(course) && !withholdsRepair && match?.row.is !== 'noise' && ifItFails,
     withholdsRepair ? noRepair : statement.remedy,
     !(match && isCertain) && cut.test(line.text) && 'The line is cut, so pass the whole log.',
     script && `${confirmation ? 'To confirm the cause' : 'For more of the log'}, run this as root on ${node ?? 'the node'}.`,
@@ -52,7 +55,7 @@ export function findingOf(stream: SavedStream, reading: Reading): Finding {
   }
 }
 
-/** Working components log errors of every kind. An application's error gets its repair unless the log shows that it kept running. */
+/** Working components log errors of every kind. An application's error gets its repair, under a condition, unless the log shows that it kept running. */
 function mayWork({ lines }: SavedStream, { course, match, line }: Reading, component: Component | undefined): boolean {
   if (isFailure(course)) return false
   return course === 'past' || component !== undefined || match?.row.from !== undefined || keepsRunningAfter(lines, line)

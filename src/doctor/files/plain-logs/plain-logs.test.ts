@@ -215,3 +215,12 @@ test('a component that works gets no repair, and one that fails does', async () 
   expect([working.causes, working.observations[0].advice]).toEqual([[], expect.stringContaining('change nothing yet')])
   expect((await causesOf(crash(0, swap)))[0].advice).not.toContain('change nothing')
 })
+
+test.each([
+  ['ERROR cannot open /etc/app/extra.conf: no such file or directory', true],
+  ['ERROR the frobnicator is out of walruses', true],
+  ['panic: open /etc/app/extra.conf: no such file or directory', false],
+])('the repair for %j has a condition: %s', async (line, hasCondition) => {
+  const { causes, observations } = await diagnoseText(line)
+  expect([...causes, ...observations][0].advice.includes('needed only if something does not work')).toBe(hasCondition)
+})
