@@ -110,7 +110,8 @@ test('an unreadable manifest is reported with its path', async () => {
 test('a store that refuses to start is reported with its own error and recovery steps', async () => {
   const logFile = join(root, 'store.log')
   const store = { name: 'store', isServing: false, message: 'down', startCommand: 'quorate start store' } as const
-  const found = async () => (await examine(hostChecks, { nowMs, hosts: [], shared: [{ ...store, fatalError: fatalErrorIn(logFile) }] })).found
+  const found = async () =>
+    (await examine(hostChecks, { nowMs, hosts: [], shared: [{ ...store, fatalError: fatalErrorIn(logFile) }] })).found
   const unexplained = [{ cause: "the cluster's store is down", remedy: 'Start the store.', commands: ['quorate start store'] }]
   expect(await found()).toMatchObject(unexplained)
 
@@ -149,7 +150,13 @@ test('a store that is down is explained by its full disk, although its log says 
 
 test('after space was freed, the log still explains why the store is down', async () => {
   write('store.log', 'Write error: No space left on device position 24576, size 262144quorate: the disk of /data/store is full\n')
-  const store = { name: 'store', isServing: false, message: '', startCommand: '', fatalError: fatalErrorIn(join(root, 'store.log')) } as const
+  const store = {
+    name: 'store',
+    isServing: false,
+    message: '',
+    startCommand: '',
+    fatalError: fatalErrorIn(join(root, 'store.log')),
+  } as const
   const [finding] = await sharedParts.run({ nowMs, hosts: [], shared: [store] })
   expect(finding?.cause).toBe("the cluster's store is down: the disk of /data/store is full")
 })

@@ -1,8 +1,9 @@
 /** Follows a password of ordinary words from its origin to the report and the bundle. */
 import { describe, expect, test } from 'vitest'
 import { diagnoseBundle } from '../bundle/replay.js'
-import { collectScene, copiesIn, crashingPod, named } from '../bundle/testdata/planted.js'
+import { collectScene, copiesIn, crashingPod, named, nowMs, targetOf } from '../bundle/testdata/planted.js'
 import type { ClusterView } from '../reads/cluster-view.js'
+import { examineCluster } from '../run/doctor.js'
 import { diagnose } from '../verdict/diagnose.js'
 import { redactedReport } from './report.js'
 
@@ -104,4 +105,48 @@ test.each([
   const { diagnosis } = await collectScene({ objects: { pods: [crashingPod('web', container)] }, log: `FATAL ${error}` })
   expect(JSON.stringify(diagnosis)).toContain(error.slice(0, 10))
   expect(JSON.stringify(diagnosis).includes('open-gate')).toBe(isShown)
+})
+
+const mounted = { volumes: [{ name: 'env', secret: { secretName: 'db' } }] }
+const pulling = { imagePullSecrets: [{ name: 'db' }] }
+
+test.each([
+  [mounted, 'invalid value "open-gate"', 'open-gate', false],
+  [pulling, 'invalid value "open-gate"', 'open-gate', true],
+  [mounted, 'invalid file "/etc/app/open-gate"', 'open-gate', true],
+  [mounted, 'invalid variable "OPEN_GATE"', 'OPEN_GATE', true],
+  [mounted, 'got plum-walrus-tundra', 'plum-walrus-tundra', false],
+  [{}, 'got plum-walrus-tundra', 'plum-walrus-tundra', true],
+  [{}, 'Plumtart24: command not found', 'Plumtart24', false],
+  [{}, 'cannot reach Walrus24db', 'Walrus24db', true],
+  [{ hostname: 'Plumtart24' }, 'Plumtart24: command not found', 'Plumtart24', true],
+  [mounted, 'invalid queue "tundra-west"', 'tundra-west', true],
+  [mounted, 'invalid queue "tundra-east"', 'tundra-east', false],
+])('a pod with %j that logs %j shows %s: %s', async (spec, error, value, isShown) => {
+  const objects = {
+    pods: [crashingPod('web-7d9f8b6c5-x2x9z', { envFrom: [{ configMapRef: { name: 'app' } }] }, { spec })],
+    services: [named('walrus24db', { spec: {} })],
+    configmaps: [named('app', { data: { QUEUE: 'tundra-west' } }), named('app', { data: { QUEUE: 'tundra-east' } }, { namespace: 'bank' })],
+    secrets: [named('db', {})],
+  }
+  const { evidence } = (await collectScene({ objects, log: `FATAL ${error}` })).diagnosis
+  expect(evidence.entries.find(({ source }) => source === 'log').text).toBe(`FATAL ${isShown ? error : error.replace(value, '(hidden)')}`)
+})
+
+test.each([
+  [true, ['/secrets/other']],
+  [false, ['/secrets/db', '/secrets/other']],
+])('with --read-secrets %s, the doctor hides the Secrets of a pod that it quotes, and leaves %j unread', async (readsSecrets, paths) => {
+  const idle = {
+    ...crashingPod('idle', {}, { spec: { volumes: [{ name: 'env', secret: { secretName: 'other' } }] } }),
+    status: { phase: 'Succeeded' },
+  }
+  const names = ['db', 'other']
+  const objects = { pods: [crashingPod('web', {}, { spec: mounted }), idle], secrets: names.map((name) => named(name, {})) }
+  const replies = Object.fromEntries(
+    names.map((name) => [`/secrets/${name}`, { status: 200, json: named(name, { data: { a: btoa('walrus') } }) }]),
+  )
+  const { target, unread } = targetOf({ objects, replies, log: 'FATAL line 3: walrus: command not found' })
+  const report = JSON.stringify(await examineCluster(target, { nowMs, readsSecrets }))
+  expect([report.includes('walrus'), [...unread]]).toEqual([!readsSecrets, paths])
 })

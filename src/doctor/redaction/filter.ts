@@ -11,8 +11,8 @@ import { valuesOfSecrets, valuesOfSettings } from '../allowlist/credential-value
 import { hideCredentials } from '../credentials/credentials.js'
 import { isHarmless, suggestsCredential, withoutHarmless } from './harmless-values.js'
 import { type Author, KnownCredentials } from '../credentials/known-credentials.js'
-import { parsedValuesFinder } from './parse-errors.js'
 import { hiddenMark, Replacer } from './replacer.js'
+import { unknownValuesFinder } from './unknown-values.js'
 import { hiddenText, replaceSpans } from '../credentials/spans.js'
 import { inTokenFormats } from '../credentials/token-formats.js'
 
@@ -100,13 +100,13 @@ export function filtersOf(lists: readonly ReadObjects[], secrets: readonly unkno
     parts.filter(([part]) => !part.includes(' ') && !isPlain(part)),
     redactor.keeps,
   )
-  const parsedValuesOf = parsedValuesFinder(lists)
+  const unknownValuesOf = unknownValuesFinder(lists, names)
   return (entry) => {
     const words = new Set(JSON.stringify(entry).split(/\\[nrt]|[^a-z\d-]+/))
     const near = scopesOf(words, scopes)
-    const parsedValuesIn = parsedValuesOf(words)
-    const withoutParsed = (text: string, author: Author): string =>
-      author === 'program' ? replaceSpans(text, parsedValuesIn(text), () => hiddenMark) : text
+    const unknownValuesIn = unknownValuesOf(words)
+    const withoutUnknown = (text: string, author: Author): string =>
+      author === 'program' ? replaceSpans(text, unknownValuesIn(text), () => hiddenMark) : text
     const isNear = (original: string): boolean => names.commands.has(original) || near.some(({ parts }) => parts.has(original))
     const isSubcommand = (piece: string, at: number): boolean => at % 2 === 1 && near.some(({ subcommands }) => subcommands.has(piece))
     const withoutValues = (text: string): string => {
@@ -116,7 +116,7 @@ export function filtersOf(lists: readonly ReadObjects[], secrets: readonly unkno
     }
     return {
       text: (text, author) =>
-        withoutLogins(credentials.text(withoutValues(withoutParsed(text, author)), author)).replaceAll(hiddenMark, hiddenText),
+        withoutLogins(credentials.text(withoutValues(withoutUnknown(text, author)), author)).replaceAll(hiddenMark, hiddenText),
       isSafeCommand: (command) => inCommands.replace(command) === command && !hasToken(command) && credentials.isSafeCommand(command),
     }
   }

@@ -1,10 +1,12 @@
-/** A program that gets a variable from the wrong key of a Secret repeats its value in the error of a parser. The doctor does not know it. */
-import { initAndRegularContainers } from '../../api/pods/containers.js'
+/** A program can repeat a value that the doctor has not read, such as that of a Secret. Only its place and its form can give it away. */
+import { podReferences } from '../../api/pods/references.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { lazily } from '../../base/lazily.js'
+import type { Names } from '../allowlist/names.js'
+import { inPassphrases, inPasswordForms } from '../credentials/password-forms.js'
+import { groupSpans, type Span } from '../credentials/spans.js'
 import { fieldsOf } from '../objects/fields.js'
 import type { ReadObjects } from '../reads/cluster-view.js'
-import { groupSpans, type Span } from '../credentials/spans.js'
 
 const parseError =
   /pars(?:e|ing)|invalid|malformed|convert|unmarshal|decod|input string|not a valid|illegal|\bcast\b|unknown (?:unit|value)/i
@@ -13,26 +15,30 @@ const quoted = /(?<=[ ([])(?<!": )\\*["'`]([^"'`\n]{4,256}?)\\*["'`]/dg
 /** A file and the name of a variable say where the value came from. */
 const place = /^(?:\/[\w.-]+){2,}$|^[A-Z]+(?:_[A-Z\d]+)+$/
 
-export type ParsedValues = (text: string) => readonly Span[]
+type FindValues = (text: string) => readonly Span[]
 
 /** Returns a function that prepares the search for one entry of a report. `words` are all words of that entry. */
-export function parsedValuesFinder(lists: readonly ReadObjects[]): (words: ReadonlySet<string>) => ParsedValues {
+export function unknownValuesFinder(lists: readonly ReadObjects[], names: Names): (words: ReadonlySet<string>) => FindValues {
   const itemsOf = (kind: string): readonly unknown[] => lists.flatMap((list) => (list.kind === kind ? list.items : []))
-  const pods = (itemsOf('Pod') as readonly Pod[]).filter(hasSecretVariables)
+  const pods = itemsOf('Pod') as readonly Pod[]
   return (words) => {
     const named = pods.filter((pod) => words.has(pod.metadata.namespace ?? '') && namesOf(pod).some((name) => words.has(name)))
-    if (named.length === 0) return () => []
     const isNear = (item: unknown): boolean => words.has(String(fieldsOf(fieldsOf(item).metadata).namespace))
     // The other filters decide about the values whose origin is visible.
     const visible = lazily(() => JSON.stringify([named.map(({ spec }) => spec), itemsOf('ConfigMap').filter(isNear)]))
-    return (text) => (parseError.test(text) ? groupSpans(text, [quoted], (value) => !place.test(value) && !visible().includes(value)) : [])
+    const hasSecrets = named.some(getsSecrets)
+    return (text) => {
+      const byForm = [...inPasswordForms(text), ...(hasSecrets ? inPassphrases(text) : [])]
+      const parsed = hasSecrets && parseError.test(text) ? groupSpans(text, [quoted], (value) => !place.test(value)) : []
+      const unknown = [...byForm.filter((span) => !names.has(text.slice(...span).toLowerCase())), ...parsed]
+      return unknown.filter((span) => !visible().includes(text.slice(...span)))
+    }
   }
 }
 
-function hasSecretVariables({ spec }: Pod): boolean {
-  return initAndRegularContainers(spec).some(
-    ({ env, envFrom }) => env?.some(({ valueFrom }) => valueFrom?.secretKeyRef) || envFrom?.some(({ secretRef }) => secretRef),
-  )
+/** Only the kubelet reads the Secrets for pulling images. */
+function getsSecrets({ metadata, spec }: Pod): boolean {
+  return podReferences({ metadata, spec: spec && { ...spec, imagePullSecrets: [] } }).secrets.size > 0
 }
 
 /** Returns the name of a pod, and those that its workload can have. */

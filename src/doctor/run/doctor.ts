@@ -30,7 +30,18 @@ import { redactedReport } from '../redaction/report.js'
 import { repeatingWarnings } from '../signs/repeating-warnings.js'
 import { clusterSigns } from '../signs/cluster-signs.js'
 import { type Snapshot, takeSnapshot } from '../snapshot/snapshot.js'
-import { adminCredentialsSubject, componentSubject, machineSubject, processSubject, type Subject } from '../objects/subject.js'
+import {
+  adminCredentialsSubject,
+  componentSubject,
+  machineSubject,
+  processSubject,
+  type Subject,
+  subjectOf,
+  subjectText,
+} from '../objects/subject.js'
+import { objectsUsedBy } from '../objects/used-objects.js'
+import { unlessFailed } from '../reads/out-of-reach.js'
+import type { Sign } from '../signs/sign.js'
 import { youngObjects } from '../signs/too-young.js'
 import { troublesOf } from '../signs/troubles.js'
 
@@ -169,6 +180,7 @@ async function examineByApi(
   const result = await withContext(cluster, { ...examination, young, troubles })
   const found = await Promise.all(result.found.map((finding) => sparingOperators(cluster, finding)))
   const signs = await clusterSigns(cluster)
+  await readSecretsBehind(cluster, signs)
   const lostLogs = await failingLogs(cluster, access.server)
   const endpointProblems = async (): Promise<readonly Found[]> => {
     if (hosts.fallback && isBalancerDown(hosts)) return (await examine([stoppedEndpoint], access)).found
@@ -183,6 +195,14 @@ async function examineByApi(
     api: cluster,
     fallback: hosts.fallback,
   }
+}
+
+/** With --read-secrets, reads the Secrets of the pods that the report can quote, so that it can hide their values. */
+async function readSecretsBehind({ secretData, known }: Snapshot, signs: readonly Sign[]): Promise<void> {
+  if (!secretData) return
+  const quoted = new Set(signs.flatMap(({ pods }) => pods.map(subjectText)))
+  const used = (known.pods ?? []).filter((pod) => quoted.has(subjectText(subjectOf('Pod', pod)))).flatMap(objectsUsedBy)
+  await Promise.all(used.filter(({ kind }) => kind === 'Secret').map(({ namespace, name }) => unlessFailed(secretData(namespace, name))))
 }
 
 const roleRemedy = 'Ask for the view role, or pass --namespace with a namespace that you can read.'

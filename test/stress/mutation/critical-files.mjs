@@ -69,9 +69,10 @@ export const criticalPaths = {
     'src/doctor/allowlist/credential-values.ts',
     'src/doctor/credentials/known-credentials.ts',
     'src/doctor/credentials/named-credentials.ts',
-    'src/doctor/redaction/parse-errors.ts',
+    'src/doctor/credentials/password-forms.ts',
     'src/doctor/redaction/replacer.ts',
     'src/doctor/redaction/report.ts',
+    'src/doctor/redaction/unknown-values.ts',
   ],
   'Passes an outage or a harmful fix': [
     'src/copy/policies/removed-values.ts',

@@ -27,9 +27,14 @@ export interface Collected {
 }
 
 export const created = '2026-01-01T00:00:00Z'
-const nowMs = Date.parse(created) + 3_600_000
+export const nowMs = Date.parse(created) + 3_600_000
 
-export async function collectScene({ objects = {}, log = '', replies = {}, host, server = 'https://127.0.0.1:1' }: Scene, { showsValues = false } = {}): Promise<Collected> {
+export async function collectScene(scene: Scene, { showsValues = false } = {}): Promise<Collected> {
+  const { target, unread } = targetOf(scene)
+  return { ...(await collectBundle('prod', target, { nowMs, showsValues })), unread: [...unread] }
+}
+
+export function targetOf({ objects = {}, log = '', replies = {}, host, server = 'https://127.0.0.1:1' }: Scene) {
   const unread = new Set(Object.keys({ ...objects, ...replies, ...host?.files, ...host?.programs }))
   const client = clientOver(async ({ path }) => {
     const [key, reply] = Object.entries(replies).find(([each]) => path.includes(each)) ?? []
@@ -46,7 +51,7 @@ export async function collectScene({ objects = {}, log = '', replies = {}, host,
   })
   const hosts = host ? [{ node: 'cp-1', role: 'control-plane' as const, isOn: true, components: [], view: watched(fakeView(host), unread) }] : []
   const access = { server, insecureSkipVerify: false, headers: {} }
-  return { ...(await collectBundle('prod', { access, client, machines: { hosts, shared: [] } }, { nowMs, showsValues })), unread: [...unread] }
+  return { target: { access, client, machines: { hosts, shared: [] } }, unread }
 }
 
 function watched(view: HostView, unread: Set<string>): HostView {
