@@ -33,6 +33,8 @@ test.each([
   'plum_tart_2',
   'Http2Connection',
   'postgres15',
+  'MicroK8s',
+  'v2alpha1',
   'admin12_table',
   'tableadmin_123',
   'plum2.example.com',

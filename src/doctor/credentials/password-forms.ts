@@ -12,8 +12,9 @@ const key =
 
 /** Matches a host, a file or a class, a version, a generated name, an image before its digest, and a part of a URL. */
 const publicWord = /\.[A-Za-z]|^v?\d+\.\d|^[a-z\d]+(?:-[a-z\d]+){2,}$|@sha\d+$|%[\dA-F]{2}/
-/** Matches a hexadecimal number, a time, a quantity, an error code and the suffix of a pod's name. */
-const publicPart = /^(?:(?:0x)?[\da-f]+|[\dTZ.]+|(?:[\d.]+(?:[mnµu]?s|[dhm]))+|[\d.]+[A-Za-z]+|[A-Z]+\d+|[b-df-hj-np-tv-z\d]{5})$/
+/** Matches a hexadecimal number, a time, a quantity, an error code, an API version and the suffix of a pod's name. */
+const publicPart =
+  /^(?:(?:0x)?[\da-f]+|[\dTZ.]+|(?:[\d.]+(?:[mnµu]?s|[dhm]))+|[\d.]+[A-Za-z]+|[A-Z]+\d+|v\d+(?:alpha|beta)\d+|[b-df-hj-np-tv-z\d]{5})$/
 /** People add digits and symbols to a word to make it a password. */
 const decorated = /[a-z]\d|\d[a-z]|[a-z\d][!#$%*+^~]+[a-z\d]/i
 const letterRun = /[A-Z]?[a-z]{3,}|[A-Z]{3,}(?![a-z])/g
@@ -22,7 +23,7 @@ const isKnown = (run: string): boolean => vocabulary.has(run) || defaultPassword
 const unknownWordsIn = (text: string): number => (text.match(letterRun) ?? []).filter((run) => !isKnown(run.toLowerCase())).length
 
 function isDecoratedWord(part: string): boolean {
-  if (!decorated.test(part) || publicPart.test(part)) return false
+  if (!decorated.test(part) || publicPart.test(part) || isKnown(part.toLowerCase())) return false
   const [, stem = ''] = /^([a-z]+)\W?\d{3}/i.exec(part) ?? []
   return looksRandom(part) || unknownWordsIn(part) > 0 || defaultPasswords.includes(stem.toLowerCase())
 }

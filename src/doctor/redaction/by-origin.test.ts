@@ -129,7 +129,8 @@ test.each([
     configmaps: [named('app', { data: { QUEUE: 'tundra-west' } }), named('app', { data: { QUEUE: 'tundra-east' } }, { namespace: 'bank' })],
     secrets: [named('db', {})],
   }
-  const { evidence } = (await collectScene({ objects, log: `FATAL ${error}` })).diagnosis
+  const { evidence, causes } = (await collectScene({ objects, log: `FATAL ${error}` })).diagnosis
+  expect(JSON.stringify(causes).includes(value)).toBe(isShown)
   expect(evidence.entries.find(({ source }) => source === 'log').text).toBe(`FATAL ${isShown ? error : error.replace(value, '(hidden)')}`)
 })
 

@@ -105,8 +105,7 @@ export function filtersOf(lists: readonly ReadObjects[], secrets: readonly unkno
     const words = new Set(JSON.stringify(entry).split(/\\[nrt]|[^a-z\d-]+/))
     const near = scopesOf(words, scopes)
     const unknownValuesIn = unknownValuesOf(words)
-    const withoutUnknown = (text: string, author: Author): string =>
-      author === 'program' ? replaceSpans(text, unknownValuesIn(text), () => hiddenMark) : text
+    const withoutUnknown = (text: string, author: Author): string => replaceSpans(text, unknownValuesIn(text, author), () => hiddenMark)
     const isNear = (original: string): boolean => names.commands.has(original) || near.some(({ parts }) => parts.has(original))
     const isSubcommand = (piece: string, at: number): boolean => at % 2 === 1 && near.some(({ subcommands }) => subcommands.has(piece))
     const withoutValues = (text: string): string => {
@@ -117,7 +116,8 @@ export function filtersOf(lists: readonly ReadObjects[], secrets: readonly unkno
     return {
       text: (text, author) =>
         withoutLogins(credentials.text(withoutValues(withoutUnknown(text, author)), author)).replaceAll(hiddenMark, hiddenText),
-      isSafeCommand: (command) => inCommands.replace(command) === command && !hasToken(command) && credentials.isSafeCommand(command),
+      isSafeCommand: (command) =>
+        inCommands.replace(withoutUnknown(command, 'doctor')) === command && !hasToken(command) && credentials.isSafeCommand(command),
     }
   }
 }

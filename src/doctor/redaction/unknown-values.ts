@@ -3,6 +3,7 @@ import { podReferences } from '../../api/pods/references.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { lazily } from '../../base/lazily.js'
 import type { Names } from '../allowlist/names.js'
+import type { Author } from '../credentials/known-credentials.js'
 import { inPassphrases, inPasswordForms } from '../credentials/password-forms.js'
 import { groupSpans, type Span } from '../credentials/spans.js'
 import { fieldsOf } from '../objects/fields.js'
@@ -15,7 +16,7 @@ const quoted = /(?<=[ ([])(?<!": )\\*["'`]([^"'`\n]{4,256}?)\\*["'`]/dg
 /** A file and the name of a variable say where the value came from. */
 const place = /^(?:\/[\w.-]+){2,}$|^[A-Z]+(?:_[A-Z\d]+)+$/
 
-type FindValues = (text: string) => readonly Span[]
+type FindValues = (text: string, author: Author) => readonly Span[]
 
 /** Returns a function that prepares the search for one entry of a report. `words` are all words of that entry. */
 export function unknownValuesFinder(lists: readonly ReadObjects[], names: Names): (words: ReadonlySet<string>) => FindValues {
@@ -27,9 +28,11 @@ export function unknownValuesFinder(lists: readonly ReadObjects[], names: Names)
     // The other filters decide about the values whose origin is visible.
     const visible = lazily(() => JSON.stringify([named.map(({ spec }) => spec), itemsOf('ConfigMap').filter(isNear)]))
     const hasSecrets = named.some(getsSecrets)
-    return (text) => {
+    // The doctor's own sentences can repeat a word of a program, but none of its parse errors.
+    return (text, author) => {
       const byForm = [...inPasswordForms(text), ...(hasSecrets ? inPassphrases(text) : [])]
-      const parsed = hasSecrets && parseError.test(text) ? groupSpans(text, [quoted], (value) => !place.test(value)) : []
+      const parsed =
+        hasSecrets && author === 'program' && parseError.test(text) ? groupSpans(text, [quoted], (value) => !place.test(value)) : []
       const unknown = [...byForm.filter((span) => !names.has(text.slice(...span).toLowerCase())), ...parsed]
       return unknown.filter((span) => !visible().includes(text.slice(...span)))
     }
