@@ -33,20 +33,26 @@ function credentialsWithin(text: string): readonly string[] {
 export function valuesOfSettings(lists: readonly ReadObjects[], aliases: ReadonlyMap<string, ReadonlySet<string>>): readonly string[] {
   const named = new Set<string>()
   const texts = new Set<string>()
+  for (const [name, value] of settingsIn(lists)) {
+    const isNamed = namesCredential(name) || [...(aliases.get(name) ?? [])].some(namesCredential)
+    if (isNamed && canBeCredential(value)) named.add(value)
+    texts.add(value)
+  }
+  return [...named, ...[...texts].flatMap(credentialsWithin)]
+}
+
+/** Returns each string of the objects that no program has written, and each command line, with the name of its field. */
+export function* settingsIn(lists: readonly ReadObjects[]): Generator<readonly [name: string, value: string]> {
   // A custom resource can be nested too deeply for recursion.
   const pending: [name: string, value: unknown][] = lists.map(({ items }) => ['', items])
   for (let next = pending.pop(); next; next = pending.pop()) {
     const [name, value] = next
-    if (typeof value === 'string') {
-      const isNamed = namesCredential(name) || [...(aliases.get(name) ?? [])].some(namesCredential)
-      if (isNamed && canBeCredential(value)) named.add(value)
-      texts.add(value)
-    } else if (Array.isArray(value)) {
-      if (name === 'command' || name === 'args') texts.add(value.join(' '))
+    if (typeof value === 'string') yield [name, value]
+    else if (Array.isArray(value)) {
+      if (name === 'command' || name === 'args') yield [name, value.join(' ')]
       for (const item of value) pending.push([name, item])
     } else if (isRecord(value)) for (const member of membersOf(value)) pending.push(member)
   }
-  return [...named, ...[...texts].flatMap(credentialsWithin)]
 }
 
 /** The value of a variable or a header has its name in another field. */

@@ -12,7 +12,7 @@ import { hideCredentials } from '../credentials/credentials.js'
 import { isHarmless, suggestsCredential, withoutHarmless } from './harmless-values.js'
 import { type Author, KnownCredentials } from '../credentials/known-credentials.js'
 import { hiddenMark, Replacer } from './replacer.js'
-import { unknownValuesFinder } from './unknown-values.js'
+import { unknownValueFilters } from './unknown-values.js'
 import { hiddenText, replaceSpans } from '../credentials/spans.js'
 import { inTokenFormats } from '../credentials/token-formats.js'
 
@@ -100,12 +100,11 @@ export function filtersOf(lists: readonly ReadObjects[], secrets: readonly unkno
     parts.filter(([part]) => !part.includes(' ') && !isPlain(part)),
     redactor.keeps,
   )
-  const unknownValuesOf = unknownValuesFinder(lists, names)
+  const unknownValuesOf = unknownValueFilters(lists, names)
   return (entry) => {
     const words = new Set(JSON.stringify(entry).split(/\\[nrt]|[^a-z\d-]+/))
     const near = scopesOf(words, scopes)
-    const unknownValuesIn = unknownValuesOf(words)
-    const withoutUnknown = (text: string, author: Author): string => replaceSpans(text, unknownValuesIn(text, author), () => hiddenMark)
+    const { withoutParsed, withoutPasswords } = unknownValuesOf(words)
     const isNear = (original: string): boolean => names.commands.has(original) || near.some(({ parts }) => parts.has(original))
     const isSubcommand = (piece: string, at: number): boolean => at % 2 === 1 && near.some(({ subcommands }) => subcommands.has(piece))
     const withoutValues = (text: string): string => {
@@ -114,10 +113,11 @@ export function filtersOf(lists: readonly ReadObjects[], secrets: readonly unkno
       return pieces.map((piece, at) => (isSubcommand(piece, at) ? piece : inText.replace(piece, isNear))).join('')
     }
     return {
-      text: (text, author) =>
-        withoutLogins(credentials.text(withoutValues(withoutUnknown(text, author)), author)).replaceAll(hiddenMark, hiddenText),
-      isSafeCommand: (command) =>
-        inCommands.replace(withoutUnknown(command, 'doctor')) === command && !hasToken(command) && credentials.isSafeCommand(command),
+      text(text, author) {
+        const rest = withoutValues(author === 'program' ? withoutParsed(text) : text)
+        return withoutPasswords(withoutLogins(credentials.text(rest, author))).replaceAll(hiddenMark, hiddenText)
+      },
+      isSafeCommand: (command) => inCommands.replace(command) === command && !hasToken(command) && credentials.isSafeCommand(command),
     }
   }
 }

@@ -2,12 +2,13 @@
 import { podReferences } from '../../api/pods/references.js'
 import type { Pod } from '../../api/types/core-v1.js'
 import { lazily } from '../../base/lazily.js'
+import { settingsIn } from '../allowlist/credential-values.js'
 import type { Names } from '../allowlist/names.js'
-import type { Author } from '../credentials/known-credentials.js'
 import { inPassphrases, inPasswordForms } from '../credentials/password-forms.js'
-import { groupSpans, type Span } from '../credentials/spans.js'
+import { groupSpans, replaceSpans, type Span } from '../credentials/spans.js'
 import { fieldsOf } from '../objects/fields.js'
 import type { ReadObjects } from '../reads/cluster-view.js'
+import { hiddenMark } from './replacer.js'
 
 const parseError =
   /pars(?:e|ing)|invalid|malformed|convert|unmarshal|decod|input string|not a valid|illegal|\bcast\b|unknown (?:unit|value)/i
@@ -16,28 +17,39 @@ const quoted = /(?<=[ ([])(?<!": )\\*["'`]([^"'`\n]{4,256}?)\\*["'`]/dg
 /** A file and the name of a variable say where the value came from. */
 const place = /^(?:\/[\w.-]+){2,}$|^[A-Z]+(?:_[A-Z\d]+)+$/
 
-type FindValues = (text: string, author: Author) => readonly Span[]
+interface UnknownValueFilters {
+  /** Hides the quoted text in a parse error. */
+  readonly withoutParsed: (text: string) => string
+  /** Hides the words that have the form of a password. Call it last, because the other filters decide about the values of objects. */
+  readonly withoutPasswords: (text: string) => string
+}
 
-/** Returns a function that prepares the search for one entry of a report. `words` are all words of that entry. */
-export function unknownValuesFinder(lists: readonly ReadObjects[], names: Names): (words: ReadonlySet<string>) => FindValues {
+/** Returns a function that builds the filters for one entry of a report. `words` are all words of that entry. */
+export function unknownValueFilters(lists: readonly ReadObjects[], names: Names): (words: ReadonlySet<string>) => UnknownValueFilters {
   const itemsOf = (kind: string): readonly unknown[] => lists.flatMap((list) => (list.kind === kind ? list.items : []))
   const pods = itemsOf('Pod') as readonly Pod[]
+  const settings = lazily(() => Array.from(settingsIn(lists), ([, value]) => value).join('\n'))
+  const isUnknown = (word: string): boolean => !names.has(word.toLowerCase()) && !settings().includes(word)
   return (words) => {
     const named = pods.filter((pod) => words.has(pod.metadata.namespace ?? '') && namesOf(pod).some((name) => words.has(name)))
-    const isNear = (item: unknown): boolean => words.has(String(fieldsOf(fieldsOf(item).metadata).namespace))
-    // The other filters decide about the values whose origin is visible.
-    const visible = lazily(() => JSON.stringify([named.map(({ spec }) => spec), itemsOf('ConfigMap').filter(isNear)]))
     const hasSecrets = named.some(getsSecrets)
-    // The doctor's own sentences can repeat a word of a program, but none of its parse errors.
-    return (text, author) => {
-      const byForm = [...inPasswordForms(text), ...(hasSecrets ? inPassphrases(text) : [])]
-      const parsed =
-        hasSecrets && author === 'program' && parseError.test(text) ? groupSpans(text, [quoted], (value) => !place.test(value)) : []
-      const unknown = [...byForm.filter((span) => !names.has(text.slice(...span).toLowerCase())), ...parsed]
-      return unknown.filter((span) => !visible().includes(text.slice(...span)))
+    const isNear = (item: unknown): boolean => words.has(String(fieldsOf(fieldsOf(item).metadata).namespace))
+    const visible = lazily(() => JSON.stringify([named.map(({ spec }) => spec), itemsOf('ConfigMap').filter(isNear)]))
+    const isParsedValue = (value: string): boolean => !place.test(value) && !visible().includes(value)
+    return {
+      withoutParsed: (text) => (hasSecrets && parseError.test(text) ? hidden(text, groupSpans(text, [quoted], isParsedValue)) : text),
+      withoutPasswords(text) {
+        const spans = [...inPasswordForms(text), ...(hasSecrets ? inPassphrases(text) : [])]
+        return hidden(
+          text,
+          spans.filter((span) => isUnknown(text.slice(...span))),
+        )
+      },
     }
   }
 }
+
+const hidden = (text: string, spans: readonly Span[]): string => replaceSpans(text, spans, () => hiddenMark)
 
 /** Only the kubelet reads the Secrets for pulling images. */
 function getsSecrets({ metadata, spec }: Pod): boolean {
