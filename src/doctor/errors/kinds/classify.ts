@@ -1,7 +1,7 @@
 /** Finds the kind of failure that a line reports, whichever program wrote it. */
 import { addressIn, bounded } from '../../logs/facts.js'
 import { tolerated } from '../../logs/kinds.js'
-import { matcherOf, unescaped } from '../../logs/patterns.js'
+import { type Matcher, matcherOf, unescaped, type Values } from '../../logs/patterns.js'
 import { housekeeping, phrases } from '../../logs/phrases.js'
 import { withoutCredentials } from '../../objects/text.js'
 import { admissionRules } from './admission.js'
@@ -91,21 +91,30 @@ const plain = (line: string): string => withoutCredentials(unescaped(bounded(lin
 
 /** Returns the kind of failure in a line, or undefined if the doctor knows none. */
 export function failureKindOf(text: string, circumstances: Circumstances, among: readonly Rule[] = rules): FailureKind | undefined {
-  const { line, match } = matcherOf(bounded(text), (form) => withoutCredentials(form).replace(housekeeping, ''))
-  if (podNetworkSetup.test(line)) return undefined
+  // Few lines match any rule, and hiding their credentials takes longer than finding that out.
+  const unhidden = matcherOf(bounded(text), (form) => form.replace(housekeeping, ''))
+  const firstAt = among.findIndex((rule) => valuesOf(rule, unhidden))
+  if (firstAt < 0 || podNetworkSetup.test(unhidden.line)) return undefined
+
+  const matcher = matcherOf(bounded(text), (form) => withoutCredentials(form).replace(housekeeping, ''))
   let error: LoggedError | undefined
-  for (const rule of among) {
-    if (rule.facts && !rule.facts.some((fact) => phrases[fact].test(line))) continue
-    const values = rule.patterns ? match(rule.patterns)?.values : {}
-    // The words of a wide class also occur in the notice that a program does without something.
-    if (!values || (rule.isGeneral && tolerated.test(line))) continue
-    error ??= loggedError(line, circumstances)
+  for (const rule of among.slice(firstAt)) {
+    const values = valuesOf(rule, matcher)
+    if (!values) continue
+    error ??= loggedError(matcher.line, circumstances)
     if (rule.isForPods && isComponent(error)) continue
     const explanation = rule.explain(error, values)
     const { id, subject, isGeneral, canPass = false } = rule
     if (explanation) return { id, subject, isGeneral, commands: [], canPass, ...explanation }
   }
   return undefined
+}
+
+function valuesOf({ facts, patterns, isGeneral }: Rule, { line, match }: Matcher): Values | undefined {
+  if (facts && !facts.some((fact) => phrases[fact].test(line))) return undefined
+  const values = patterns ? match(patterns)?.values : {}
+  // The words of a wide class also occur in the notice that a program does without something.
+  return values && isGeneral && tolerated.test(line) ? undefined : values
 }
 
 function loggedError(line: string, circumstances: Circumstances): LoggedError {

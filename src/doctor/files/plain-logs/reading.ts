@@ -39,6 +39,7 @@ const exitBonus = 2
 /** A heavier line has the level of an error, or names a reason. */
 const reasonWeight = errorWeight + 1
 const fewLines = 10
+const timeOfDay = /\d\d:\d\d:\d\d[\d.,]*/g
 
 /** `endMs` is the time at which the log was taken. Returns undefined if the log shows no problem. */
 export function readingOf(stream: SavedStream, endMs: number | undefined): Reading | undefined {
@@ -129,7 +130,13 @@ const isAboutTelemetry = (text: string): boolean => digestOf([{ ms: 0, text }]).
 function rankedReading(stream: SavedStream, hasCrashed: boolean): Reading | undefined {
   const { lines, writer } = stream
   const circumstances = circumstancesOf(stream)
-  const errors = errorLinesOf(lines, (text) => isSpecific(failureKindOf(text, circumstances)))
+  // A log repeats its messages, with other times.
+  const explained = new Map<string, boolean>()
+  const errors = errorLinesOf(lines, (text) => {
+    const message = text.replace(timeOfDay, '')
+    if (!explained.has(message)) explained.set(message, isSpecific(failureKindOf(text, circumstances)))
+    return explained.get(message) === true
+  })
   const [best] = errors
   // In a longer log, a routine line with the word of an error is not worth showing.
   if (!best || (best.isFaint && lines.length > fewLines)) return undefined
