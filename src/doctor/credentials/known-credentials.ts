@@ -111,9 +111,13 @@ function isPresentedAsValue(value: string, before: string, after: string): boole
   return announcement.test(before) || before.endsWith(`${value}:`)
 }
 
-/** Returns a value as it is, in one line, and as JSON and Go quote it. */
+/** Returns a value as it is, in one line, and as JSON quotes it once or twice. Go, Python and PHP each escape more characters. */
 function escapedForms(value: string): readonly string[] {
-  return [value, value.replace(/\s*\n\s*/g, ' '), JSON.stringify(value).slice(1, -1)]
+  const quoted = (text: string): string => JSON.stringify(text).slice(1, -1)
+  const byCode = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+  const json = quoted(value)
+  const dialects = [json.replace(/[<>&]/g, byCode), json.replace(/[^ -~]/g, byCode), json.replaceAll('/', '\\/')]
+  return [value, value.replace(/\s*\n\s*/g, ' '), json, quoted(json), ...dialects]
 }
 
 /** The encoded part of a word can start at any of its characters. */

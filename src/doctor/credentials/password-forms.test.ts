@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { inPassphrases, inPasswordForms } from './password-forms.js'
+import { inPasswordForms, inWeakForms } from './password-forms.js'
 
 const found = (find, text) => find(text).map((span) => text.slice(...span))
 const hex = (length) => '9f3c'.repeat(length / 4)
@@ -18,6 +18,7 @@ test.each([
   'my-s3cr3t',
   'plum7_tart',
   'x9Kq2mZ7',
+  'o\\u0026K4\\u003cvy7',
   'k3j9x8w2p5q7',
   hex(24),
   hex(64).toUpperCase(),
@@ -33,6 +34,7 @@ test.each([
   'plum_tart_2',
   'Http2Connection',
   'postgres15',
+  '\\u003cwalrus\\u003e',
   'MicroK8s',
   'v2alpha1',
   'admin12_table',
@@ -69,5 +71,15 @@ test.each([
   ['www.plum-walrus-tundra', false],
   ['PlumWalrusTundra', false],
 ])('%s is a passphrase: %s', (word, isOne) => {
-  expect(found(inPassphrases, `args: "${word}"`)).toEqual(isOne ? [word] : [])
+  expect(found(inWeakForms, `args: "${word}"`)).toEqual(isOne ? [word] : [])
+})
+
+test.each([
+  ['login -p 82809658 -O', true],
+  ['bad value "82809658"', true],
+  ['login -p 8280965', false],
+  ['read 82809658 bytes', false],
+  ['sleep -t 82809658ms', false],
+])('%s has a PIN: %s', (text, hasOne) => {
+  expect(found(inWeakForms, text)).toEqual(hasOne ? ['82809658'] : [])
 })

@@ -3,7 +3,9 @@ import { looksRandom } from './randomness.js'
 import { groupSpans, type Span } from './spans.js'
 import { defaultPasswords, vocabulary } from './vocabulary.js'
 
-const wordCharacter = String.raw`[^\s"'\x60‘’“”()[\]{}<>,;=:/\\|]`
+/** Go writes "&", "<" and ">" in JSON by their codes. */
+const escapedSymbol = /\\u00(?:26|3c|3e)/g
+const wordCharacter = String.raw`(?:${escapedSymbol.source}|[^\s"'\x60‘’“”()[\]{}<>,;=:/\\|])`
 /** Matches a word of at least 8 characters, without a final period or the host after "@". */
 const word = new RegExp(String.raw`(?<!${wordCharacter})(${wordCharacter}{8,256}?)(?:@[\w-]+\.[\w.-]+|\.*)(?!${wordCharacter})`, 'dg')
 /** Matches a hexadecimal key or a UUID that no label or path marks as an ID. */
@@ -25,18 +27,25 @@ const unknownWordsIn = (text: string): number => (text.match(letterRun) ?? []).f
 function isDecoratedWord(part: string): boolean {
   if (!decorated.test(part) || publicPart.test(part) || isKnown(part.toLowerCase())) return false
   const [, stem = ''] = /^([a-z]+)\W?\d{3}/i.exec(part) ?? []
-  return looksRandom(part) || unknownWordsIn(part) > 0 || defaultPasswords.includes(stem.toLowerCase())
+  return looksRandom(part.replace(/\W/g, '')) || unknownWordsIn(part) > 0 || defaultPasswords.includes(stem.toLowerCase())
 }
 
-const isPassword = (found: string): boolean => !publicWord.test(found) && found.split(/[-_]/).some(isDecoratedWord)
+const isPassword = (found: string): boolean =>
+  !publicWord.test(found) && found.replace(escapedSymbol, '#').split(/[-_]/).some(isDecoratedWord)
 
 export function inPasswordForms(text: string): readonly Span[] {
   return [...groupSpans(text, [word], isPassword), ...groupSpans(text, [key], (found) => /[a-f]/i.test(found))]
 }
 
 const unusualWordsMin = 3
+/** Matches a long number that is a whole argument, or is in quotes. */
+const pin = /(?: -[\w-]+ |["'])(\d{8,})(?![^\s"'\\])/dg
 
-/** Returns the spans of several unusual words that hyphens join. */
-export function inPassphrases(text: string): readonly Span[] {
-  return groupSpans(text, [word], (found) => /^[a-z]+(?:-[a-z]+)+(?:-\d+)?$/i.test(found) && unknownWordsIn(found) >= unusualWordsMin)
+function isPassphrase(found: string): boolean {
+  return /^[a-z]+(?:-[a-z]+)+(?:-\d+)?$/i.test(found) && unknownWordsIn(found) >= unusualWordsMin
+}
+
+/** Returns the spans of PINs, and of several unusual words that hyphens join. These forms are more often harmless. */
+export function inWeakForms(text: string): readonly Span[] {
+  return [...groupSpans(text, [word], isPassphrase), ...groupSpans(text, [pin])]
 }

@@ -78,7 +78,7 @@ describe.each([false, true])('the value of a Secret that was read, with --show-v
   function reported(value: string, text: string, commands: string[] = []) {
     const found = [{ check: 'a', area: 'application' as const, cause: text, about: [], evidence: [text], remedy: text, commands }]
     const items = [crashingPod('postgres', {})]
-    const secrets = [named('db', { data: { a: btoa(value) } })]
+    const secrets = [named('db', { data: { a: Buffer.from(value).toString('base64') } })]
     const view: Partial<ClusterView> = { showsValues, objectsRead: () => [{ group: '', items }], secretsRead: () => secrets }
     return redactedReport(diagnose([{ found, notChecked: [], checked: 1, isIncomplete: false }]), view as ClusterView).causes[0]
   }
@@ -86,6 +86,10 @@ describe.each([false, true])('the value of a Secret that was read, with --show-v
   test.each([
     ['Plum#Tart55', 'parsing "Plum#Tart55"', 'parsing "(hidden)"'],
     ['Plum#Tart55', 'got Plum#Ta ... failed', 'got (hidden) ... failed'],
+    ['a&b<c', 'got "a\\u0026b\\u003cc"', 'got "(hidden)"'],
+    ['grün', 'got "gr\\u00fcn"', 'got "(hidden)"'],
+    ['a/b/c', 'got "a\\/b\\/c"', 'got "(hidden)"'],
+    ['a"b"c', 'got a\\\\\\"b\\\\\\"c', 'got (hidden)'],
     ['root', 'it failed: root was rejected', 'it failed: (hidden) was rejected'],
     ['root', 'it runs as root', 'it runs as root'],
   ])('%s makes the cause %j read %j', (value, text, expected) => expect(reported(value, text)?.cause).toBe(expected))

@@ -4,7 +4,7 @@ import type { Pod } from '../../api/types/core-v1.js'
 import { lazily } from '../../base/lazily.js'
 import { settingsIn } from '../allowlist/credential-values.js'
 import type { Names } from '../allowlist/names.js'
-import { inPassphrases, inPasswordForms } from '../credentials/password-forms.js'
+import { inPasswordForms, inWeakForms } from '../credentials/password-forms.js'
 import { groupSpans, replaceSpans, type Span } from '../credentials/spans.js'
 import { fieldsOf } from '../objects/fields.js'
 import type { ReadObjects } from '../reads/cluster-view.js'
@@ -39,7 +39,7 @@ export function unknownValueFilters(lists: readonly ReadObjects[], names: Names)
     return {
       withoutParsed: (text) => (hasSecrets && parseError.test(text) ? hidden(text, groupSpans(text, [quoted], isParsedValue)) : text),
       withoutPasswords(text) {
-        const spans = [...inPasswordForms(text), ...(hasSecrets ? inPassphrases(text) : [])]
+        const spans = [...inPasswordForms(text), ...(hasSecrets ? inWeakForms(text) : [])]
         return hidden(
           text,
           spans.filter((span) => isUnknown(text.slice(...span))),

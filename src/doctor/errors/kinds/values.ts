@@ -32,7 +32,7 @@ const rules: readonly Rule[] = [
         'has the address of a server in the wrong form, or an empty one',
         /missing port|too many colons/.test(error.line)
           ? 'Write it as HOST:PORT, without a scheme, and with an IPv6 address in brackets.'
-          : 'Write it as SCHEME://HOST:PORT, without quotes, and percent-encode the special characters of a password.',
+          : 'Write it as a URL with a scheme, a host and a port, without quotes, and percent-encode the special characters of a password.',
       ),
   },
   {
