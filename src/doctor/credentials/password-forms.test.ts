@@ -34,6 +34,7 @@ test.each([
   'plum_tart_2',
   'Http2Connection',
   'postgres15',
+  'WalrusException$Tundra',
   '\\u003cwalrus\\u003e',
   'MicroK8s',
   'v2alpha1',
@@ -82,4 +83,12 @@ test.each([
   ['sleep -t 82809658ms', false],
 ])('%s has a PIN: %s', (text, hasOne) => {
   expect(found(inWeakForms, text)).toEqual(hasOne ? ['82809658'] : [])
+})
+
+test.each([
+  ['+ sed -i s/PW/Walrus/4/g file', ['s/PW/Walrus/4/g']],
+  ["log: ++ tundra --user='walrus' --login=plum sleep", ['walrus', 'plum']],
+  ['one + tundra walrus', []],
+])('the trace %s has the unusual words %j', (text, words) => {
+  expect(found(inWeakForms, text)).toEqual(words)
 })

@@ -8,7 +8,8 @@ const quote = String.raw`\\{0,3}["']`
 const maybeQuote = `(?:${quote})?`
 /** Separates the words of a command line, also where Python, JSON or Node.js print them as a list. */
 const gap = `(?:${quote}, ?| {1,8})`
-const quoted = String.raw`\\{0,3}"([^"\n]{1,256}?)\\{0,3}"|'([^'\n]{1,256})'`
+/** Within plain quotes, an escaped quote is a part of the value. */
+const quoted = String.raw`"((?:[^"\\\n]|\\.){1,256})"|\\{0,3}"([^"\n]{1,256}?)\\{0,3}"|'([^'\n]{1,256})'`
 const wordEnd = String.raw`(?=[:;,\])]{0,2}(?:[\s"'\\]|$))`
 const bare = String.raw`([^\s"'\\]{1,256}?)${wordEnd}`
 const argument = `(?:${quoted}|(?!-)${bare})`

@@ -119,6 +119,7 @@ test.each([
   [pulling, 'invalid value "open-gate"', 'open-gate', true],
   [mounted, 'invalid file "/etc/app/open-gate"', 'open-gate', true],
   [mounted, 'invalid variable "OPEN_GATE"', 'OPEN_GATE', true],
+  [{}, 'cannot run ["ipmitool", "-P", "ab\\"walrus"]', 'ab\\"walrus', false],
   [mounted, 'got plum-walrus-tundra', 'plum-walrus-tundra', false],
   [{}, 'got plum-walrus-tundra', 'plum-walrus-tundra', true],
   [{}, 'Plumtart24: command not found', 'Plumtart24', false],
