@@ -32,11 +32,25 @@ const logging = (name, more) => incident(name, { isLogged: true, confidence: 'li
 const diagnosisOf = (all, young = []) => diagnose([{ found: linked(all, [], young), notChecked: [], checked: 1, isIncomplete: false }])
 const causes = (...all) => diagnosisOf(all).causes.map(({ check, leadsTo }) => [check, ...leadsTo])
 
-test('logged errors follow from the server that they blame or from the same change, but not from a shared name', () => {
+test('logged errors follow from the server that they blame or whose change broke them, but not from a shared name or change', () => {
   expect(causes(logging('client', { needs: ['server'] }), incident('server'))).toEqual([['server'], ['client']])
   expect(causes(logging('client', { because: incident('server').finding.about }), incident('server'))).toEqual([['server', 'client']])
   const culprit = change('settings')
-  expect(causes(logging('client', { culprit }), incident('server', { culprit }))).toEqual([['server', 'client']])
+  expect(causes(logging('client', { culprit }), incident('server', { culprit }))).toEqual([['server'], ['client']])
+  const own = incident('server', { culprit: change('server', { isOwn: true }) })
+  expect(causes(logging('client', { culprit: change('server') }), own)).toEqual([['server', 'client']])
+})
+
+test.each([
+  ["OOM command not allowed when used memory > 'maxmemory'", 'password authentication failed for user "shop"', false],
+  ["OOM command not allowed when used memory > 'maxmemory'", undefined, true],
+  ['FATAL: password authentication failed for user "shop"', 'password authentication failed for user "shop"', true],
+  ['dial tcp 10.96.0.7:80: connect: connection refused', 'password authentication failed for user "shop"', true],
+  ['the order has failed', 'password authentication failed for user "shop"', true],
+])('the error %j follows from a field of the spec that causes %j: %s', (error, explained, isEffect) => {
+  const spec = { kind: 'PodSpec', namespace: 'shop', name: 'api' }
+  const field = incident('field', { about: [spec], isLatent: true, evidence: explained ? [logQuote(explained)] : [] })
+  expect(causes(logging('api', { because: [spec], evidence: [logQuote(error)] }), field)).toHaveLength(isEffect ? 1 : 2)
 })
 
 test('failures that share only a namespace are separate, and logged errors rank last', () => {

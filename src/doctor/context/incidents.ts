@@ -2,6 +2,7 @@
 import { groupBy } from '../../api/lists.js'
 import { isSameChange, type Suspect } from '../findings/change.js'
 import { isReached, type Reach } from '../changes/reach.js'
+import { failureKindOf } from '../errors/kinds/classify.js'
 import type { Found } from '../findings/check.js'
 import { quotedFrom } from '../logs/evidence.js'
 import { factOf, isFailedCall } from '../logs/facts.js'
@@ -30,7 +31,8 @@ export function remainingSuspects(incident: Incident, all: readonly Incident[]):
 
 /** Returns the incidents' findings, linked. `starting` has the objects that are not healthy yet, and the workloads of such pods. */
 export function linked(incidents: readonly Incident[], others: readonly Found[], starting: readonly Subject[]): readonly Found[] {
-  const roots = rootCauses([...incidents.map(({ finding }) => finding), ...others])
+  const all = [...incidents.map(({ finding }) => finding), ...others]
+  const roots = rootCauses(all)
   const ordered = incidents.filter(({ finding }) => !finding.isLatent).sort(failuresFirst)
   const leaders = new Map<Incident, Incident>()
   for (const [at, incident] of ordered.entries()) {
@@ -38,7 +40,7 @@ export function linked(incidents: readonly Incident[], others: readonly Found[],
     const candidates = ordered.slice(0, at).filter(({ finding }) => !effects?.includes(finding))
     const leader =
       (effects && candidates.find((each) => roots.has(each.finding) && hasSameError(incident, each))) ??
-      candidates.find((each) => incident.finding.isLogged && hasSameCulprit(incident, each))
+      candidates.find((each) => incident.finding.isLogged && isBrokenBy(incident, each))
     if (leader) leaders.set(incident, leader)
   }
   const followers = groupBy([...leaders.keys()], (each) => leaders.get(each))
@@ -46,12 +48,16 @@ export function linked(incidents: readonly Incident[], others: readonly Found[],
     const leader = leaders.get(incident)
     return leader ? isWaiting(leader) : roots.has(incident.finding) && waitsForStart(incident, starting)
   }
+  const otherFaults = all.flatMap((finding) => specsOfOtherFaults(finding, all))
   return incidents.map((incident): Found => {
     const { finding } = incident
     if (isWaiting(incident)) return { ...finding, isObservation: true, changes: [], rollback: [], culprit: undefined }
     const peers = (followers.get(incident) ?? []).filter((each) => hasSameError(incident, each))
-    const because = [...(finding.because ?? []), ...(leaders.get(incident)?.finding.about ?? [])]
-    return { ...finding, because, sharedWith: peers.flatMap(({ subjects }) => subjects.slice(-1)) }
+    const blamed = (finding.because ?? []).filter((subject) => !otherFaults.includes(subject))
+    const because = [...blamed, ...(leaders.get(incident)?.finding.about ?? [])]
+    // The container fails, so the error that the finding quotes is a symptom of its own.
+    const isLatent = otherFaults.some((spec) => isAbout(finding, spec)) ? undefined : finding.isLatent
+    return { ...finding, because, isLatent, sharedWith: peers.flatMap(({ subjects }) => subjects.slice(-1)) }
   })
 }
 
@@ -67,9 +73,27 @@ function hasSameError(incident: Incident, other: Incident): boolean {
   return isSame && workloadText(incident) !== workloadText(other) && !hasOtherCulprit(incident, other)
 }
 
-function hasSameCulprit({ finding: { culprit } }: Incident, { suspects: [other] }: Incident): boolean {
-  return culprit !== undefined && other !== undefined && isSameChange(culprit, other)
+/** Returns whether the other failure is that of the very object whose change is to blame. A change to a third object links nothing. */
+function isBrokenBy({ finding: { culprit } }: Incident, { suspects: [other] }: Incident): boolean {
+  return culprit !== undefined && other?.isOwn === true && isSameChange(culprit, other)
 }
+
+/** Returns the ID of the specific kind of failure in the last line that a finding quotes. */
+function quotedKindOf({ evidence }: Found): string | undefined {
+  const kind = failureKindOf(quotedFrom('log', evidence).at(-1) ?? '', { writer: 'application' })
+  return kind?.isGeneral ? undefined : kind?.id
+}
+
+/** A container can have two faults. Returns the pod specs whose findings are all about another kind of error than this one. */
+function specsOfOtherFaults(finding: Found, all: readonly Found[]): readonly Subject[] {
+  const { because = [], isLogged, evidence } = finding
+  const own = isLogged && !isFailedCall(factOf(quotedFrom('log', evidence).at(-1) ?? '')) && quotedKindOf(finding)
+  if (!own) return []
+  const mayExplain = (spec: Subject): boolean => all.some((each) => isAbout(each, spec) && (quotedKindOf(each) ?? own) === own)
+  return because.filter((subject) => subject.kind === 'PodSpec' && !mayExplain(subject))
+}
+
+const isAbout = ({ about }: Found, subject: Subject): boolean => about.map(subjectText).includes(subjectText(subject))
 
 /** Returns whether a client only fails to call a server that starts, and no change is to blame. */
 function waitsForStart(incident: Incident, starting: readonly Subject[]): boolean {
