@@ -112,8 +112,41 @@ test('a noisy log displaces no other object, and the report says what it has cut
   const diagnosis = await diagnosisOf([pod('loud'), pod('quiet')], logs)
   const { entries, cut } = diagnosis.evidence
 
-  expect(JSON.stringify(entries).length).toBeLessThan(10_100)
+  expect(JSON.stringify(diagnosis).length).toBeGreaterThan(14_500)
+  expect(JSON.stringify(diagnosis).length).toBeLessThan(15_200)
   expect(cut).toEqual({ count: 41 - entries.length, objects: ['Pod shop/loud'] })
   expect(shownOf(diagnosis)).toHaveLength(5)
   expect(shownOf(diagnosis).join()).toContain('the new rules are rejected')
+})
+
+test("an application's errors come before those of a component and before past ones, and a component's warning is not shown", async () => {
+  const proxy = pod('kube-proxy-a')
+  proxy.metadata.namespace = 'kube-system'
+  const lines = [
+    'ERROR the rules are rejected',
+    'WARN the cache is cold',
+    'ERROR the table is locked',
+    'WARN it is slow',
+    'ERROR it was down',
+  ]
+  const logs = { web: logWith([5, lines[0]], [6, lines[1]], [200, lines[4]]), 'kube-proxy-a': logWith([0.5, lines[2]], [0.4, lines[3]]) }
+  const diagnosis = await diagnosisOf([pod('web'), proxy], logs)
+  expect(textsOf(diagnosis).at(0)).toBe(lines[0])
+  expect(textsOf(diagnosis).at(-1)).toBe(lines[4])
+  expect(
+    shownOf(diagnosis)
+      .map((cause) => cause.split(': ').at(-1))
+      .toSorted(),
+  ).toEqual(['the cache is cold', 'the rules are rejected', 'the table is locked'])
+})
+
+test('the errors of a pod that still serves are kept while another pod of its workload fails', async () => {
+  const pods = [pod('web-0'), pod('web-1', { isCrashing: true })]
+  for (const { metadata } of pods)
+    metadata.ownerReferences = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'web', uid: 'web', controller: true }]
+  const logs = {
+    'web-0': logWith([5, 'ERROR the new rules are rejected']),
+    'web-1': [{ ms: minutesAgo(1), text: 'FATAL the schema is too new' }],
+  }
+  expect(shownOf(await diagnosisOf(pods, logs))).toEqual([expect.stringContaining('the new rules are rejected')])
 })

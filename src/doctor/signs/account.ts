@@ -32,7 +32,8 @@ export interface EvidenceEntry extends Pick<Sign, 'source' | 'container' | 'text
 }
 
 export interface Account {
-  readonly evidence: EvidenceList
+  /** Takes the rest of the diagnosis, whose size leaves the room for the entries. */
+  readonly evidenceBeside: (rest: object) => EvidenceList
   /** The observations for the few unexplained signs that are new or still recur. */
   readonly unexplained: readonly Found[]
 }
@@ -52,10 +53,13 @@ interface Filed extends Sign {
 }
 
 export const evidenceCheck = 'evidence'
-const budgetBytes = 10_000
+/** The entries fill the whole JSON up to this size, but they always get the minimum. */
+const budget = { reportBytes: 15_000, bytesMin: 5_000 }
 const textMax = 400
 const cutObjectsMax = 10
 const unexplainedMax = 5
+/** A pod that starts can fail its probes for a moment. */
+const startMs = 30_000
 
 export function accountFor(signs: readonly Sign[], { causes, remarks, young, namespace }: Report): Account {
   const explainers = causes.map(({ root, effects }) => coverageOf([root, ...effects]))
@@ -65,21 +69,25 @@ export function accountFor(signs: readonly Sign[], { causes, remarks, young, nam
   )
   const isRemarked = coverageOf(remarks)
   const starting = new Set(young.map(subjectText))
-  const isStarting = (sign: Sign): boolean => sign.source !== 'log' && objectsOf(sign).some((object) => starting.has(object))
+  const isStarting = (sign: Sign): boolean =>
+    sign.source !== 'log' && sign.lastMs - sign.firstMs < startMs && objectsOf(sign).some((object) => starting.has(object))
   // Every component complains while the API or its store fails.
   const isApiFailing = causes.some(({ root, isFailure }) => isFailure && root.isClusterWide)
-  const open = ranked
-    .filter(
-      ({ cause, isCurrent, severity, isOfComponent }) => !cause && isCurrent && severity !== 'minor' && !(isOfComponent && isApiFailing),
-    )
-    .filter((sign) => !isRemarked(sign) && !isStarting(sign))
+  const isTelling = ({ severity, isOfComponent }: Sign): boolean =>
+    isOfComponent ? severity === 'error' && !isApiFailing : severity !== 'minor'
+  const open = ranked.filter((sign) => !sign.cause && sign.isCurrent && isTelling(sign) && !isRemarked(sign) && !isStarting(sign))
   // Each replica of a component is an object of its own.
   const distinct = distinctBy(
     open,
     (sign) => `${sign.isOfComponent ? sign.container : subjectText(sign.subject)} ${errorSignature(sign.text)}`,
   )
-  return { evidence: withinBudget(ranked), unexplained: distinct.slice(0, unexplainedMax).map(observationOf) }
+  return {
+    evidenceBeside: (rest) => within(Math.max(budget.bytesMin, budget.reportBytes - bytesOf(rest)), ranked),
+    unexplained: distinct.slice(0, unexplainedMax).map(observationOf),
+  }
 }
+
+const bytesOf = (value: object): number => Buffer.byteLength(JSON.stringify(value))
 
 const objectsOf = ({ subject, pods }: Sign): readonly string[] => [subject, ...pods].map(subjectText)
 
@@ -106,21 +114,27 @@ function coverageOf(findings: readonly Found[]): (sign: Sign) => boolean {
 
 /** Sorts the signs by how much they tell. The objects take turns, so that one noisy log cannot displace the only error of another. */
 function inTurns(signs: readonly Filed[]): readonly Filed[] {
-  const distanceOf = ({ severity, isCurrent, cause, subject }: Filed): number =>
-    severityOrder[severity] + (isCurrent ? 0 : 2) + (cause ? 1 : 0) + (isInfrastructure(subject) ? 0.5 : 0)
+  const distanceOf = ({ severity, isCurrent, cause, subject, isOfComponent }: Filed): number => {
+    // The parts of a working cluster log errors all the time.
+    const origin = isOfComponent || isInfrastructure(subject) ? 2 : 0
+    return severityOrder[severity] + (isCurrent ? 0 : 4) + (cause ? 1 : origin)
+  }
+  // The events and statuses of one cause repeat each other.
+  const queueOf = ({ subject, source, container, cause }: Filed): string =>
+    cause && source !== 'log' ? String(cause) : [subjectText(subject), source, container].join()
   const sorted = signs.toSorted((a, b) => distanceOf(a) - distanceOf(b) || b.lastMs - a.lastMs || b.count - a.count)
-  return grouped(sorted, ({ subject, source, container }) => [subjectText(subject), source, container].join())
+  return grouped(sorted, queueOf)
     .flatMap((own) => own.map((sign, turn) => ({ sign, distance: distanceOf(sign) + turn })))
     .sort((a, b) => a.distance - b.distance)
     .map(({ sign }) => sign)
 }
 
-function withinBudget(ranked: readonly Filed[]): EvidenceList {
+function within(budgetBytes: number, ranked: readonly Filed[]): EvidenceList {
   const entries: EvidenceEntry[] = []
   let bytes = 0
   for (const sign of ranked) {
     const entry = entryOf(sign)
-    bytes += Buffer.byteLength(JSON.stringify(entry))
+    bytes += bytesOf(entry)
     if (bytes > budgetBytes) break
     entries.push(entry)
   }

@@ -29,7 +29,13 @@ async function containerSigns(cluster: Snapshot): Promise<readonly Sign[]> {
   const workloads = (await unlessFailed(workloadLogs(cluster))) ?? []
   // The checks read neither native sidecars nor the ready containers of a failing pod.
   const examined = workloads.flatMap(({ pods: [pod], isReady, digests }) => (isReady && digests.length === 0 ? [] : pod))
-  await Promise.all(examined.flatMap((pod) => runningContainers(pod).map((name) => cluster.logOf(pod, name))))
+  // Nor do they read the old pods that still serve while a rollout fails.
+  const failing = new Set(workloads.flatMap(({ isReady, owner }) => (isReady ? [] : owner)))
+  const serving = distinctBy(
+    (cluster.known.pods ?? []).filter((pod) => isReady(pod) && failing.has(cluster.ownerText(pod))),
+    cluster.ownerText,
+  )
+  await Promise.all([...examined, ...serving].flatMap((pod) => runningContainers(pod).map((name) => cluster.logOf(pod, name))))
   const logs = distinctBy(await cluster.logsRead(), (log) => `${keyOf(log.pod)} ${log.container} ${isOfLastRun(log)}`)
   return logs.flatMap((log) => {
     const { pod, container, digest } = log

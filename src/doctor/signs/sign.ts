@@ -34,7 +34,7 @@ export interface Sign {
 /** The kind of the subject of a plain log, whose name is that of its file. */
 export const fileKind = 'File'
 
-export const severityOrder: Readonly<Record<Severity, number>> = { error: 0, warning: 1, minor: 3 }
+export const severityOrder: Readonly<Record<Severity, number>> = { error: 0, warning: 1, minor: 2 }
 
 const newMs = 60 * 60_000
 /** The back-off of a controller stops growing at 1,000 seconds, so a lasting failure repeats within this time. */

@@ -96,11 +96,10 @@ export function analyze(examinations: readonly ClusterExamination[], namespace?:
   const remarks = [...unexplained.map(({ finding }) => finding), ...observed]
   const signs = examinations.flatMap((each) => each.signs ?? [])
   const account = accountFor(signs, { causes: roots, remarks, young, namespace })
-  const diagnosis: Diagnosis = {
+  const rest: Omit<Diagnosis, 'evidence'> = {
     verdict,
     causes: roots.map(({ root, effects }) => causeOf(root, effects, target)),
     observations: [...remarks, ...account.unexplained].map((each) => causeOf(each, [], target)),
-    evidence: account.evidence,
     tooYoung,
     recentChanges: recent.map(changeText),
     ...([...recent, ...roots.flatMap(({ root }) => root.changes ?? [])].some(hidesValues) ? { hidesValues: true } : {}),
@@ -109,7 +108,7 @@ export function analyze(examinations: readonly ClusterExamination[], namespace?:
     trafficTried: examinations.some(({ isTrafficTried }) => isTrafficTried),
     ...(fallback ? { fallback } : {}),
   }
-  return { diagnosis, roots: roots.map(({ root }) => root) }
+  return { diagnosis: { ...rest, evidence: account.evidenceBeside(rest) }, roots: roots.map(({ root }) => root) }
 }
 
 function mentionedIn(found: readonly Found[]): ReadonlySet<string> {
