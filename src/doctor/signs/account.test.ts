@@ -150,3 +150,15 @@ test('the errors of a pod that still serves are kept while another pod of its wo
   }
   expect(shownOf(await diagnosisOf(pods, logs))).toEqual([expect.stringContaining('the new rules are rejected')])
 })
+
+test('the warning of a ReplicaSet is evidence about its Deployment', async () => {
+  const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'Deployment', name: 'web', uid: 'web', controller: true }]
+  const set = { kind: 'ReplicaSet', metadata: { namespace: 'shop', name: 'web-1', ownerReferences }, spec: { replicas: 0 } }
+  const { evidence } = await diagnosisOf([set, warning({ kind: 'ReplicaSet', name: 'web-1' }, 'FailedCreate', 5)])
+  expect(evidence.entries).toMatchObject([{ object: 'Deployment shop/web' }])
+})
+
+test('a warning that complains comes before a later one that does not', async () => {
+  const lines = ['[WARNING] the server is down, reason: wrong status', '[WARNING] the former worker has left']
+  expect(textsOf(await diagnosisOf([pod('web')], { web: logWith([6, lines[0]], [5, lines[1]]) }))).toEqual(lines)
+})

@@ -4,6 +4,7 @@ import type { Found } from '../findings/check.js'
 import { quotedFrom } from '../logs/evidence.js'
 import { kubectlOn, logCommand } from '../objects/kubectl.js'
 import { withoutFraming } from '../logs/log-framing.js'
+import { complains } from '../logs/error-lines.js'
 import { bounded } from '../logs/facts.js'
 import { unescaped } from '../logs/patterns.js'
 import { errorSignature } from '../logs/signature.js'
@@ -54,7 +55,7 @@ interface Filed extends Sign {
 
 export const evidenceCheck = 'evidence'
 /** The entries fill the whole JSON up to this size, but they always get the minimum. */
-const budget = { reportBytes: 15_000, bytesMin: 5_000 }
+const budget = { reportBytes: 15_000, bytesMin: 4_500 }
 const textMax = 400
 const cutObjectsMax = 10
 const unexplainedMax = 5
@@ -122,7 +123,10 @@ function inTurns(signs: readonly Filed[]): readonly Filed[] {
   // The events and statuses of one cause repeat each other.
   const queueOf = ({ subject, source, container, cause }: Filed): string =>
     cause && source !== 'log' ? String(cause) : [subjectText(subject), source, container].join()
-  const sorted = signs.toSorted((a, b) => distanceOf(a) - distanceOf(b) || b.lastMs - a.lastMs || b.count - a.count)
+  const vagueness = ({ severity, text }: Filed): number => Number(severity === 'warning' && !complains(text))
+  const sorted = signs.toSorted(
+    (a, b) => distanceOf(a) - distanceOf(b) || vagueness(a) - vagueness(b) || b.lastMs - a.lastMs || b.count - a.count,
+  )
   return grouped(sorted, queueOf)
     .flatMap((own) => own.map((sign, turn) => ({ sign, distance: distanceOf(sign) + turn })))
     .sort((a, b) => a.distance - b.distance)

@@ -3,7 +3,7 @@ import { findCondition, isReady } from '../../api/conditions.js'
 import type { KubeObject } from '../../api/object.js'
 import type { Event, Pod } from '../../api/types/core-v1.js'
 import { subjectOfEvent } from '../checks/application/unexplained.js'
-import { named } from '../objects/lookups.js'
+import { named, ownerOf } from '../objects/lookups.js'
 import { type Subject, subjectOf, subjectText } from '../objects/subject.js'
 import { seenAt } from '../reads/cluster-view.js'
 import type { Snapshot } from '../snapshot/snapshot.js'
@@ -31,11 +31,13 @@ function signOf({ known, workloadOf, nowMs }: Snapshot, event: Event, isDeleted:
   const { reason, message, series, count, firstTimestamp, eventTime, involvedObject } = event
   const object = subjectOfEvent(event)
   const pod = object.kind === 'Pod' ? named(known.pods, object.name, object.namespace) : undefined
+  const revision = object.kind === 'ReplicaSet' && named(known.replicaSets, object.name, object.namespace)
+  const owner = revision ? ownerOf(object.kind, revision) : object
   const times = { firstMs: msOf(firstTimestamp ?? eventTime ?? seenAt(event)), lastMs: msOf(seenAt(event)) }
   const isOver = isDeleted || (pod !== undefined && hasWorkedSince(pod, times.lastMs))
   return {
     source: 'event',
-    subject: pod ? workloadOf(pod) : object,
+    subject: pod ? workloadOf(pod) : owner,
     pods: pod ? [object] : [],
     container: /\{(.+)\}$/.exec(involvedObject.fieldPath ?? '')?.[1],
     text: [reason, message].filter(Boolean).join(': '),
