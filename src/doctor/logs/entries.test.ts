@@ -80,3 +80,17 @@ test('a template counts the errors that differ in a value, and keeps servers apa
 
   expect(templates.map(({ latest, entries }) => `${latest.fact.host} ${entries.length}`)).toEqual(['stock 3', 'depot 1'])
 })
+
+test('lines that differ only in times and IDs share their kind, and a status or a fact is never shared', () => {
+  const lines = [
+    '10:00:01 INFO request 6f1c2a9e GET /items status=200',
+    '10:00:02 INFO request 0d8e7a13 GET /items status=200',
+    '10:00:03 INFO request 41d74b0a GET /items status=500',
+    '10:00:04 INFO dial tcp db-6f1c2a9e:5432: connection refused',
+    '10:00:05 INFO dial tcp db-0d8e7a13:5432: connection refused',
+  ]
+  const { entries } = digestOf(lines.map((text, at) => ({ ms: at * 1000, text })))
+  const alone = lines.flatMap((text, at) => digestOf([{ ms: at * 1000, text }]).entries)
+  expect(entries).toEqual(alone)
+  expect(entries.map(({ kind }) => kind).slice(0, 3)).toEqual(['success', 'success', 'failedWork'])
+})

@@ -49,6 +49,7 @@ const dotnetHeader = /^(?:info|warn|fail|crit|dbug|trce): \S+\[\d+\]$/
 const recovery = /\b(?:(?:re)?connected|established|recovered|restored|succeeded)\b|\b(?:after \d+ (?:retr|attempt)|on (?:retry|attempt))/i
 /** A program writes all lines of a stack trace within this time. */
 const traceMs = 1_000
+const timeOrId = /\d\d:\d\d:\d\d[\d.,]*|[\da-f-]{8,}/g
 
 interface Folded {
   readonly ms: number
@@ -99,7 +100,19 @@ function entryOf({ ms, messages, hasFrames }: Folded, role: Role): LogEntry | un
 
 /** Returns the entries of a log, without debug output and the health checks that pass. */
 export function entriesOf(log: readonly TimedLine[], role: Role): readonly LogEntry[] {
-  return withRecoveries(folded(log).flatMap((each) => entryOf(each, role) ?? []))
+  // Most lines repeat a routine one with another time and other IDs, and the rules take far longer than finding that out.
+  const routineKinds = new Map<string, EntryKind | undefined>()
+  const entries = folded(log).flatMap((each): LogEntry | [] => {
+    const [text = '', exception] = each.messages
+    if (exception !== undefined) return entryOf(each, role) ?? []
+    const wording = text.replace(timeOrId, '0')
+    const kind = routineKinds.get(wording)
+    if (routineKinds.has(wording)) return kind ? { ms: each.ms, text, kind, fact: undefined } : []
+    const entry = entryOf(each, role)
+    if (!entry || (isRoutine(entry) && !entry.fact)) routineKinds.set(wording, entry?.kind)
+    return entry ?? []
+  })
+  return withRecoveries(entries)
 }
 
 /** Marks the retries that end in a recovery, and the connection errors that never return after one. */
