@@ -30,3 +30,12 @@ it.each([
 ])('the metric %j reads the default usage of %j: %s', (metric, pod, expected) => {
   expect(measuredDefaultUsage(metric, [podWith('cpu'), pod])).toBe(expected)
 })
+
+it.each([
+  ['500m', { containers: [{ name: 'app', resources: { limits: { cpu: '500m' } } }] }, false],
+  ['500m', { containers: [{ name: 'app' }], resources: { limits: { cpu: '500m' } } }, false],
+  ['2m', { containers: [{ name: 'app', resources: { limits: { cpu: '500m' } } }] }, true],
+])('%s is the default usage of a scripted pod with the limits of %j: %s', (averageValue, limited, expected) => {
+  const metric = { resource: { name: 'cpu', current: { averageValue } } }
+  expect(measuredDefaultUsage(metric, [{ ...podWith('cpu'), spec: limited }])).toBe(expected)
+})

@@ -9,7 +9,7 @@ class ResizableRuntime extends SimRuntime {
   readonly given: string[] = []
   error: string | undefined
 
-  async resizePod(pod: Pod, had: ReadonlyMap<string, ResourceRequirements>): Promise<void> {
+  override async resizePod(pod: Pod, had: ReadonlyMap<string, ResourceRequirements>): Promise<void> {
     if (this.error) throw new RuntimeError('ResizeError', this.error)
     const { name, resources: now } = pod.spec?.containers[0] ?? { name: '' }
     this.given.push(`${had.get(name)?.requests?.cpu} -> ${now?.requests?.cpu}`)

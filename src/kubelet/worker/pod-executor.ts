@@ -173,7 +173,8 @@ export class PodExecutor {
       if (report?.eventsRecorded) return
       this.#events.recordContainerEvent(name, record, 'Pulled', `Container image "${container.image}" already present on machine`)
       this.#events.recordContainerEvent(name, record, 'Created', 'Container created')
-      this.#events.recordContainerEvent(name, record, 'Started', 'Container started')
+      const note = runtime.pod(record.uid)?.simulated ? ' (simulated, runs no code)' : ''
+      this.#events.recordContainerEvent(name, record, 'Started', `Container started${note}`)
     })
   }
 

@@ -5,14 +5,17 @@ import { helmHookAnnotation } from '../../../api/helm-hooks.js'
 import { isQuantity, quantityMilliValue, quantityValue } from '../../../api/quantity.js'
 import { simulationPrefix } from '../../../api/well-known.js'
 import { isSidecar } from '../../pods/containers.js'
+import { drillNamespacePrefix } from '../../volumes/missing-reference.js'
+import { commandOutcome } from './command-outcome.js'
 import { type HookScript, hookOf } from './hooks.js'
 import { probeError } from './spec-errors.js'
 
 /**
  * The behavior of a simulated container, from its pod's annotations (docs/guides/simulation.md). `sim.quorate.dev/KEY` applies to all containers,
- * and `sim.quorate.dev/CONTAINER.KEY` to one. An invalid value counts as absent here, and `scriptProblems` reports it.
+ * and `sim.quorate.dev/CONTAINER.KEY` to one. An invalid value counts as absent here, and `scriptProblems` reports it. In a
+ * drill, the container's command supplies the exit and the log that no annotation sets.
  */
-export interface ContainerScript {
+export interface ContainerScript extends ScriptedUsage {
   /** The time from creation until the postStart hook begins, or else until the container is running. */
   readonly startDelayMs: number
   /** False if the startup probe can never pass. */
@@ -38,6 +41,9 @@ export interface ContainerScript {
   readonly execReply: string | undefined
   readonly execCode: number
   readonly message: string | undefined
+}
+
+export interface ScriptedUsage {
   readonly cpuMillis: number | undefined
   readonly memoryBytes: number | undefined
 }
@@ -53,18 +59,24 @@ const failureMs = 1_000
 
 export function scriptOf(pod: Pod, container: Container, init: boolean, defaults: ScriptDefaults): ContainerScript {
   const annotations = pod.metadata.annotations
-  const text = (key: string) => annotations?.[`${simulationPrefix}${container.name}.${key}`] ?? annotations?.[`${simulationPrefix}${key}`]
+  const text = (key: string) => annotationOf(pod, container, key)
   const isEphemeral = pod.spec?.ephemeralContainers?.some(({ name }) => name === container.name) ?? false
   // Pod-wide failure keys apply only to app containers. An init or ephemeral container must be named in the key.
   const ownText = (key: string) => (init || isEphemeral ? annotations?.[`${simulationPrefix}${container.name}.${key}`] : text(key))
-  const [cpu, memory] = [quantityOf(text('cpu')), quantityOf(text('memory'))]
-  const exceedsLimit = memory !== undefined && exceedsMemoryLimit(pod, container, quantityValue(memory))
+  const { cpuMillis, memoryBytes } = scriptedUsageOf(pod, container)
+  const exceedsLimit = memoryBytes !== undefined && exceedsMemoryLimit(pod, container, memoryBytes)
   const oom = exceedsLimit || isTrue(ownText('oom'))
   const code = integerOf(ownText('exit-code'))
   const failures = exceedsLimit ? undefined : integerOf(ownText('failures'))
   const exits = oom || code !== undefined || failures !== undefined
   const runsToEnd = init ? !isSidecar(container) : !isEphemeral && runsToCompletion(pod)
-  const exitAfterMs = timeOf(ownText('exit-after')) ?? (runsToEnd ? (init ? 0 : defaults.jobDurationMs) : exits ? failureMs : undefined)
+  const isExitScripted = exits || ownText('exit-after') !== undefined
+  // A learner repairs the command, so the pod must show whether the repair works.
+  const outcome = isInDrill(pod) ? commandOutcome(container) : undefined
+  const predicted = isExitScripted ? undefined : outcome?.exit
+  const defaultRunMs = runsToEnd ? (init ? 0 : defaults.jobDurationMs) : exits ? failureMs : undefined
+  const runMs = timeOf(ownText('exit-after')) ?? predicted?.afterMs ?? defaultRunMs
+  const exitAfterMs = Number.isFinite(runMs) ? runMs : undefined
   const hook = (key: string, handler: LifecycleHandler | undefined) =>
     handler && hookOf(container, handler, { durationMs: timeOf(text(`${key}-delay`)), error: ownText(`${key}-error`) })
   const passesStartup = probeError(container, container.startupProbe) === undefined
@@ -74,8 +86,8 @@ export function scriptOf(pod: Pod, container: Container, init: boolean, defaults
     passesStartup,
     readyAfterMs: canBeReady ? (timeOf(ownText('ready-after')) ?? 0) : Number.POSITIVE_INFINITY,
     exitAfterMs: exceedsLimit ? Math.min(exitAfterMs ?? failureMs, failureMs) : exitAfterMs,
-    exitCode: oom ? 137 : (code ?? (failures === undefined ? 0 : 1)),
-    isExitScripted: exits || ownText('exit-after') !== undefined,
+    exitCode: oom ? 137 : (code ?? predicted?.code ?? (failures === undefined ? 0 : 1)),
+    isExitScripted,
     oom,
     failures,
     stopAfterMs: timeOf(text('stop-after')) ?? 0,
@@ -83,10 +95,28 @@ export function scriptOf(pod: Pod, container: Container, init: boolean, defaults
     postStart: hook('post-start', container.lifecycle?.postStart),
     preStop: hook('pre-stop', container.lifecycle?.preStop),
     imagePullError: ownText('image-pull-error'),
-    logs: text('logs'),
+    logs: text('logs') ?? (outcome?.lines.join('\n') || undefined),
     execReply: text('exec-reply'),
     execCode: integerOf(text('exec-code')) ?? 0,
     message: ownText('message'),
+    cpuMillis,
+    memoryBytes,
+  }
+}
+
+/** Returns whether the pod is in the namespace of a drill. */
+export function isInDrill({ metadata }: Pod): boolean {
+  return metadata.namespace?.startsWith(drillNamespacePrefix) ?? false
+}
+
+function annotationOf({ metadata: { annotations } }: Pod, { name }: Container, key: string): string | undefined {
+  return annotations?.[`${simulationPrefix}${name}.${key}`] ?? annotations?.[`${simulationPrefix}${key}`]
+}
+
+/** Returns the usage that the annotations request, whatever the limits are. */
+export function scriptedUsageOf(pod: Pod, container: Container): ScriptedUsage {
+  const [cpu, memory] = [quantityOf(annotationOf(pod, container, 'cpu')), quantityOf(annotationOf(pod, container, 'memory'))]
+  return {
     cpuMillis: cpu === undefined ? undefined : quantityMilliValue(cpu),
     memoryBytes: memory === undefined ? undefined : quantityValue(memory),
   }

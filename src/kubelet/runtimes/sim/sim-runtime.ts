@@ -1,5 +1,6 @@
 import { ipFamilyOf } from '../../../api/ip-families.js'
 import type { Clock } from '../../../base/clock.js'
+import { initAndRegularContainers } from '../../../api/pods/containers.js'
 import { realContainersAdvice } from '../../../api/simulation.js'
 import type { Container, ContainerStatus, Pod } from '../../../api/types/core-v1.js'
 import type { Client } from '../../../client/client.js'
@@ -23,7 +24,6 @@ import {
   type SandboxOptions,
   type Streams,
 } from '../../runtime.js'
-import { drillNamespacePrefix } from '../../volumes/missing-reference.js'
 import { imageNameError } from '../cri/image-name.js'
 import { PodAddresses } from './addresses.js'
 import { HelmTests, helmTestMessage } from './helm-tests.js'
@@ -36,12 +36,13 @@ import {
   runsToCompletion,
   exitCodeAtDetach,
   exitOf,
+  isInDrill,
   scriptOf,
   type ScriptDefaults,
   scriptProblems,
 } from './script.js'
 import { checkContainerConfig, probeError, processStartError, sandboxError } from './spec-errors.js'
-import { statsOf } from './stats.js'
+import { ceilingOf, type Metered, statsOf } from './stats.js'
 
 /**
  * Simulates containers for any number of nodes, with a state machine that follows script.ts. All transitions share one timer, so an idle
@@ -64,7 +65,7 @@ export interface SimRuntimeOptions extends Partial<ScriptDefaults> {
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 
-interface SimContainer extends Mutable<RuntimeContainer> {
+interface SimContainer extends Mutable<RuntimeContainer>, Mutable<Pick<Metered, 'ceiling' | 'resized'>> {
   readonly pod: SimPod
   readonly script: ContainerScript
   /** The scripted exit of this attempt. */
@@ -100,6 +101,8 @@ const terminated = 143
 const killed = 137
 /** The exit code that containerd reports for a process that did not start. */
 const startFailed = 128
+/** The termination message of a container whose exit the user did not script. The reason stays that of a real exit, which programs test. */
+const simulatedResult = 'This result is simulated. The command did not run.'
 
 export class SimRuntime implements Runtime {
   readonly name = 'sim'
@@ -239,6 +242,7 @@ export class SimRuntime implements Runtime {
       adopted.finishedAtMs = last?.finishedAt ? Date.parse(last.finishedAt) : this.#clock.now()
       if (last?.startedAt) adopted.startedAtMs = Date.parse(last.startedAt)
       if (last?.reason) adopted.reason = last.reason
+      if (last?.message) adopted.message = last.message
     }
     made.containers.push(adopted)
     this.#schedule(adopted)
@@ -276,7 +280,7 @@ export class SimRuntime implements Runtime {
   /** A pod that ignored a misspelled annotation would succeed where its author wants it to fail. */
   #checkAnnotations(pod: Pod): void {
     // A learner can solve a drill by removing a container that the drill's annotations name.
-    if (this.#permissive || pod.metadata.namespace?.startsWith(drillNamespacePrefix)) return
+    if (this.#permissive || isInDrill(pod)) return
     const [problem] = scriptProblems(pod)
     if (problem) throw new RuntimeError('CreateContainerConfigError', problem)
   }
@@ -315,6 +319,7 @@ export class SimRuntime implements Runtime {
       exitCodeAtDetach: exitCodeAtDetach(pod),
       stdinOnce: container.stdinOnce ?? false,
       spec: container,
+      ceiling: ceilingOf(pod, container),
       startsAtMs: this.#clock.now() + script.startDelayMs + (script.postStart?.durationMs ?? 0),
       graceMs: (pod.spec?.terminationGracePeriodSeconds ?? defaultGraceSeconds) * 1_000,
       id: adopted?.containerID || `sim://${digest(`${owner.uid}/${container.name}/${attempt}`)}`,
@@ -322,6 +327,17 @@ export class SimRuntime implements Runtime {
       state: 'created',
       ready: false,
       started: false,
+    }
+  }
+
+  async resizePod(pod: Pod): Promise<void> {
+    const nowMs = this.#clock.now()
+    for (const spec of initAndRegularContainers(pod.spec)) {
+      const container = this.#current(pod.metadata.uid ?? '', spec.name)
+      if (!container) continue
+      if (container.state === 'running')
+        container.resized = { atMs: nowMs, cpuCoreNanoSeconds: statsOf(container, nowMs).cpuCoreNanoSeconds }
+      container.ceiling = ceilingOf(pod, spec)
     }
   }
 
@@ -429,7 +445,8 @@ export class SimRuntime implements Runtime {
     container.exitCode = exitCode
     const wasStopped = container.killedAtMs !== undefined
     container.reason = !wasStopped && container.script.oom ? 'OOMKilled' : exitCode === 0 ? 'Completed' : 'Error'
-    if (!wasStopped && container.script.message !== undefined) container.message = container.script.message
+    const message = container.script.message ?? (container.script.isExitScripted ? undefined : simulatedResult)
+    if (!wasStopped && message !== undefined) container.message = message
   }
 
   #schedule(container: SimContainer): void {
@@ -508,15 +525,13 @@ export class SimRuntime implements Runtime {
 
   stats(uid: string): readonly ContainerStats[] {
     const nowMs = this.#clock.now()
-    return (this.#pods.get(uid)?.containers ?? [])
-      .filter(({ state }) => state === 'running')
-      .map((container) => statsOf(container.name, container.id, container.startedAtMs ?? nowMs, container.script, nowMs))
+    return (this.#pods.get(uid)?.containers ?? []).filter(({ state }) => state === 'running').map((container) => statsOf(container, nowMs))
   }
 
   /** Returns the memory usage of the pod's running containers whose annotations set it. */
   scriptedMemory(uid: string): { readonly name: string; readonly memoryBytes: number }[] {
-    return (this.#pods.get(uid)?.containers ?? []).flatMap(({ name, state, script: { memoryBytes } }) =>
-      state === 'running' && memoryBytes !== undefined ? { name, memoryBytes } : [],
+    return (this.#pods.get(uid)?.containers ?? []).flatMap(({ name, state, ceiling, script: { memoryBytes } }) =>
+      state === 'running' && memoryBytes !== undefined ? { name, memoryBytes: Math.floor(Math.min(memoryBytes, ceiling.memoryBytes)) } : [],
     )
   }
 

@@ -86,3 +86,52 @@ test('a hook key for a container without that hook gets a Warning event', async 
   await node.run('web', { containers: [{ ...main, lifecycle: { postStart: command } }] }, scripted({ 'pre-stop-delay': '1s' }))
   expect(await warningsOf('web')).toContainEqual(expect.stringContaining('no container with a preStop hook'))
 })
+
+const failing = { ...main, command: ['sh', '-c', 'echo expired; exit 3'] }
+const hook = { 'helm.sh/hook': 'post-install' }
+const simulated = expect.stringContaining('simulated')
+
+test('a result that the user did not script is marked in the status and in the usual events, also after adoption', async () => {
+  await node.run('job', { restartPolicy: 'Never', initContainers: [{ ...failing, name: 'init' }], containers: [failing] }, hook)
+  for (let turn = 0; turn < 3; turn++) await node.turns(1_000)
+  const pod = await node.get('job')
+  const marked = [{ state: { terminated: { exitCode: 0, reason: 'Completed', message: simulated } } }]
+  expect(pod.status).toMatchObject({ phase: 'Succeeded', initContainerStatuses: marked, containerStatuses: marked })
+  const events = await node.eventsOf('job')
+  expect(new Set(events.map(({ reason }) => reason))).toEqual(new Set(['Pulled', 'Created', 'Started']))
+  expect(events.filter(({ reason }) => reason === 'Started')).toMatchObject([{ message: simulated }, { message: simulated }])
+  const next = new SimRuntime({ clock: node.clock, version: '0' })
+  next.adoptPod(pod)
+  expect(next.pod(pod.metadata.uid ?? '')?.containers).toMatchObject([{ message: simulated }, { message: simulated }])
+})
+
+test.each([
+  [{ 'exit-code': '1' }, undefined],
+  [{ message: '{"done":true}' }, '{"done":true}'],
+])('a container with the script %j has the termination message %j', async (script, message) => {
+  await node.run('job', { restartPolicy: 'Never', containers: [main] }, { ...hook, ...scripted(script) })
+  await node.turns(2_000)
+  const { terminated } = (await node.get('job')).status?.containerStatuses?.[0]?.state ?? {}
+  expect(terminated).toBeDefined()
+  expect(terminated?.message).toBe(message)
+})
+
+test.each([
+  ['outside a drill ignores its command', 'default', {}, { containers: [failing] }, { state: 'running' }],
+  ['in a drill follows its command', 'drill-shop', {}, { containers: [failing] }, { exitCode: 3, message: simulated }],
+  ['in a drill prefers its annotation', 'drill-shop', { 'exit-code': '5' }, { containers: [failing] }, { exitCode: 5 }],
+  [
+    'in a drill does not finish an endless init command',
+    'drill-shop',
+    {},
+    { initContainers: [{ ...main, command: ['tail', '-F', '/log'] }], containers: [] },
+    { state: 'running' },
+  ],
+])('a container %s', async (_, namespace, script, spec, expected) => {
+  const runtime = new SimRuntime({ clock: node.clock, version: '0' })
+  const pod = { metadata: { uid: 'u', namespace, annotations: scripted(script) }, spec }
+  await runtime.runPod(pod, { hostIps: [], podCidr: undefined, nodeName: 'n1' })
+  await runtime.startContainer(pod, (spec.initContainers ?? spec.containers)[0], 0)
+  await node.clock.advance(5_000)
+  expect(runtime.pod('u')?.containers).toMatchObject([expected])
+})
