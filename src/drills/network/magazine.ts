@@ -3,6 +3,7 @@ import { lookUp } from '../lookup.js'
 import { task } from '../task.js'
 import type { Drill } from '../drill.js'
 import { ingressClassOf, ingressRoutes } from './ingress.js'
+import { installIngressClass, removeIngressClass } from './ingress-class.js'
 import { createBackends, reaches, type Route } from './routing.js'
 
 const host = 'magazine.example.com'
@@ -29,7 +30,10 @@ export const magazine: Drill = task({
       `kubectl create ingress magazine --class=shop --rule='magazine.example.com/media*=media:80' --rule='magazine.example.com/*=articles:80' -n drill-magazine`,
     ],
   },
-  inject: (context) => createBackends(context, ['articles', 'media']),
+  async inject(context) {
+    await installIngressClass(context)
+    await createBackends(context, ['articles', 'media'])
+  },
   async evaluate(context) {
     const found = await lookUp(context, resources.ingresses, 'magazine')
     const spec = found?.spec
@@ -43,4 +47,5 @@ export const magazine: Drill = task({
       rules: [[!spec?.defaultBackend && (spec?.rules ?? []).every((rule) => rule.host === host), 'the Ingress also serves other hosts']],
     }
   },
+  undo: removeIngressClass,
 })

@@ -5,6 +5,7 @@ import { lookUp } from '../lookup.js'
 import { create } from '../objects.js'
 import { task } from '../task.js'
 import { ingress, ingressClassOf, ingressRoutes } from './ingress.js'
+import { installIngressClass, removeIngressClass } from './ingress-class.js'
 import { createBackends, type Route, reaches } from './routing.js'
 import { tlsSecretProblem } from './tls-secret.js'
 
@@ -33,6 +34,7 @@ export const members: Drill = task({
     ],
   },
   async inject(context) {
+    await installIngressClass(context)
     await createBackends(context, ['members'])
     await create(context, ingress('members', host, wanted))
   },
@@ -54,4 +56,5 @@ export const members: Drill = task({
       ],
     }
   },
+  undo: removeIngressClass,
 })

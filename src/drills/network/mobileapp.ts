@@ -1,7 +1,8 @@
 import { applyCommand, task } from '../task.js'
 import type { Drill } from '../drill.js'
-import { gatewayObject, installGatewayApi, removeGatewayApi } from './gateway/crds.js'
 import { entranceAt } from './gateway/entrance.js'
+import { installGatewayApi, removeGatewayApi } from './gateway/install.js'
+import { gatewayObject } from './gateway/objects.js'
 import { gatewayGroup } from './gateway/schema-parts.js'
 import { createBackends, type Route, reaches } from './routing.js'
 

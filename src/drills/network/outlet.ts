@@ -5,9 +5,11 @@ import type { Drill } from '../drill.js'
 import { lookUp } from '../lookup.js'
 import { create } from '../objects.js'
 import { applyCommand, task } from '../task.js'
-import { gatewayObject, installGatewayApi, removeGatewayApi } from './gateway/crds.js'
 import { entranceAt, localName } from './gateway/entrance.js'
+import { installGatewayApi, removeGatewayApi } from './gateway/install.js'
+import { gatewayObject } from './gateway/objects.js'
 import { ingress } from './ingress.js'
+import { installIngressClass, removeIngressClass } from './ingress-class.js'
 import { createBackends, type Route, reaches } from './routing.js'
 import { tlsSecretProblem } from './tls-secret.js'
 
@@ -67,6 +69,7 @@ export const outlet: Drill = task({
   },
   async inject(context) {
     await installGatewayApi(context)
+    await installIngressClass(context)
     await createBackends(context, ['catalog', 'deals'])
     await create(context, await certificateSecret(context.clock.now()), ingress(name, host, wanted, secretName))
   },
@@ -85,5 +88,8 @@ export const outlet: Drill = task({
       rules: [[!secretProblem, secretProblem ?? '']],
     }
   },
-  undo: removeGatewayApi,
+  async undo(context) {
+    await removeIngressClass(context)
+    await removeGatewayApi(context)
+  },
 })

@@ -1,86 +1,80 @@
-/** Stand-ins for the Gateway API's CRDs. They store any object, and `readObjects` then validates it as the real CRDs would. */
-import type { KubeObject } from '../../../api/object.js'
-import { ignoreNotFound } from '../../../api/status.js'
-import { resources } from '../../../client/resources.js'
-import { until } from '../../checks.js'
-import type { DrillContext } from '../../drill.js'
-import { lookUpGlobal } from '../../lookup.js'
-import { create } from '../../objects.js'
-import { gatewayGroup } from './schema-parts.js'
+/** The CRDs of the three kinds of the Gateway API that the drills use. */
+import type { CustomResourceColumnDefinition, CustomResourceDefinition } from '../../../api/types/apiextensions-v1.js'
+import { ownLabel } from '../../shared-objects.js'
+import { gatewayClassSchema, gatewaySchema } from './gateway-schema.js'
+import { httpRouteSchema } from './http-route-schema.js'
+import { type Kind, plurals } from './objects.js'
+import * as s from './schema-parts.js'
 
-const plurals = { Gateway: 'gateways', HTTPRoute: 'httproutes' }
-type Kind = keyof typeof plurals
-const ownLabel = 'quorate.dev/drill'
-/** Marks the namespaces that need the CRDs, because several tasks of an exam can share them. */
-const userLabel = 'quorate.dev/gateway-api'
-
-async function setUserLabel({ client, namespace }: DrillContext, value: string | null): Promise<void> {
-  const body = { metadata: { labels: { [userLabel]: value } } }
-  await ignoreNotFound(client.resource(resources.namespaces).patch('', namespace, { type: 'merge', body }))
+interface KindParts {
+  readonly scope: 'Cluster' | 'Namespaced'
+  readonly shortNames: string[]
+  readonly spec: s.Schema
+  /** The types of the conditions that are Unknown until a controller sets them. */
+  readonly pending: readonly string[]
+  /** The JSONPath of each column of `kubectl get`. */
+  readonly columns: Readonly<Record<string, string>>
 }
 
-/** Returns a manifest for a solution. */
-export function gatewayObject(kind: Kind, name: string, spec: object): object {
-  return { apiVersion: `${gatewayGroup}/v1`, kind, metadata: { name }, spec }
+const statusOf = (condition: string): string => `.status.conditions[?(@.type=="${condition}")].status`
+
+const kinds: Readonly<Record<Kind, KindParts>> = {
+  GatewayClass: {
+    scope: 'Cluster',
+    shortNames: ['gc'],
+    spec: gatewayClassSchema,
+    pending: ['Accepted'],
+    columns: { Controller: '.spec.controllerName', Accepted: statusOf('Accepted') },
+  },
+  Gateway: {
+    scope: 'Namespaced',
+    shortNames: ['gtw'],
+    spec: gatewaySchema,
+    pending: ['Accepted', 'Programmed'],
+    columns: { Class: '.spec.gatewayClassName', Address: '.status.addresses[*].value', Programmed: statusOf('Programmed') },
+  },
+  HTTPRoute: { scope: 'Namespaced', shortNames: [], spec: httpRouteSchema, pending: [], columns: { Hostnames: '.spec.hostnames' } },
 }
 
-/** Installs the CRDs that the cluster lacks. */
-export async function installGatewayApi(context: DrillContext): Promise<void> {
-  await setUserLabel(context, 'true')
-  for (const [kind, plural] of Object.entries(plurals)) {
-    const name = `${plural}.${gatewayGroup}`
-    const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } }
-    const definition = {
-      apiVersion: 'apiextensions.k8s.io/v1',
-      kind: 'CustomResourceDefinition',
-      metadata: { name, labels: { [ownLabel]: 'true' }, annotations: { 'api-approved.kubernetes.io': 'unapproved, for practice only' } },
-      spec: {
-        group: gatewayGroup,
-        scope: 'Namespaced',
-        names: { kind, plural, categories: ['gateway-api'], shortNames: kind === 'Gateway' ? ['gtw'] : [] },
-        versions: ['v1', 'v1beta1'].map((version) => ({ name: version, served: true, storage: version === 'v1', schema })),
-      },
-    }
-    const read = () => lookUpGlobal(context, resources.customResourceDefinitions, name)
-    if (!(await read())) await create(context, definition)
-    await until(context, `establish the CRD ${name}`, async () =>
-      Boolean((await read())?.status?.conditions?.some(({ type, status }) => type === 'Established' && status === 'True')),
-    )
+/** Only controllers write the status, so its fields are not validated. */
+function statusSchema(pending: readonly string[]): s.Schema {
+  const status: s.Schema = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true }
+  const waiting = {
+    status: 'Unknown',
+    reason: 'Pending',
+    message: 'No controller has set this.',
+    lastTransitionTime: '1970-01-01T00:00:00Z',
   }
+  return pending.length > 0 ? s.withDefault({ conditions: pending.map((type) => ({ type, ...waiting })) }, status) : status
 }
 
-/** Removes the CRDs that `installGatewayApi` created, and leaves a real installation alone. */
-export async function removeGatewayApi(context: DrillContext): Promise<void> {
-  await setUserLabel(context, null)
-  if ((await context.client.resource(resources.namespaces).list({ labelSelector: userLabel })).items.length > 0) return
-  const definitions = context.client.resource(resources.customResourceDefinitions)
-  await definitions.deleteCollection({ labelSelector: ownLabel })
-  await until(context, 'delete the Gateway API CRDs', async () => (await definitions.list({ labelSelector: ownLabel })).items.length === 0)
-}
+export const crdNameOf = (kind: Kind): string => `${plurals[kind]}.${s.gatewayGroup}`
 
-/** An object has either a spec, with its defaults, or a problem. */
-export interface Validated<Spec> {
-  readonly name: string | undefined
-  readonly spec?: Spec
-  readonly problem?: string
-}
-
-/** Returns the objects in the drill's namespace. The oldest comes first, because it wins a tie between routes. */
-export async function readObjects<Spec>(context: DrillContext, kind: Kind): Promise<readonly Validated<Spec>[]> {
-  const { client, namespace } = context
-  const definition = await lookUpGlobal(context, resources.customResourceDefinitions, `${plurals[kind]}.${gatewayGroup}`)
-  const found = await ignoreNotFound(client.resource({ group: gatewayGroup, version: 'v1', resource: plurals[kind] }).list({ namespace }))
-  // Other drills should not wait for CEL and RE2 to load.
-  const { validate } = await import('./validate.js')
-  const createdAtMs = ({ metadata }: KubeObject): number => Date.parse(metadata.creationTimestamp ?? '')
-  return (found?.items ?? [])
-    .toSorted((a, b) => createdAtMs(a) - createdAtMs(b))
-    .map((object) => {
-      const { name } = object.metadata
-      const { spec, errors } = validate(kind, object)
-      // A real CRD has validated the object already, and may have newer fields.
-      return errors.length > 0 && definition?.metadata.labels?.[ownLabel]
-        ? { name, problem: `the real CRD would reject ${kind} ${name}: ${errors.join(', ')}` }
-        : { name, spec: spec as Spec }
-    })
+export function crdOf(kind: Kind): CustomResourceDefinition {
+  const { scope, shortNames, spec, pending, columns } = kinds[kind]
+  const additionalPrinterColumns: CustomResourceColumnDefinition[] = [
+    ...Object.entries(columns).map(([name, jsonPath]) => ({ name, jsonPath, type: 'string' })),
+    { name: 'Age', jsonPath: '.metadata.creationTimestamp', type: 'date' },
+  ]
+  const schema = { openAPIV3Schema: s.object({ spec, status: statusSchema(pending) }, 'spec') }
+  return {
+    metadata: {
+      name: crdNameOf(kind),
+      labels: { [ownLabel]: 'true' },
+      annotations: { 'api-approved.kubernetes.io': 'unapproved, for practice only' },
+    },
+    spec: {
+      group: s.gatewayGroup,
+      scope,
+      names: { kind, plural: plurals[kind], categories: ['gateway-api'], shortNames },
+      versions: ['v1', 'v1beta1'].map((name) => ({
+        name,
+        served: true,
+        storage: name === 'v1',
+        schema,
+        subresources: { status: {} },
+        additionalPrinterColumns,
+      })),
+    },
+  }
 }

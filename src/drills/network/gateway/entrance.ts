@@ -4,9 +4,10 @@ import { resources } from '../../../client/resources.js'
 import type { DrillContext } from '../../drill.js'
 import { lookUpGlobal } from '../../lookup.js'
 import type { Route } from '../routing.js'
-import { readObjects } from './crds.js'
 import type { GatewaySpec, Listener, Reference } from './gateway-schema.js'
 import type { HttpRouteSpec, HttpRule } from './http-route-schema.js'
+import { lacksSchema } from './install.js'
+import { readObjects } from './objects.js'
 import { gatewayGroup } from './schema-parts.js'
 
 export interface Address {
@@ -22,30 +23,32 @@ export interface Entrance {
   /** The listener that accepts the requests. */
   readonly listener?: Listener
   readonly routes: readonly Route[]
-  /** Explains why there are no routes, if an object is invalid or too broad. */
+  /** Explains why there are no routes, if an object is too broad or cannot be evaluated. */
   readonly problem?: string | undefined
 }
 
 /** Returns the listener and the routes that serve an address. */
 export async function entranceAt(context: DrillContext, address: Address): Promise<Entrance> {
   const { name, host } = address
-  const gateway = (await readObjects<GatewaySpec>(context, 'Gateway')).find((each) => each.name === name)
-  const listener = listenerFor(gateway?.spec?.listeners ?? [], address)
-  if (!listener) return { routes: [], problem: gateway?.problem }
-  const closed = { className: gateway?.spec?.gatewayClassName, listener, routes: [] }
+  if (await lacksSchema(context))
+    return { routes: [], problem: 'the CRDs of the Gateway API have no schema, so end the drill or exam and start it again' }
+  const gateway = (await readObjects<GatewaySpec>(context, 'Gateway')).find((each) => each.metadata.name === name)
+  const listener = listenerFor(gateway?.spec.listeners ?? [], address)
+  if (!listener) return { routes: [] }
+  const closed = { className: gateway?.spec.gatewayClassName, listener, routes: [] }
   const all = await readObjects<HttpRouteSpec>(context, 'HTTPRoute')
-  const own = all.find((each) => each.name === name)
+  const own = all.find((each) => each.metadata.name === name)
   const isAttached = ({ parentRefs = [], hostnames = [] }: HttpRouteSpec): boolean =>
     (hostnames.length === 0 || hostnames.some((each) => covers(each, host))) &&
     parentRefs.some(
       ({ sectionName = listener.name, port = listener.port, ...parent }) =>
         localName(context, parent, 'Gateway') === name && sectionName === listener.name && port === listener.port,
     )
-  if (!own?.spec || !isAttached(own.spec) || !(await allowsRoutes(context, listener))) return { ...closed, problem: own?.problem }
+  if (!own || !isAttached(own.spec) || !(await allowsRoutes(context, listener))) return closed
   const { hostnames = [] } = own.spec
   if (listener.hostname !== host && (hostnames.length === 0 || hostnames.some((each) => each !== host)))
     return { ...closed, problem: `HTTPRoute ${name} also serves hosts other than ${host}` }
-  const rules = all.flatMap(({ spec }) => (spec && isAttached(spec) ? spec.rules : []))
+  const rules = all.flatMap(({ spec }) => (isAttached(spec) ? spec.rules : []))
   if (rules.some(({ matches }) => matches.some(({ path }) => path.type === 'RegularExpression')))
     return { ...closed, problem: 'the meaning of a RegularExpression path depends on the controller, so use Exact or PathPrefix' }
   return { ...closed, routes: rules.flatMap((rule) => routesOf(context, rule)) }

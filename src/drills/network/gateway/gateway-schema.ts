@@ -1,4 +1,4 @@
-/** The constraints on a Gateway's spec in the standard channel of Gateway API v1.6. */
+/** The constraints on the specs of a Gateway and a GatewayClass in the standard channel of Gateway API v1.6. */
 import type { LabelSelector } from '../../../api/types/meta-v1.js'
 import * as s from './schema-parts.js'
 
@@ -40,13 +40,18 @@ const selector = s.object({
 const namespaces = (from: s.Schema): s.Schema => s.withDefault({}, s.object({ from, selector }))
 const routeKind = s.object({ group: s.withDefault(s.gatewayGroup, s.group), kind: s.kind }, 'kind')
 
+const certificateRefs = s.described('The Secrets with the certificates that the listener presents.', s.list(secret, 64))
+
 const listenerFields = {
-  name: s.subdomain,
-  hostname: s.hostname,
-  port: s.port,
-  protocol: s.text(255, `^[a-zA-Z0-9]([-a-zA-Z0-9]*[a-zA-Z0-9])?$|${s.dnsName}/[A-Za-z0-9]+$`),
+  name: s.described("The listener's name, which a route can select with sectionName.", s.subdomain),
+  hostname: s.described('The host that the listener serves. It can start with "*.". Defaults to every host.', s.hostname),
+  port: s.described('The port on which the listener accepts connections.', s.port),
+  protocol: s.described(
+    'HTTP, HTTPS, TLS, TCP, UDP, or a protocol that the controller defines.',
+    s.text(255, `^[a-zA-Z0-9]([-a-zA-Z0-9]*[a-zA-Z0-9])?$|${s.dnsName}/[A-Za-z0-9]+$`),
+  ),
   allowedRoutes: s.withDefault({}, s.object({ kinds: s.list(routeKind, 8), namespaces: namespaces(s.mode('Same', 'All', 'Selector')) })),
-  tls: s.withRules(s.object({ mode: s.mode('Terminate', 'Passthrough'), certificateRefs: s.list(secret, 64), options }), [
+  tls: s.withRules(s.object({ mode: s.mode('Terminate', 'Passthrough'), certificateRefs, options }), [
     "self.mode != 'Terminate' || size(self.?certificateRefs.orValue([])) + size(self.?options.orValue({})) > 0",
     'the mode Terminate needs certificateRefs or options',
   ]),
@@ -59,7 +64,8 @@ const listener = s.withRules(
   ["!has(self.hostname) || !(self.protocol in ['TCP', 'UDP'])", 'a TCP or UDP listener cannot have a hostname'],
 )
 
-const addressType = s.text(253, `^Hostname|IPAddress|NamedAddress|${s.dnsName}/[-\\w/.~%!$&'()*+,;=:]+$`)
+const domainPath = `${s.dnsName}/[-\\w/.~%!$&'()*+,;=:]+`
+const addressType = s.text(253, `^Hostname|IPAddress|NamedAddress|${domainPath}$`)
 const address = s.withRules(
   s.object({ type: s.withDefault('IPAddress', addressType), value: s.orEmpty(s.text(253)) }),
   ["self.type != 'IPAddress' || !has(self.value) || isIP(self.value)", 'the value must be an IP address'],
@@ -80,9 +86,9 @@ const perPort = s.keyedBy('port', s.list(s.object({ port: s.port, tls: clientVal
 
 export const gatewaySchema: s.Schema = s.object(
   {
-    gatewayClassName: s.text(253),
-    listeners: s.withRules(s.keyedBy('name', s.list(listener, 64, 1)), [
-      'self.all(a, self.exists_one(b, a.port == b.port && a.protocol == b.protocol && a.?hostname == b.?hostname))',
+    gatewayClassName: s.described('The name of the GatewayClass whose controller runs this Gateway.', s.text(253)),
+    listeners: s.withRules(s.described('The ports and hosts on which traffic enters.', s.keyedBy('name', s.list(listener, 64, 1))), [
+      `self.all(a, self.exists_one(b, a.port == b.port && a.protocol == b.protocol && ${s.sameField('hostname')}))`,
       'two listeners cannot have the same port, protocol and hostname',
     ]),
     addresses: s.withRules(s.list(address, 16), [
@@ -102,4 +108,16 @@ export const gatewaySchema: s.Schema = s.object(
   },
   'gatewayClassName',
   'listeners',
+)
+
+export const gatewayClassSchema: s.Schema = s.object(
+  {
+    controllerName: s.withRules(s.described('The controller that runs the Gateways of this class.', s.text(253, `^${domainPath}$`)), [
+      'self == oldSelf',
+      'the controller of a class cannot be changed',
+    ]),
+    description: s.orEmpty(s.text(64)),
+    parametersRef: s.typedReference({ namespace: s.namespace }),
+  },
+  'controllerName',
 )

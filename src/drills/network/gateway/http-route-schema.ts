@@ -94,15 +94,19 @@ const filters = s.withRules(
 const literalPath = (condition: string, message: string): s.Rule => [`self.type == 'RegularExpression' || ${condition}`, message]
 const path = s.withRules(
   s.object({
-    type: s.withDefault('PathPrefix', s.choice('Exact', 'PathPrefix', 'RegularExpression')),
-    value: s.withDefault('/', pathText),
+    type: s.described(
+      'How the path is compared. PathPrefix, the default, matches whole segments.',
+      s.mode('PathPrefix', 'Exact', 'RegularExpression'),
+    ),
+    value: s.described('The path to compare with. Defaults to "/".', s.withDefault('/', pathText)),
   }),
   literalPath(`self.value.matches(r"^/([-\\w/.~!$&'()*+,;=:@]|%[[:xdigit:]]{2})*$")`, 'the value must be an absolute URL path'),
   literalPath("!self.value.matches('//|%2[fF]|/[.][.]?(/|$)')", 'the value cannot contain "//", "%2F" or the segments "." and ".."'),
 )
+const anyPath = { type: 'PathPrefix', value: '/' }
 const comparison = { type: s.mode('Exact', 'RegularExpression') }
 const match = s.object({
-  path: s.withDefault({}, path),
+  path: s.described('The condition on the path of the URL.', s.withDefault(anyPath, path)),
   method: s.choice(...httpMethods),
   headers: namedValues(4096, comparison),
   queryParams: namedValues(1024, comparison),
@@ -115,34 +119,42 @@ const timeouts = s.withRules(s.object({ request: duration, backendRequest: durat
 ])
 
 const replacesPrefix = (owner: string): string =>
-  `${owner}.?filters.orValue([]).exists(f, f.?urlRewrite.path.replacePrefixMatch.or(f.?requestRedirect.path.replacePrefixMatch).hasValue())`
+  `has(${owner}.filters) && ${owner}.filters.exists(f, f.?urlRewrite.path.replacePrefixMatch.or(f.?requestRedirect.path.replacePrefixMatch).hasValue())`
 const rule = s.withRules(
   s.object({
     name: s.subdomain,
-    matches: s.withDefault([{}], s.list(match, 64)),
+    matches: s.described(
+      'The rule takes a request that meets all conditions of any one item.',
+      s.withDefault([{ path: anyPath }], s.list(match, 64)),
+    ),
     filters,
-    backendRefs: s.list(backend({ weight: s.withDefault(1, s.integer(0, 1_000_000)), filters }), 16),
+    backendRefs: s.described(
+      'The Services that share the requests, by weight.',
+      s.list(backend({ weight: s.withDefault(1, s.integer(0, 1_000_000)), filters }), 16),
+    ),
     timeouts,
   }),
   [
-    'size(self.?backendRefs.orValue([])) == 0 || !self.?filters.orValue([]).exists(f, has(f.requestRedirect))',
+    '!has(self.backendRefs) || size(self.backendRefs) == 0 || !has(self.filters) || !self.filters.exists(f, has(f.requestRedirect))',
     'a rule that redirects cannot have backendRefs',
   ],
   [
-    `self.matches.map(m, m.path.type) == ['PathPrefix'] || !(${replacesPrefix('self')} || self.?backendRefs.orValue([]).exists_one(b, ${replacesPrefix('b')}))`,
+    `size(self.matches) == 1 && self.matches[0].path.type == 'PathPrefix' || !(${replacesPrefix('self')} || has(self.backendRefs) && self.backendRefs.exists_one(b, ${replacesPrefix('b')}))`,
     'replacePrefixMatch needs exactly one match, of the type PathPrefix',
   ],
 )
 
-const isSameParent = 'a.group == b.group && a.kind == b.kind && a.name == b.name && a.?__namespace__ == b.?__namespace__'
+const parent = s.reference(s.gatewayGroup, 'Gateway', { port: s.port, sectionName: s.subdomain })
+const rules = s.withDefault([{ matches: [{ path: anyPath }] }], s.list(rule, 16, 1))
+const isSameParent = `a.group == b.group && a.kind == b.kind && a.name == b.name && ${s.sameField('__namespace__')}`
 
 export const httpRouteSchema: s.Schema = s.object({
-  parentRefs: s.withRules(s.list(s.reference(s.gatewayGroup, 'Gateway', { port: s.port, sectionName: s.subdomain }), 32), [
-    `self.all(a, self.exists_one(b, ${isSameParent} && (!has(a.sectionName) || a.?sectionName == b.?sectionName)))`,
+  parentRefs: s.withRules(s.described('The Gateways that the route attaches to.', s.list(parent, 32)), [
+    `self.all(a, self.exists_one(b, ${isSameParent} && (!has(a.sectionName) || ${s.sameField('sectionName')})))`,
     'references to the same parent each need a different sectionName',
   ]),
-  hostnames: s.list(s.hostname, 16),
-  rules: s.withRules(s.withDefault([{}], s.list(rule, 16, 1)), [
+  hostnames: s.described('The hosts that the route serves. Defaults to all hosts of the listener.', s.list(s.hostname, 16)),
+  rules: s.withRules(s.described('The rules that send requests to backends. The most specific match wins.', rules), [
     'self.map(r, size(r.matches)).sum() <= 128',
     'a route can have at most 128 matches',
   ]),

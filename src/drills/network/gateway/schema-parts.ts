@@ -28,10 +28,15 @@ export const choice = (...values: string[]): Schema => ({ type: 'string', enum: 
 export const withDefault = (value: NonNullable<Schema['default']>, schema: Schema): Schema => ({ ...schema, default: value })
 /** Returns a choice whose default is its first value. */
 export const mode = (first: string, ...others: string[]): Schema => withDefault(first, choice(first, ...others))
+/** Adds the text that `kubectl explain` shows. */
+export const described = (description: string, schema: Schema): Schema => ({ ...schema, description })
 export const withRules = (schema: Schema, ...rules: Rule[]): Schema => ({
   ...schema,
   'x-kubernetes-validations': rules.map(([rule, message]) => ({ rule, message })),
 })
+
+/** Returns the CEL condition that `a` and `b` agree on an optional field. `a.?x == b.?x` has no bound on its estimated cost. */
+export const sameField = (name: string): string => `(has(a.${name}) ? has(b.${name}) && a.${name} == b.${name} : !has(b.${name}))`
 
 const dnsLabel = '[a-z0-9]([-a-z0-9]*[a-z0-9])?'
 export const dnsName = `${dnsLabel}(\\.${dnsLabel})*`
