@@ -9,6 +9,11 @@ export const runsOnOf = ({ runsOn }: Drill): RunsOn => runsOn ?? 'simulated'
 /** Returns the word that people read for `runsOnOf`. JSON output keeps the name of the runtime. */
 export const runsOnText = (drill: Drill): string => (runsOnOf(drill) === 'hosts' ? 'lab' : runsOnOf(drill))
 
+/** Returns the part of the cluster that other drills cannot use while this one is set up. */
+export function disruptionOf({ isClusterWide, runsOn, disrupts }: Drill): Drill['disrupts'] {
+  return isClusterWide || runsOn === 'hosts' ? 'components' : disrupts
+}
+
 /** Returns the reason why the drill cannot run on this cluster, or undefined if it can. */
 export function whyUnfit(drill: Drill, cluster: LocalCluster): string | undefined {
   const runsOn = runsOnOf(drill)

@@ -15,6 +15,8 @@ export interface Running {
   readonly notes: Readonly<Record<string, string>>
   /** It is absent if an earlier release started the drill. */
   readonly nodeNames?: NodeNames
+  /** The instructions for reaching the nodes, if the drill needs them. */
+  readonly nodeAccess?: string | undefined
 }
 
 export interface Done {

@@ -11,7 +11,7 @@ import { warehouse } from './cluster/warehouse.js'
 import { drills } from './drills.js'
 import { cart } from './network/cart.js'
 import { DrillRecord } from './record.js'
-import { checkDrill, endDrill, nextHint, type DrillSession, startDrill } from './session.js'
+import { checkDrill, endDrill, nextHint, type DrillSession, runningDrill, startDrill } from './session.js'
 import { type Rehearsal, startRehearsal } from './testdata/rehearse.js'
 import { storefinder } from './troubleshooting/storefinder.js'
 import { payments } from './workloads/payments.js'
@@ -75,10 +75,12 @@ test('a drill for empty hosts starts without an API server', async () => {
   session.record.end()
 })
 
-test("hints use the cluster's own node names", async () => {
-  const cluster = { ...session.cluster, controlPlanes: ['kind-control-plane'], processes: ['store'], kill: async () => '' }
+test("a drill's texts use the cluster's own node names and directory", async () => {
+  const node = (name: string) => ({ root: () => join(directory, name) })
+  const cluster = { ...session.cluster, controlPlanes: ['kind-control-plane'], node, processes: ['store'], kill: async () => '' }
   await startDrill({ ...session, cluster }, standstill)
   expect(nextHint(session)).toContain('quorate logs kube-apiserver/kind-control-plane ')
+  expect(runningDrill(session).drill.complaint).toContain(join(directory, 'NODE'))
   session.record.end()
 })
 

@@ -12,6 +12,7 @@ import { urlFileName } from './file-server/server.js'
 import { upCommandFor, whyUnfit } from './fit.js'
 import { until } from './checks.js'
 import { createNamespace, removeNamespace } from './namespace.js'
+import { nodeAccessOf, withNodeAccess } from './node-access.js'
 import { nodeNamesOf, withNodeNames } from './node-names.js'
 import { schedulableNodes } from './nodes.js'
 import { randomDrillId, resumedRandomDrill } from './random/random-drill.js'
@@ -28,12 +29,12 @@ export interface DrillSession extends AdminConnection {
 export const namespaceOf = ({ id }: Drill) => drillNamespacePrefix + id
 
 export async function startDrill(session: DrillSession, drill: Drill): Promise<void> {
-  const { record, clock } = session
+  const { record, clock, cluster } = session
   requireNoDrill(record)
   await requireFit(session, drill)
+  const nodes = { nodeNames: nodeNamesOf(cluster), nodeAccess: nodeAccessOf(drill, cluster) }
   // This fails if another command has just started a drill.
-  if (!record.begin({ id: drill.id, startedAtMs: clock.now(), hints: 0, notes: {}, nodeNames: nodeNamesOf(session.cluster) }))
-    throw alreadyRunning(record)
+  if (!record.begin({ id: drill.id, startedAtMs: clock.now(), hints: 0, notes: {}, ...nodes })) throw alreadyRunning(record)
   const context = contextOf(session, drill)
   try {
     if (!drill.isClusterWide) await createNamespace(context)
@@ -96,7 +97,7 @@ export function runningDrill({ record }: Pick<DrillSession, 'record'>): { readon
   if (!running)
     throw new QuorateError('NoDrill', 'no drill is running in this cluster', { remedy: 'Run `quorate drill start` to start one.' })
   if (running.id === randomDrillId) return { drill: resumedRandomDrill(running.notes), running }
-  return { drill: withNodeNames(drillNamed(running.id), running.nodeNames ?? {}), running }
+  return { drill: withNodeAccess(withNodeNames(drillNamed(running.id), running.nodeNames ?? {}), running.nodeAccess), running }
 }
 
 /** Returns the drill that a cluster's state refers to. */

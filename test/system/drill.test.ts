@@ -19,12 +19,18 @@ describe.skipIf(!isOnPath('kubectl'))('quorate drill (skipped without kubectl)',
     return (JSON.parse(stdout) as { causes: { cause: string }[] }).causes.map(({ cause }) => cause).join('\n')
   }
   const expectFixed = async () => expect(await cluster.tryQuorate('drill', 'check')).toMatchObject({ code: 0 })
-  /** Checks that the doctor names the cause, and that `drill check` passes only after the fix. */
+  const expectReadyPods = async (id: string) => {
+    const readiness = 'jsonpath={range .items[*]}{.status.phase}/{.status.conditions[?(@.type=="Ready")].status} {end}'
+    for (const namespace of ['kube-system', `drill-${id}`])
+      expect(await cluster.kubectl('get', 'pods', '-n', namespace, '-o', readiness)).toMatch(/^(Running\/True\s*)*$/)
+  }
+  /** Checks that the doctor names the cause, and that `drill check` passes only after the fix, which alone makes the pods ready. */
   const rehearse = async (id: string, cause: RegExp | undefined, applyFix: () => unknown) => {
-    await cluster.quorate('drill', 'start', id)
+    expect(await cluster.quorate('drill', 'start', id)).toContain(join(directory(), 'nodes', 'NODE'))
     if (cause) expect(await causes()).toMatch(cause)
     expect(await cluster.tryQuorate('drill', 'check')).toMatchObject({ code: 1, stdout: expect.stringContaining('Not fixed yet') })
     await applyFix()
+    await vi.waitFor(() => expectReadyPods(id), { timeout: 60_000, interval: 200 })
     await vi.waitFor(expectFixed, { timeout: 30_000, interval: 200 })
     expect(readdirSync(directory())).not.toContain('drill.json')
   }
@@ -55,7 +61,7 @@ describe.skipIf(!isOnPath('kubectl'))('quorate drill (skipped without kubectl)',
     expect(await cluster.tryQuorate('drill', 'hint')).toMatchObject({ code: 1, stderr: expect.stringContaining('an exam is running') })
     expect(await cluster.tryQuorate('drill', 'exam', 'next')).toMatchObject({
       code: 1,
-      stdout: expect.stringContaining('not pass with 0%'),
+      stdout: expect.stringMatching(/Cluster DNS with CoreDNS.*quorate up NAME --driver docker.*not pass with 0%/s),
     })
     expect(readdirSync(directory()).filter((file) => file.startsWith('drill'))).toEqual([])
   }, 180_000)

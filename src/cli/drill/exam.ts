@@ -81,7 +81,7 @@ function show(flags: Flags, act: (session: DrillSession) => Promise<ExamStep>): 
     const isJson = flags.output === 'json'
     if ('report' in step) {
       if (!step.report.passed) process.exitCode = 1
-      return isJson ? JSON.stringify({ finished: true, ...step.report }) : reportText(step.report)
+      return isJson ? JSON.stringify({ finished: true, ...step.report, leftOut: step.leftOut }) : reportText(step.report, step.leftOut)
     }
     const { drill, filesDirectory, ...position } = step.task
     return isJson

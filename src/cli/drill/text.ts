@@ -7,7 +7,7 @@ import { runsOnText } from '../../drills/fit.js'
 import type { Done } from '../../drills/record.js'
 import { namespaceOf } from '../../drills/session.js'
 
-const columns = 88
+export const columns = 88
 
 /** Returns the keys that describe a drill in JSON output. */
 export const summaryOf = ({ id, area, domain, level, title }: Drill) => ({ id, area, domain, level, title })

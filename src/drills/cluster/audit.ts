@@ -19,7 +19,7 @@ export const audit: Drill = {
   hints: [
     'Find out which API server is down: quorate status',
     'An API server that fails to start explains why in its log: quorate logs kube-apiserver/NODE',
-    'The API server is a static pod. Its manifest is $QUORATE_HOME/clusters/NAME/nodes/NODE/etc/kubernetes/manifests/kube-apiserver.yaml.',
+    'The API server is a static pod. Its manifest is etc/kubernetes/manifests/kube-apiserver.yaml in the directory of its node.',
   ],
   solution: {
     fault:

@@ -24,7 +24,7 @@ export const campaign: Drill = {
   hints: [
     'The pods are Pending and have no events. Which component should have reported one?',
     'Check which control plane components are running. Use `quorate status` or: kubectl get pods -n kube-system',
-    'Static pod manifests belong in $QUORATE_HOME/clusters/NAME/nodes/NODE/etc/kubernetes/manifests. Look in the directories next to it for a file that was moved.',
+    'Static pod manifests belong in etc/kubernetes/manifests in the directory of each node. Look in the directories next to it for a file that was moved.',
   ],
   solution: {
     fault: `kube-scheduler is not running, so new pods are not assigned to nodes. On every control plane node, its manifest was moved from etc/kubernetes/manifests to ${backup}.`,

@@ -6,12 +6,12 @@ import { seededRandom } from '../../base/random.js'
 import { resources } from '../../client/resources.js'
 import { domains } from '../drill.js'
 import { drills } from '../drills.js'
+import { disruptionOf } from '../fit.js'
 import { DrillRecord } from '../record.js'
 import { drillNamed, endDrill, type DrillSession, startDrill } from '../session.js'
 import { clusterScopedState, type Rehearsal, startRehearsal } from '../testdata/rehearse.js'
 import { endExam, type ExamStep, goToTask, nextTask, previousTask, requireNoExam, resumeExam, startExam } from './exam.js'
 import { chooseTasks, reportOf } from './plan.js'
-import { disruptionOf } from './tasks.js'
 
 const directory = mkdtempSync(join(tmpdir(), 'quorate-exam-'))
 let rehearsal: Rehearsal

@@ -6,13 +6,13 @@
 import { QuorateError } from '../../base/errors.js'
 import type { Random } from '../../base/random.js'
 import type { Drill } from '../drill.js'
-import { drills } from '../drills.js'
-import { whyUnfit } from '../fit.js'
+import { disruptionOf, whyUnfit } from '../fit.js'
 import type { DrillRecord, Exam, ExamResult } from '../record.js'
 import { contextOf, drillNamed, type DrillSession, gradeDrill, requireNoDrill, serveFiles, startDrill } from '../session.js'
+import { examDrills, type LeftOut, leftOutOf } from './left-out.js'
 import { chooseTasks, type Report, reportOf } from './plan.js'
 import { resumeScheduling } from './scheduling.js'
-import { disruptionOf, removeTask, setAside, taskNamed, taskSession } from './tasks.js'
+import { removeTask, setAside, taskNamed, taskSession } from './tasks.js'
 
 export interface ExamOptions {
   readonly minutes: number
@@ -32,13 +32,13 @@ export interface OpenTask {
 }
 
 /** The open task, or the report of an exam that has ended and has been cleaned up. */
-export type ExamStep = { readonly task: OpenTask } | { readonly report: Report }
+export type ExamStep = { readonly task: OpenTask } | { readonly report: Report; readonly leftOut: LeftOut }
 
 export async function startExam(session: DrillSession, { minutes, tasks, random }: ExamOptions): Promise<ExamStep> {
   const { record, cluster } = session
   requireNoExam(record)
   requireNoDrill(record)
-  const candidates = drills.filter((drill) => !drill.needsEmptyHosts && !whyUnfit(drill, cluster))
+  const candidates = examDrills.filter((drill) => !whyUnfit(drill, cluster))
   if (tasks > candidates.length)
     throw new QuorateError('BadUsage', `only ${candidates.length} drills can run on this cluster`, { remedy: 'Specify fewer tasks.' })
   record.saveExam({
@@ -227,5 +227,6 @@ async function finish(session: DrillSession): Promise<ExamStep> {
       tasks.map((id) => taskNamed(session, id)),
       results,
     ),
+    leftOut: leftOutOf(session.cluster, tasks),
   }
 }

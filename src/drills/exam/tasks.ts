@@ -1,22 +1,20 @@
 /** Keeps the tasks of an exam in one cluster. Each has its own record, and only the current one may disrupt the cluster. */
 import type { Drill } from '../drill.js'
+import { disruptionOf } from '../fit.js'
+import { nodeAccessOf, withNodeAccess } from '../node-access.js'
 import { nodeNamesOf, withNodeNames } from '../node-names.js'
 import { contextOf, drillNamed, type DrillSession, endDrill } from '../session.js'
 import { suspendScheduling } from './scheduling.js'
 
-/** Returns the task with the cluster's own node names. */
+/** Returns the task with the cluster's own node names, and the way to reach its nodes. */
 export function taskNamed({ cluster }: DrillSession, id: string): Drill {
-  return withNodeNames(drillNamed(id), nodeNamesOf(cluster))
+  const drill = withNodeNames(drillNamed(id), nodeNamesOf(cluster))
+  return withNodeAccess(drill, nodeAccessOf(drill, cluster))
 }
 
 /** Returns the session in which this task is the running drill. */
 export function taskSession(session: DrillSession, id: string): DrillSession {
   return { ...session, record: session.record.ofTask(id) }
-}
-
-/** Returns the part of the cluster that other tasks cannot use while this one is set up. */
-export function disruptionOf({ isClusterWide, runsOn, disrupts }: Drill): Drill['disrupts'] {
-  return isClusterWide || runsOn === 'hosts' ? 'components' : disrupts
 }
 
 /** Frees the cluster for other tasks, and keeps as much of this task as that allows. It is safe to repeat. */

@@ -27,6 +27,7 @@ const unsupported = () => {
   throw new Error('this drill is one of the API alone')
 }
 const apiOnly: Partial<LocalCluster> = {
+  name: 'practice',
   capabilities: capabilitiesOf.sim,
   state: {} as LocalCluster['state'],
   store: { kind: 'embedded' } as LocalCluster['store'],
@@ -69,7 +70,7 @@ export async function startRehearsal(options: { readonly serve?: boolean } = {})
 /** Returns the cluster-scoped state that a drill must restore. Events are left out, because they expire. */
 export async function clusterScopedState({ client }: DrillContext) {
   const kinds = ['nodes', 'namespaces', 'persistentVolumes', 'storageClasses', 'validatingWebhookConfigurations', 'clusterRoles',
-    'clusterRoleBindings', 'priorityClasses', 'customResourceDefinitions', 'certificateSigningRequests'] as const
+    'clusterRoleBindings', 'priorityClasses', 'ingressClasses', 'customResourceDefinitions', 'certificateSigningRequests'] as const
   const lists = await Promise.all(kinds.map((kind) => client.resource(resources[kind]).list()))
   return lists.flatMap(({ items }) =>
     items.map((item) => {

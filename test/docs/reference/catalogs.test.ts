@@ -2,10 +2,10 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
+import { curriculum } from '../../../src/drills/curriculum.js'
 import { drills } from '../../../src/drills/drills.js'
 import { runsOnOf } from '../../../src/drills/fit.js'
 import { checksPage, drillsPage } from './catalog-pages.js'
-import { curriculum } from './curriculum.js'
 
 test.each([
   ['docs/reference/checks.md', checksPage],

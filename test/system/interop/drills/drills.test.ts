@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { drills } from '../../../../src/drills/drills.js'
-import { disruptionOf } from '../../../../src/drills/exam/tasks.js'
+import { disruptionOf } from '../../../../src/drills/fit.js'
 import { isOnPath } from '../../../support/programs.js'
 import { cheats } from './cheats.js'
 import { rehearseDrills, usesHelm } from './rehearse.js'

@@ -1,5 +1,11 @@
 /** The items of the CKA curriculum that took effect in February 2025, paraphrased, with the IDs of the drills that practice each. */
-import type { Domain } from '../../../src/drills/drill.js'
+import type { Domain } from './drill.js'
+
+export interface CurriculumItem {
+  readonly domain: string
+  readonly topic: string
+  readonly ids: readonly string[]
+}
 
 const topics: Readonly<Record<Domain, Readonly<Record<string, string>>>> = {
   troubleshooting: {
@@ -46,6 +52,6 @@ const topics: Readonly<Record<Domain, Readonly<Record<string, string>>>> = {
 /** The parts of these items that no drill practices. */
 export const uncoveredTopics = 'LoadBalancer Services, installing an operator, CSI drivers and Ingress controllers'
 
-export const curriculum = Object.entries(topics).flatMap(([domain, items]) =>
+export const curriculum: readonly CurriculumItem[] = Object.entries(topics).flatMap(([domain, items]) =>
   Object.entries(items).map(([topic, ids]) => ({ domain, topic, ids: ids.match(/\S+/g) ?? [] })),
 )
