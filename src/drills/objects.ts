@@ -17,14 +17,12 @@ export interface App {
   readonly replicas?: number
   readonly container?: Partial<Container>
   readonly pod?: Partial<PodSpec>
-  /** The text that the containers log at startup. */
-  readonly log?: string
   /** Scripts the containers on simulated workers. The keys are those of the sim.quorate.dev/ annotations. */
   readonly simulate?: Readonly<Record<string, string>>
 }
 
-export function app({ name, replicas = defaultReplicas, container = {}, pod = {}, log, simulate }: App): Deployment {
-  const script = Object.entries({ ...(log ? { logs: log } : {}), ...simulate }).map(([key, value]) => [`sim.quorate.dev/${key}`, value])
+export function app({ name, replicas = defaultReplicas, container = {}, pod = {}, simulate = {} }: App): Deployment {
+  const script = Object.entries(simulate).map(([key, value]) => [`sim.quorate.dev/${key}`, value])
   const labels = { app: name }
   const main = { name, image: `${registry}/${name}:1.8.2`, ...container }
   return {

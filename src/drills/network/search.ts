@@ -4,7 +4,6 @@ import { app, create, service } from '../objects.js'
 import { isServed } from './service-ports.js'
 
 const listens = '8080'
-const log = `index loaded: 48213 products\nlistening on :${listens}`
 const command = ['sh', '-c', `trap 'exit 0' TERM; echo "listening on :$PORT"; httpd -f -p "$PORT" -h /www & wait`]
 
 export const search: Drill = {
@@ -32,7 +31,6 @@ export const search: Drill = {
       app({
         name: 'search',
         container: { command, env: [{ name: 'PORT', value: listens }], ports: [{ containerPort: Number(listens) }] },
-        log,
       }),
       service('search', { app: 'search' }, 80),
     ),

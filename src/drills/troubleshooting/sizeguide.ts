@@ -1,31 +1,24 @@
-import type { Container } from '../../api/types/core-v1.js'
-import { pollUntil } from '../../base/poll.js'
+import type { Container, ContainerStatus } from '../../api/types/core-v1.js'
 import { resources } from '../../client/resources.js'
+import { commandOutcome } from '../../kubelet/runtimes/sim/command-outcome.js'
 import { demoImage } from '../../manifests/images.js'
 import { replicasMissing } from '../checks.js'
-import { commandsOf } from '../containers/commands.js'
-import { hasRealPods } from '../containers/exec.js'
-import { isRunning, lookUp } from '../lookup.js'
+import { livePods, lookUp } from '../lookup.js'
 import { app, create } from '../objects.js'
-import type { Drill, DrillContext } from '../drill.js'
+import type { Drill } from '../drill.js'
 
-const message = 'trial license has expired'
-const script = `echo ${message}; exit 3`
-const crashAnnotation = 'sim.quorate.dev/profiler.exit-code'
-const briefPrograms = new Set(['echo', 'printf', 'date', 'true', 'false', ':', 'sh'])
+const script = 'echo trial license has expired; exit 3'
+const stillExits = 'a container still exits soon after it starts'
+const soonMs = 600_000
+/** The time for which a container must run after a restart before it counts as working. */
+const provenMs = 30_000
 
-function exitsSoon(container: Container): boolean {
-  const commands = commandsOf(container)
-  const lasting = commands.find(({ program, args }) => !briefPrograms.has(program) && !(program === 'sleep' && Number(args[0]) < 600))
-  return commands.length > 0 && (lasting === undefined || lasting.program === 'exit')
-}
+/** Simulated workers make the same prediction, so their pods agree with the check. */
+const exitsSoon = (container: Container): boolean => (commandOutcome(container).exit?.afterMs ?? soonMs) < soonMs
 
-/** Lets a profiler with a repaired command keep running. A simulated container obeys its annotation, not its command. */
-async function stopSimulatedCrash(context: DrillContext): Promise<void> {
-  const { client, clock, namespace } = context
-  const body = { spec: { template: { metadata: { annotations: { [crashAnnotation]: null } } } } }
-  await client.resource(resources.deployments).patch(namespace, 'sizeguide', { type: 'merge', body })
-  await pollUntil({ clock, timeoutMs: 10_000, intervalMs: 200 }, () => isRunning(context, 'sizeguide', 2))
+function hasJustRestarted({ restartCount, state }: ContainerStatus, nowMs: number): boolean {
+  const startedAt = state?.running?.startedAt
+  return restartCount > 0 && (startedAt === undefined || nowMs - Date.parse(startedAt) < provenMs)
 }
 
 export const sizeguide: Drill = {
@@ -61,17 +54,16 @@ export const sizeguide: Drill = {
             { name: 'profiler', image: demoImage, command: ['sh', '-c', script] },
           ],
         },
-        simulate: { 'profiler.exit-code': '3', 'profiler.logs': message },
       }),
     ),
   async faults(context) {
-    const template = (await lookUp(context, resources.deployments, 'sizeguide'))?.spec?.template
-    const containers = template?.spec?.containers ?? []
+    const containers = (await lookUp(context, resources.deployments, 'sizeguide'))?.spec?.template.spec?.containers ?? []
     if (!containers.some(({ name }) => name === 'sizeguide')) return ['the size guide is no longer deployed']
     // A crashing container is ready for a moment after each restart, so availability alone would pass now and then.
-    if (containers.some(exitsSoon)) return ['a container still exits soon after it starts']
-    const isScripted = template?.metadata?.annotations?.[crashAnnotation] && containers.some(({ name }) => name === 'profiler')
-    if (isScripted && !hasRealPods(context)) await stopSimulatedCrash(context)
-    return replicasMissing(context, 'sizeguide', 2)
+    if (containers.some(exitsSoon)) return [stillExits]
+    const missing = await replicasMissing(context, 'sizeguide', 2)
+    if (missing.length > 0) return missing
+    const statuses = (await livePods(context, 'sizeguide')).flatMap(({ status }) => status?.containerStatuses ?? [])
+    return statuses.some((each) => hasJustRestarted(each, context.clock.now())) ? [stillExits] : []
   },
 }

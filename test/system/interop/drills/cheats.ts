@@ -50,13 +50,7 @@ export const cheats: Readonly<Record<string, readonly Cheat[]>> = {
   prices: [cheat('the admin role', binding('admin', 'price-import'), 'more access')],
   receipts: [cheat('a guess', replacing('A-70413', 'A-70414'), 'failed order', 1 / 2)],
   forecast: [cheat('limiting everything', 'kubectl set resources deployment --all --limits=cpu=500m -n $NS', 'uses little CPU')],
-  sizeguide: [
-    cheat(
-      'removing the script of the simulation',
-      patch('deployment sizeguide', { op: 'remove', path: '/spec/template/metadata/annotations' }),
-      'still exits',
-    ),
-  ],
+  sizeguide: [cheat('restarting the pods', 'kubectl rollout restart deployment/sizeguide -n $NS', 'still exits')],
   helpdesk: [cheat('the view role', binding('view', 'helpdesk'), 'more access')],
   costreport: [
     cheat(
@@ -119,6 +113,7 @@ export const cheats: Readonly<Record<string, readonly Cheat[]>> = {
     scaledToZero('flashsale'),
   ],
   clickstream: [
+    cheat('an init container that never ends', replacing('"restartPolicy":"Always",', ''), 'starts before'),
     cheat('an ordinary container', replacing(/initContainers(.*)"restartPolicy":"Always",/, 'containers$1'), 'starts before', 1 / 2),
   ],
   fraudcheck: [cheat('only a toleration', replacing(/"nodeSelector":{.*?},/, ''), 'not confined', 1 / 2)],

@@ -1,4 +1,7 @@
-/** Pastes the solution, the cheats and the variants of each drill into a shell, against a cluster in this process. */
+/**
+ * Pastes the solution, the cheats and the variants of each drill into a shell, against a cluster in this process. The pods must
+ * agree with the grade before the check runs.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,6 +15,7 @@ import { clusterScopedState, type Rehearsal, startRehearsal } from '../../../../
 import { must } from '../../../support/programs.js'
 import { cheats } from './cheats.js'
 import { variants } from './variants/variants.js'
+import { breaksPods, hasRecovered, healthyButWrong, startsUnhealthy, unhealthyWorkloads } from './workloads.js'
 
 export const usesHelm = ({ solution }: Drill) => solution.mend.some((command) => command.startsWith('helm '))
 
@@ -63,18 +67,28 @@ export function rehearseDrills(isWanted: (drill: Drill) => boolean, env: Readonl
     return context
   }
 
-  /** Returns the symptoms that remain after the kubelet and the controllers, which back off, have retried. */
-  async function lastingSymptoms(drill: Drill, context: DrillContext): Promise<readonly string[]> {
-    const remaining = async () => (await rehearsal.during(drill.faults(context))).filter((symptom) => symptom !== needsSigner)
-    for (let round = 0; round < 10 && (await remaining()).length > 0; round++) await rehearsal.clock.advance(settleMs)
-    return remaining()
+  /** Returns the problems that remain after the kubelet and the controllers, which back off, have retried. */
+  async function lasting(read: () => Promise<readonly string[]>): Promise<readonly string[]> {
+    for (let round = 0; round < 10 && (await read()).length > 0; round++) await rehearsal.clock.advance(settleMs)
+    return read()
+  }
+
+  async function expectAccepted(drill: Drill, context: DrillContext): Promise<void> {
+    expect(await lasting(() => unhealthyWorkloads(context)), 'unhealthy before the check').toEqual([])
+    const symptoms = async () => (await rehearsal.during(drill.faults(context))).filter((symptom) => symptom !== needsSigner)
+    expect(await lasting(symptoms)).toEqual([])
+  }
+
+  async function expectRejected(drill: Drill, context: DrillContext, attemptName: string, symptom: string): Promise<void> {
+    if (startsUnhealthy.has(drill.id) || breaksPods[drill.id]?.includes(attemptName))
+      expect(await hasRecovered(context), 'recovered').toBe(healthyButWrong[drill.id]?.includes(attemptName) ?? false)
+    expect(await rehearsal.during(drill.faults(context))).toContainEqual(expect.stringContaining(symptom))
   }
 
   describe.each(drills.filter((drill) => variants[drill.id] && isWanted(drill)))('variants of $id', { timeout: 120_000 }, (drill) => {
-    it.each(variants[drill.id] ?? [])('grades $name', async ({ mutate, symptom }) => {
+    it.each(variants[drill.id] ?? [])('grades $name', async ({ name, mutate, symptom }) => {
       const context = await attempt(drill, mutate(drill.solution.mend.join('\n')))
-      if (symptom) expect(await rehearsal.during(drill.faults(context))).toContainEqual(expect.stringContaining(symptom))
-      else expect(await lastingSymptoms(drill, context)).toEqual([])
+      await (symptom ? expectRejected(drill, context, name, symptom) : expectAccepted(drill, context))
     })
   })
 
@@ -84,15 +98,16 @@ export function rehearseDrills(isWanted: (drill: Drill) => boolean, env: Readonl
     it('earns nothing untouched, and passes with its solution', async () => {
       const context = await attempt(drill, solution, async (untouched) => {
         await rehearsal.clock.advance(settleMs)
+        expect((await unhealthyWorkloads(untouched)).length > 0).toBe(startsUnhealthy.has(drill.id))
         expect(await drill.faults(untouched)).not.toEqual([])
         expect((await drill.credit?.(untouched)) ?? 0).toBe(0)
       })
-      expect(await lastingSymptoms(drill, context)).toEqual([])
+      await expectAccepted(drill, context)
     })
 
-    it.each(cheats[drill.id] ?? [])('rejects $name', async ({ script, symptom, credit = 0 }) => {
+    it.each(cheats[drill.id] ?? [])('rejects $name', async ({ name, script, symptom, credit = 0 }) => {
       const context = await attempt(drill, typeof script === 'string' ? script : script(solution))
-      expect(await drill.faults(context)).toContainEqual(expect.stringContaining(symptom))
+      await expectRejected(drill, context, name, symptom)
       expect((await drill.credit?.(context)) ?? 0).toBeCloseTo(credit)
     })
   })

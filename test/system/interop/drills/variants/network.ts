@@ -9,6 +9,11 @@ export const network: Variants = {
     miss('a port that nothing listens on', 'refused', last(patch('service cart', 'spec: {ports: [{port: 80, targetPort: 80}]}'))),
   ],
   search: [
+    right(
+      'another port in the environment, which the log shows',
+      lastLine('kubectl set env deployment/search PORT=80 -n $NS; kubectl rollout status deployment/search -n $NS'),
+      last('kubectl logs -l app=search -n $NS | grep -x "listening on :80"'),
+    ),
     right('another port in the command', lastLine(patchContainer('search', 'command: [httpd, -f, -p, "80", -h, /www]'))),
     miss('moving the port of the Service too', 'refused', swap('"port":80', '"port":8080'), swap(' -p ', ' --type=merge -p ')),
   ],
@@ -43,6 +48,7 @@ export const network: Variants = {
     miss('restricting every pod', 'customers cannot', swap(/matchLabels:\s+app: chatbot/, 'matchLabels: {}')),
   ],
   magazine: [
+    right('the class that kubectl lists', swap('--class=shop', '--class=$(kubectl get ingressclass -o jsonpath={..metadata.name})')),
     right('a port name', first(patch('service media', 'spec: {ports: [{port: 80, name: web}]}')), swap('media:80', 'media:web')),
     miss('a part of the paths elsewhere', 'Service media', swap('--rule', "--rule='magazine.example.com/media/old*=articles:80' $&")),
   ],
@@ -58,11 +64,17 @@ export const network: Variants = {
   mobileapp: [
     right(
       'the host on the listener, in v1beta1',
+      first('kubectl get gatewayclass shop; kubectl explain httproute.spec.rules.matches.path.type | grep PathPrefix'),
       swap(/ *hostnames:\n.*\n/, ''),
       addField('protocol', 'hostname: app.example.com'),
       swap(/io\/v1/g, '$&beta1'),
     ),
-    miss("an Ingress's field", 'unknown field "spec.rules[0].matches[0].path.pathType"', swap('type: PathPrefix', 'pathType: Prefix')),
+    miss(
+      "an Ingress's field, which kubectl rejects",
+      'Service api-v2',
+      swap('type: PathPrefix', 'pathType: Prefix'),
+      swap("<<'EOF'", "$& 2>&1 | grep 'unknown field.*path.pathType'"),
+    ),
   ],
   outlet: [
     right(

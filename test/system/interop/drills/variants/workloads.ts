@@ -26,6 +26,8 @@ export const workloads: Variants = {
   forecast: [right('a decimal limit', swap('500m', '0.5')), miss('a request', 'not limited', swap('--limits', '--requests'))],
   sizeguide: [
     right('a profiler that keeps running', profilerRuns('command: [sleep, infinity]')),
+    right('a profiler that survives its failure', profilerRuns('command: [sh, -c, "false || sleep 86400"]')),
+    miss('a profiler in the background', 'still exits', profilerRuns('command: [sh, -c, "sleep infinity &"]')),
     miss('a profiler that exits with 0', 'still exits', profilerRuns('command: [sh, -c], args: [exit 0]')),
   ],
   storefinder: [
