@@ -32,8 +32,16 @@ export interface ClusterCopy {
   readonly serverVersion?: string | undefined
   /** Present if the source was read for an upgrade to a given version. */
   readonly versionFacts?: VersionFacts | undefined
+  /** The nodes that have failed, although the source can still report them as Ready. Only a rehearsal uses them. */
+  readonly failedNodes?: readonly FailedNode[]
   /** The account of the files. A copy of a live cluster has none. */
   readonly input?: InputAccount
+}
+
+export interface FailedNode {
+  readonly name: string
+  /** "silent" means that it has stopped renewing its Lease. The other failures are known only for a local cluster. */
+  readonly failure: 'off' | 'paused' | 'partitioned' | 'silent'
 }
 
 export interface ServiceCall {

@@ -6,6 +6,7 @@ import { withPodSecurityVersion } from './admission/pod-security-version.js'
 import { assumptionsOf } from './assumptions.js'
 import { type Baseline, baselineOf } from './baseline.js'
 import { type Route, routesOf, withExposure } from './explain/exposure.js'
+import { withFailedNodes } from './failed-nodes.js'
 import { proveFixes } from './fixes/prove.js'
 import { declaredScalable } from './fixes/scalable.js'
 import type { ForecastOptions } from './forecast/threshold.js'
@@ -55,8 +56,9 @@ export interface RehearseOptions
 type Origin = Required<Pick<ClusterCopy, 'source' | 'calls' | 'assumptions'>> &
   Pick<ClusterCopy, 'input'> & { readonly routes: readonly Route[] }
 
-export async function rehearse(copy: ClusterCopy, options: RehearseOptions): Promise<Rehearsal> {
+export async function rehearse(given: ClusterCopy, options: RehearseOptions): Promise<Rehearsal> {
   options.onProgress?.('Starting the copy')
+  const copy = withFailedNodes(given)
   const { source, calls = [], assumptions = [], input } = copy
   const routes = routesOf(copy, options.changes)
   const withVersions = versionCheckOf(copy, options)

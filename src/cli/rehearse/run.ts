@@ -26,6 +26,7 @@ import { withStatusLine } from '../local/status-line.js'
 import { inOwnProcess, serveSharedWork } from '../own-process.js'
 import { readCopy } from '../read-copy.js'
 import { checkFlags, type RehearseFlags } from './flags.js'
+import { withLiveFailures } from './live-failures.js'
 import { confirmElsewhere } from './second-process.js'
 
 type OnProgress = (text: string) => void
@@ -91,7 +92,8 @@ async function readSource(
   onProgress: OnProgress,
 ): Promise<ClusterCopy> {
   const { workers, zones } = flags
-  const copy = await readCopy(context, { ...flags, defaultNamespace: flags.namespace?.[0] }, 'quorate-rehearse', onProgress)
+  const source = { ...flags, defaultNamespace: flags.namespace?.[0] }
+  const copy = await readCopy(context, source, 'quorate-rehearse', onProgress, (...read) => withLiveFailures(context, ...read))
   return workers || zones ? withAssumedNodes(copy, { workers, zones }, changes) : withAssumedStorage(copy, changes)
 }
 

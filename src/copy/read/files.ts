@@ -1,8 +1,9 @@
 /** Reads a copy, or changes to one, from files. A path is a file, a directory, an archive, a kustomization, or `-` for standard input. */
 import { keyOf, type UnknownObject } from '../../api/object.js'
+import type { Lease } from '../../api/types/coordination-v1.js'
 import { QuorateError } from '../../base/errors.js'
 import { compactObjects } from '../../client/informers/compact.js'
-import type { ClusterCopy } from '../copy.js'
+import { type ClusterCopy, objectsOfKind } from '../copy.js'
 import { likeLiveCopy } from '../omissions.js'
 import { CallFinder } from './calls.js'
 import { completenessOf, showsServices } from './completeness.js'
@@ -23,6 +24,7 @@ import { regeneratedAmong } from './regenerated.js'
 import { RenderedObjects } from './releases.js'
 import { noObjects, readSavedFiles } from './saved-files.js'
 import { withoutScaledObject } from './scaled-objects.js'
+import { silentNodesOf } from './silent-nodes.js'
 import { UncopiedObjects } from './uncopied.js'
 import { removeValuesWith } from './values.js'
 import type { Saved, VersionFactFinder } from './versions/finder.js'
@@ -64,6 +66,7 @@ async function read(paths: readonly string[], { defaultNamespace, versions, hasC
   const isStored = ({ metadata }: UnknownObject): boolean => Boolean(metadata.uid && metadata.name)
   const takenAtMs = latestTimeOf(saved)
   const stored = saved.filter(isStored)
+  const leases = objectsOfKind<Lease>(stored, 'coordination.k8s.io/v1', 'Lease')
   const rendered = new RenderedObjects(saved, origins)
   const written = saved.filter((object) => !isStored(object))
   const declared = hasClients ? written : withAutoscalers(written, origins)
@@ -96,6 +99,7 @@ async function read(paths: readonly string[], { defaultNamespace, versions, hasC
     listedKinds: [...listedKinds],
     calls: calls.callsTo(all),
     versionFacts: versions?.facts(listedKinds),
+    failedNodes: silentNodesOf(objectsOfKind(objects, 'v1', 'Node'), leases),
     input: ledger.account(),
   }
 }

@@ -90,7 +90,7 @@ it('copies a cluster with the documented role, which grants nothing else', async
   expect(copy.versionFacts).toMatchObject({ serverVersion: gitVersion, unread })
   const granted = rules.flatMap((rule) => rule.resources.map((resource) => `${rule.verbs} ${rule.apiGroups}/${resource}`))
   const ofUpgrades = ['flowschemas', 'prioritylevelconfigurations'].map((resource) => ({ group: 'flowcontrol.apiserver.k8s.io', resource }))
-  const needed = [...copiedResources().flat(), ...ofUpgrades]
+  const needed = [...copiedResources().flat(), ...ofUpgrades, resources.leases]
   expect(new Set(granted)).toEqual(new Set(needed.map(({ group, resource }) => `list ${group}/${resource}`)))
 })
 
