@@ -56,6 +56,7 @@ const recoveryTests = [
   'test/system/cluster-dns.test.ts',
   'test/system/cri-runtime.test.ts',
   'test/system/dashboard/failover.test.ts',
+  'test/system/dashboard/predictions.test.ts',
   'test/system/drill.test.ts',
   'test/system/endpoint.test.ts',
   'test/system/etcd-programs.test.ts',

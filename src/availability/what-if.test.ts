@@ -39,6 +39,7 @@ it('predicts what the loss of several nodes does to quorum, leaders, Services an
   })
   const effects = effectsOfLoss(new Set(['cp-1', 'cp-2', 'a']), {
     controlPlane: stacked(3),
+    failed: new Set(),
     leaders: [
       { name: 'etcd', node: 'cp-3' },
       { name: 'kube-scheduler', node: 'cp-2' },
@@ -68,4 +69,22 @@ it('predicts what the loss of several nodes does to quorum, leaders, Services an
     ],
     budgets: [{ name: 'shop/web', before: 2, after: 1, needed: 2 }],
   })
+})
+
+it('does not count on the pods of a node that has already failed', () => {
+  const nodes = ['a', 'b', 'c']
+  const { services, budgets, pods } = effectsOfLoss(new Set(['a']), {
+    controlPlane: undefined,
+    failed: new Set(['b']),
+    leaders: [],
+    pods: nodes.map((node) => ({ namespace: 'shop', node, labels: {}, isReady: true, fate: 'moves' })),
+    services: [
+      { name: 'shop/web', endpoints: nodes },
+      { name: 'shop/db', endpoints: ['b', 'c'] },
+    ],
+    budgets: [{ namespace: 'shop', name: 'web', selector: selectorOfLabels({}), healthy: 3, needed: 2 }],
+  })
+  expect(services).toEqual([{ name: 'shop/web', before: 2, after: 1, needed: 1 }])
+  expect(budgets).toEqual([{ name: 'shop/web', before: 2, after: 1, needed: 2 }])
+  expect(pods.moves).toBe(1)
 })

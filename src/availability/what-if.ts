@@ -1,10 +1,13 @@
 /** Predicts the immediate effects of losing some nodes, before Kubernetes replaces any pod. */
+import { groupBy } from '../api/lists.js'
 import type { Labels, Selector } from '../api/selectors/label.js'
 import { afterLoss, type Tolerance, type ToleranceInput, toleranceOf } from './tolerance.js'
 
 export interface Placement {
   /** Undefined if the control plane is not visible. */
   readonly controlPlane: ToleranceInput | undefined
+  /** The nodes that have already failed, although Kubernetes still counts their pods as ready. */
+  readonly failed: ReadonlySet<string>
   readonly leaders: readonly Leader[]
   /** The pods that are assigned to a node and have not finished. */
   readonly pods: readonly PlacedPod[]
@@ -61,26 +64,23 @@ export interface Reduction {
   readonly needed: number
 }
 
-export function effectsOfLoss(lost: ReadonlySet<string>, { controlPlane, leaders, pods, services, budgets }: Placement): LossEffects {
-  const lostPods = pods.filter(({ node }) => lost.has(node))
+export function effectsOfLoss(lost: ReadonlySet<string>, placement: Placement): LossEffects {
+  const { controlPlane, failed, leaders, pods, services, budgets } = placement
   const fates = { moves: 0, waits: 0, stays: 0, lost: 0 }
-  const readyByNamespace = new Map<string, PlacedPod[]>()
-  for (const pod of lostPods) {
-    fates[pod.fate]++
-    if (!pod.isReady) continue
-    const others = readyByNamespace.get(pod.namespace)
-    if (others) others.push(pod)
-    else readyByNamespace.set(pod.namespace, [pod])
-  }
+  for (const { node, fate } of pods) if (lost.has(node)) fates[fate]++
+  const isUnavailable = (node: string): boolean => lost.has(node) || failed.has(node)
+  const unavailablePods = pods.filter(({ node, isReady }) => isReady && isUnavailable(node))
+  const byNamespace = groupBy(unavailablePods, ({ namespace }) => namespace)
   const ofService = ({ name, endpoints }: PlacedService): Reduction => ({
     name,
-    before: endpoints.length,
-    after: endpoints.filter((node) => !lost.has(node)).length,
+    before: endpoints.filter((node) => !failed.has(node)).length,
+    after: endpoints.filter((node) => !isUnavailable(node)).length,
     needed: 1,
   })
   const ofBudget = ({ namespace, name, selector, healthy, needed }: Budget): Reduction => {
-    const covered = readyByNamespace.get(namespace)?.filter(({ labels }) => selector.matches(labels)) ?? []
-    return { name: `${namespace}/${name}`, before: healthy, after: Math.max(0, healthy - covered.length), needed }
+    const covered = byNamespace.get(namespace)?.filter(({ labels }) => selector.matches(labels)) ?? []
+    const before = Math.max(0, healthy - covered.filter(({ node }) => failed.has(node)).length)
+    return { name: `${namespace}/${name}`, before, after: Math.max(0, healthy - covered.length), needed }
   }
   return {
     tolerance: controlPlane && toleranceOf(afterLoss(controlPlane, ({ name }) => lost.has(name))),

@@ -1,18 +1,23 @@
-/** Observes one cluster for as long as the dashboard runs, and notifies the open pages of each new picture. */
-import type { ClusterView, DrillView, NodeView, Overview } from './model.js'
+/** Observes one cluster for as long as the dashboard runs, and owns all state that its pages show. */
+import { Controls } from './actions/controls.js'
+import { Drills } from './actions/drills.js'
+import { Rehearsals } from './actions/rehearsals.js'
+import type { ClusterView, NodeView, Overview } from './model.js'
 import { ApiCache } from './observe/api-cache.js'
 import { ApiProbe } from './observe/api-probe.js'
 import { type DoctorOccasion, DoctorRunner } from './observe/doctor-runner.js'
 import { HostPoller } from './observe/host-poller.js'
 import type { ApiAccess, DashboardSource } from './source.js'
 import { FailoverRecorder } from './timeline/recorder.js'
-import { hostFailure } from './timeline/tracker.js'
 import { reportOf } from './view/findings.js'
 import { blindSpots, currentMargin } from './view/margin.js'
+import { hasFailed, hostFailure } from './view/nodes.js'
 import { type Picture, pictureOf } from './view/picture.js'
 
 /** This is also the precision of the timeline. */
 const tickMs = 200
+/** A page counts as open for this long after its last poll. */
+const watchedMs = 5_000
 
 export interface Frame {
   readonly nowMs: number
@@ -29,10 +34,14 @@ interface Connection {
 export class LiveCluster {
   readonly source: DashboardSource
   readonly doctor: DoctorRunner
+  readonly rehearsals: Rehearsals
+  /** Only a local cluster has controls and drills. */
+  readonly controls: Controls | undefined
+  readonly drills: Drills | undefined
   picture: Picture
   readonly #hosts: HostPoller | undefined
   #recorder: FailoverRecorder
-  readonly #listeners = new Set<(frame: Frame) => void>()
+  #watchedAtMs = Number.NEGATIVE_INFINITY
   readonly #closing = new AbortController()
   #connection: Connection
 
@@ -42,6 +51,9 @@ export class LiveCluster {
     this.#hosts = local && new HostPoller(local.monitor, clock)
     this.#recorder = new FailoverRecorder(local?.monitor.balancer?.checkInterval)
     this.doctor = new DoctorRunner(source, (result) => reportOf(result, this.picture))
+    this.rehearsals = new Rehearsals(source)
+    this.controls = local && new Controls(local, clock)
+    this.drills = local && new Drills(local.drills)
     this.#connection = this.#connect(source.access())
     this.picture = this.#look(undefined)
   }
@@ -60,16 +72,16 @@ export class LiveCluster {
     }
   }
 
-  /** Returns a function that ends the subscription. */
-  subscribe(listener: (frame: Frame) => void): () => void {
-    this.#listeners.add(listener)
-    listener(this.#frame())
-    return () => this.#listeners.delete(listener)
+  /** Returns the current state for a page. */
+  watch(): Frame {
+    this.#watchedAtMs = this.source.clock.monotonic()
+    return this.#frame()
   }
 
   async close(): Promise<void> {
     this.#closing.abort()
     this.doctor.cancel()
+    this.rehearsals.cancel()
     await disconnect(this.#connection)
   }
 
@@ -98,12 +110,11 @@ export class LiveCluster {
     // A cluster that is created again under the same name has nothing to do with the failures of the deleted one.
     if (this.#hosts?.error) this.#recorder = new FailoverRecorder(this.source.local?.monitor.balancer?.checkInterval)
     if (!this.#hosts || this.picture.hosts?.isComplete) this.#recorder.observe(this.picture)
-    const drill = this.#drill()
-    const isHidden = drill.running !== undefined || drill.isExam === true
-    this.doctor.update({ isWatched: this.#listeners.size > 0, isHidden, ...fingerprintsOf(this.picture) })
-    if (this.#listeners.size === 0) return
-    const frame = this.#frame()
-    for (const listener of this.#listeners) listener(frame)
+    const { running, isExam, pending } = this.drills?.observe() ?? {}
+    const isHidden = running !== undefined || isExam === true || pending !== undefined
+    const isWatched = this.source.clock.monotonic() - this.#watchedAtMs < watchedMs
+    this.doctor.update({ isWatched, isHidden, ...fingerprintsOf(this.picture) })
+    this.rehearsals.update(failedNodesOf(this.picture))
   }
 
   /** A local cluster gets other ports or credentials when `quorate up` moves, renews or recreates it. */
@@ -114,13 +125,9 @@ export class LiveCluster {
     this.#connection = this.#connect(access)
   }
 
-  #drill(): DrillView {
-    return this.source.local?.drills.state() ?? {}
-  }
-
   #frame(): Frame {
-    const { name, local } = this.source
-    const { nowMs, api, entry, components, store, processes, leases, nodes } = this.picture
+    const { name, local, clock } = this.source
+    const { api, entry, components, store, processes, leases, unscheduled, nodes } = this.picture
     const { access, probe } = this.#connection
     const capabilities = local?.cluster.capabilities
     const kind = capabilities ? (capabilities.hosts ? 'lab' : 'local') : 'other'
@@ -141,13 +148,16 @@ export class LiveCluster {
       store: hostError ? { ...store, members: [] } : store,
       processes,
       leases,
+      unscheduled,
       blindSpots: hostError ? [] : blindSpots(this.picture),
       failovers: this.#recorder.failovers(),
       probes: probe.samples,
       doctor: this.doctor.view,
-      drill: this.#drill(),
+      drill: this.drills?.observe() ?? {},
+      controls: this.controls?.view() ?? [],
+      rehearsal: this.rehearsals.view,
     }
-    return { nowMs, overview, nodes }
+    return { nowMs: clock.now(), overview, nodes }
   }
 }
 
@@ -155,13 +165,18 @@ async function disconnect({ cache, probe }: Connection): Promise<void> {
   await Promise.all([cache.close(), probe.close()])
 }
 
-function fingerprintsOf({ api, nodes, components, processes }: Picture): Pick<DoctorOccasion, 'power' | 'health'> {
+function failedNodesOf({ nodes }: Picture): string {
+  const failed = [...nodes.values()].filter((node) => hasFailed(node) || node.isReady === false)
+  return JSON.stringify(failed.map(({ name }) => name).toSorted())
+}
+
+function fingerprintsOf({ api, cache, nodes, components, processes }: Picture): Pick<DoctorOccasion, 'power' | 'health'> {
   const all = [...nodes.values()]
   const failedHosts = all.flatMap((node) => (hostFailure(node) ? [node.name, hostFailure(node)] : []))
   const unreadyNodes = all.filter(({ isReady }) => isReady === false).length
   const unreadyPods = all.reduce((sum, { pods, readyPods }) => sum + pods - readyPods, 0)
   return {
     power: JSON.stringify([failedHosts, processes]),
-    health: JSON.stringify([api.state, unreadyNodes, unreadyPods, components.map(({ ready }) => ready)]),
+    health: JSON.stringify([api.state, unreadyNodes, unreadyPods, components.map(({ ready }) => ready), cache.endpointChanges]),
   }
 }

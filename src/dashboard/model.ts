@@ -1,10 +1,11 @@
 /** The data that the dashboard's server sends to its page. It is not a public interface. Times are milliseconds since the Unix epoch. */
 import type { Rehearsal, ScenarioResult, WorkloadResult } from '../availability/rehearsal.js'
 import type { Tolerance, ToleranceInput } from '../availability/tolerance.js'
-import type { LossEffects } from '../availability/what-if.js'
 
-/** One message of the page's event stream. The first has everything, and each later one has only the changes. */
+/** The response to a page's poll. The first has everything, and each later one has only the changes. */
 export interface Update {
+  /** The page passes it in its next poll. */
+  readonly version: number
   readonly nowMs: number
   readonly isFirst: boolean
   readonly overview: Partial<Overview>
@@ -21,6 +22,7 @@ export interface Overview {
   readonly store: StoreView
   readonly processes: readonly ProcessView[]
   readonly leases: readonly LeaseView[]
+  readonly unscheduled: UnscheduledView
   /** One sentence for each thing that the dashboard cannot see. */
   readonly blindSpots: readonly string[]
   /** The newest failover comes first. */
@@ -28,6 +30,10 @@ export interface Overview {
   readonly probes: readonly ProbeSample[]
   readonly doctor: DoctorView
   readonly drill: DrillView
+  /** The controls that are running, or that have reported a problem. */
+  readonly controls: readonly ControlView[]
+  /** The latest rehearsal. */
+  readonly rehearsal: RehearsalRun | null
 }
 
 /** An object that can be selected: a Kubernetes object, a "Zone", a "Process", or a "Component" named COMPONENT/NODE. */
@@ -98,6 +104,12 @@ export interface PodView {
   readonly name: string
   readonly state: string
   readonly isReady: boolean
+}
+
+/** The pods that have no node. */
+export interface UnscheduledView {
+  readonly count: number
+  readonly sample: readonly PodView[]
 }
 
 export interface ComponentView {
@@ -214,10 +226,19 @@ export interface FindingView {
   readonly commands: readonly string[]
 }
 
-export interface DrillView {
+/** The drill state in the cluster's directory, which the page shares with the terminal. */
+export interface DrillState {
   readonly running?: RunningDrill
   /** An exam is taken in the terminal, so the page only shows its task. */
   readonly isExam?: true
+}
+
+export interface DrillView extends DrillState {
+  /** The action that a page has started, until it finishes. */
+  readonly pending?: DrillVerb
+  /** The result of the last action, until a drill starts or ends in another way. */
+  readonly outcome?: DrillOutcome
+  readonly error?: string
 }
 
 export interface DrillSummary {
@@ -245,7 +266,13 @@ export interface RunningDrill extends DrillSummary {
 export interface DrillOutcome {
   readonly problems?: readonly string[]
   readonly fixedInMs?: number
-  readonly solution?: { readonly fault: string; readonly diagnosis: readonly string[]; readonly fix: readonly string[] }
+  readonly solution?: { readonly fault: string; readonly diagnosis: readonly SolutionStep[]; readonly fix: readonly SolutionStep[] }
+}
+
+export interface SolutionStep {
+  /** A "template" is a command with a placeholder, so it cannot run as it is. */
+  readonly kind: 'command' | 'template' | 'prose'
+  readonly text: string
 }
 
 export const drillVerbs = ['start', 'hint', 'check', 'end'] as const
@@ -254,6 +281,12 @@ export type DrillVerb = (typeof drillVerbs)[number]
 export const controlVerbs = ['kill', 'stop', 'start', 'pause', 'resume', 'partition', 'heal'] as const
 export type ControlVerb = (typeof controlVerbs)[number]
 
+export interface ControlView {
+  readonly subject: Subject
+  /** Undefined while the control is running. */
+  readonly problem?: { readonly atMs: number; readonly text: string }
+}
+
 export interface Details {
   /** False if the object is of a kind that the dashboard watches, and does not exist. */
   readonly exists: boolean
@@ -261,14 +294,32 @@ export interface Details {
   /** The first pods of a node. Those that are not ready come first. */
   readonly pods?: readonly PodView[]
   readonly containers?: readonly string[]
-  readonly loss?: LossView
+  /** The effects of losing a node or zone. Undefined if it is already lost. */
+  readonly prediction?: readonly PredictionGroup[]
 }
 
-export interface LossView extends Omit<LossEffects, 'tolerance'> {
-  /** The margin after the loss. Undefined if no visible part of the control plane would be lost. */
-  readonly margin: MarginView | undefined
-  /** The resources that the prediction could not take into account. */
-  readonly unknown: readonly string[]
+export interface PredictionGroup {
+  readonly title: string
+  readonly lines: readonly PredictionLine[]
+  /** The number of additional lines that are left out. */
+  readonly more: number
+}
+
+export interface PredictionLine {
+  readonly tone: 'good' | 'warning' | 'bad' | 'unknown'
+  /** The name with which the sentence starts. */
+  readonly name?: string
+  readonly text: string
+}
+
+/** A rehearsal is running until it has a result or an error. */
+export interface RehearsalRun {
+  readonly subject: Subject
+  readonly startedAtMs: number
+  readonly result?: RehearsalView
+  readonly error?: string
+  /** Set once a node has failed or recovered since the start. */
+  readonly isOutdated?: true
 }
 
 export interface RehearsalView
@@ -292,5 +343,4 @@ export interface EventView {
 
 export interface ErrorBody {
   readonly message: string
-  readonly remedy?: string | undefined
 }

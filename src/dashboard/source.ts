@@ -3,7 +3,7 @@ import type { Rehearsal } from '../availability/rehearsal.js'
 import type { Clock } from '../base/clock.js'
 import type { Client } from '../client/client.js'
 import type { ClusterMonitor, LocalCluster } from '../local/cluster.js'
-import type { ControlVerb, DoctorReport, DrillChoice, DrillOutcome, DrillVerb, DrillView, Subject } from './model.js'
+import type { ControlVerb, DoctorReport, DrillChoice, DrillOutcome, DrillState, DrillVerb, Subject } from './model.js'
 
 export interface DashboardSource {
   readonly name: string
@@ -40,10 +40,10 @@ export interface DoctorResult extends Pick<DoctorReport, 'verdict' | 'checked' |
 export interface LocalSource {
   readonly cluster: LocalCluster
   readonly monitor: ClusterMonitor
-  /** Returns a sentence that reports the outcome. */
-  control(verb: ControlVerb, subject: Subject): Promise<string>
+  /** Resolves to the command's warning, if it has one. It throws synchronously if the name is invalid. */
+  control(verb: ControlVerb, subject: Subject): Promise<string | undefined>
   readonly drills: {
-    state(): DrillView
+    state(): DrillState
     choices(): DrillChoice[]
     act(verb: DrillVerb, id: string | undefined): Promise<DrillOutcome>
   }

@@ -1,7 +1,6 @@
 /** A short path through the built package. It needs neither root nor kubectl. The tests of the cluster depend on their order. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { get } from 'node:http'
 import { createInterface } from 'node:readline'
 import { AppsV1Api, KubeConfig } from '@kubernetes/client-node'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -19,15 +18,6 @@ const web = {
     selector: { matchLabels: labels },
     template: { metadata: { labels }, spec: { containers: [{ name: 'web', image: 'nginx' }] } },
   },
-}
-
-async function firstUpdate(url: string) {
-  const [response] = await once(get(`${url}api/updates`), 'response')
-  try {
-    for await (const line of createInterface(response)) if (line.startsWith('data: ')) return JSON.parse(line.slice('data: '.length))
-  } finally {
-    response.destroy()
-  }
 }
 
 describe('a local cluster', { timeout: 120_000 }, () => {
@@ -62,7 +52,7 @@ describe('a local cluster', { timeout: 120_000 }, () => {
       const { url } = JSON.parse(line)
       expect(await (await fetch(url)).text()).toContain('<script')
       await expect
-        .poll(async () => (await firstUpdate(url)).nodes, soon)
+        .poll(async () => (await (await fetch(`${url}api/updates`)).json()).nodes, soon)
         .toContainEqual(expect.objectContaining({ name: killed, power: 'off' }))
     } finally {
       child.kill('SIGINT')

@@ -1,5 +1,5 @@
 /** Gives the dashboard the drills of a local cluster. The state is in the cluster's directory, so the page and the terminal share it. */
-import type { DrillOutcome, DrillView } from '../../dashboard/model.js'
+import type { DrillOutcome, DrillState } from '../../dashboard/model.js'
 import type { LocalSource } from '../../dashboard/source.js'
 import type { Solution } from '../../drills/drill.js'
 import { drills } from '../../drills/drills.js'
@@ -10,6 +10,7 @@ import { namespaceOf, runningDrill } from '../../drills/session.js'
 import { openCluster } from '../../local/clusters.js'
 import type { LocalContext } from '../../local/context.js'
 import { nameArgument, runCommand } from './child-command.js'
+import { solutionStep } from './solution-step.js'
 
 interface DrillResult {
   readonly faults?: readonly string[]
@@ -29,12 +30,12 @@ export function drillsOf(context: LocalContext, cluster: string): LocalSource['d
     },
     async act(verb, id) {
       const drill = id === undefined ? [] : [nameArgument(id)]
-      return outcomeOf(await runCommand<DrillResult>(context, ['drill', verb, ...drill, `--cluster=${cluster}`]))
+      return outcomeOf(await runCommand<DrillResult>(context, ['drill', verb, ...drill, `--cluster=${cluster}`]), cluster)
     },
   }
 }
 
-function stateOf(ofCluster: DrillRecord): DrillView {
+function stateOf(ofCluster: DrillRecord): DrillState {
   const record = ofCluster.ofCurrentTask()
   const running = record.running()
   const isExam = ofCluster.exam() ? true : undefined
@@ -58,7 +59,8 @@ function stateOf(ofCluster: DrillRecord): DrillView {
   }
 }
 
-function outcomeOf({ faults, tookMs, solution }: DrillResult): DrillOutcome {
+function outcomeOf({ faults, tookMs, solution }: DrillResult, cluster: string): DrillOutcome {
   if (!solution) return { problems: faults }
-  return { fixedInMs: tookMs, solution: { fault: solution.fault, diagnosis: solution.find, fix: solution.mend } }
+  const stepsOf = (texts: readonly string[]) => texts.map((text) => solutionStep(text, cluster))
+  return { fixedInMs: tookMs, solution: { fault: solution.fault, diagnosis: stepsOf(solution.find), fix: stepsOf(solution.mend) } }
 }

@@ -10,7 +10,8 @@ import { openCluster } from '../../local/clusters.js'
 import type { LocalContext } from '../../local/context.js'
 import { listClusterNames } from '../../local/home/cluster-state.js'
 import { impliedClusterName } from '../../local/implied-cluster.js'
-import { accessOf, connectionDeps, localClusterOf, type TargetFlags } from '../doctor/target.js'
+import { accessOf, connectionDeps, type TargetFlags } from '../doctor/target.js'
+import { ownClusterOf } from '../own-cluster.js'
 import { nameArgument, runCommand } from './child-command.js'
 import { drillsOf } from './drills.js'
 
@@ -25,10 +26,8 @@ export async function openSource(context: LocalContext, flags: TargetFlags): Pro
     if (!(canImply && error instanceof QuorateError && error.code === 'KubeconfigMissing')) throw error
     return accessOf(context, { cluster: impliedClusterName(context) })
   })
-  const name = localClusterOf(context, access)
-  // A context of another cluster can have the same name, and the controls must never act on the wrong cluster.
-  const own = name === undefined ? undefined : await accessOf(context, { cluster: name })
-  if (name !== undefined && own?.server === access.server && own.ca === access.ca) return localSource(context, name, own)
+  const own = await ownClusterOf(context, access)
+  if (own) return localSource(context, own.name, own.access)
   const fixed = apiAccess(context, access, commandTransport)
   // The context is named, so that the doctor stays on this cluster if the user switches to another one.
   const target = [`--context=${access.name}`, ...(flags.kubeconfig === undefined ? [] : [`--kubeconfig=${flags.kubeconfig}`])]
@@ -64,10 +63,9 @@ function localSource(context: LocalContext, name: string, first: ContextAccess):
   const local: LocalSource = {
     cluster,
     monitor: cluster.monitor(),
-    async control(verb, subject) {
+    control(verb, subject) {
       const target = verb === 'heal' ? [] : [`${subject.kind === 'Zone' ? '--zone=' : ''}${nameArgument(subject.name)}`]
-      const { message } = await runCommand<{ message?: string }>(context, [verb, ...target, flag])
-      return message ?? (verb === 'heal' ? 'Reconnected all nodes.' : `Isolated ${subject.name}.`)
+      return runCommand<{ warning?: string }>(context, [verb, ...target, flag]).then(({ warning }) => warning)
     },
     drills: drillsOf(context, name),
   }

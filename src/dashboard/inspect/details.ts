@@ -1,10 +1,12 @@
 /** Describes the selected object from the current picture, without a request to the cluster. */
 import type { ContainerStatus, Pod } from '../../api/types/core-v1.js'
 import { controllerOf } from '../../api/owner.js'
-import type { Details, Subject } from '../model.js'
+import type { Details, NodeView, Subject } from '../model.js'
+import { hostFailure } from '../view/nodes.js'
 import type { Picture } from '../view/picture.js'
 import { podState, podViews } from '../view/pods.js'
-import { lossView } from './loss.js'
+import { lossOf } from './loss.js'
+import { predictionOf } from './prediction.js'
 
 type Fact = readonly [label: string, value: string | undefined]
 
@@ -57,25 +59,26 @@ function nodeDetails(name: string, picture: Picture): Details {
     ['Kubelet', status?.nodeInfo?.kubeletVersion],
     ['Taints', spec?.taints?.map(({ key, effect }) => `${key}:${effect}`).join('\n')],
   ]
-  return { ...existing(facts), pods: podViews(picture.cache.podsOn(name), podsMax), loss: lossView([name], picture) }
+  return { ...existing(facts), pods: podViews(picture.cache.podsOn(name), podsMax), prediction: predictionFor([view], picture) }
+}
+
+function predictionFor(nodes: readonly NodeView[], picture: Picture): Details['prediction'] {
+  const names = nodes.map(({ name }) => name)
+  return nodes.every(hostFailure) ? undefined : predictionOf(lossOf(names, picture))
 }
 
 function zoneDetails(zone: string, picture: Picture): Details {
   const nodes = [...picture.nodes.values()].filter((node) => node.zone === zone)
   if (nodes.length === 0) return missing
   const count = (role: string): string => nodes.filter((node) => node.role === role).length.toLocaleString('en-US')
+  const failed = nodes.filter(hostFailure).length
   const facts: Fact[] = [
+    ['Failed nodes', failed > 0 ? `${failed} of ${nodes.length}` : undefined],
     ['Control plane nodes', count('control-plane')],
     ['Workers', count('worker')],
     ['Pods', nodes.reduce((sum, { pods }) => sum + pods, 0).toLocaleString('en-US')],
   ]
-  return {
-    ...existing(facts),
-    loss: lossView(
-      nodes.map(({ name }) => name),
-      picture,
-    ),
-  }
+  return { ...existing(facts), prediction: predictionFor(nodes, picture) }
 }
 
 function componentDetails(target: string, { components, leases, store }: Picture): Details {

@@ -45,9 +45,10 @@ async function podLog(subject: Subject, container: string, picture: Picture): Pr
   requireApi(picture, 'Pod logs')
   const pod = podOf(subject, picture)
   if (!pod) throw new QuorateError('NoLog', `${subject.kind} ${subject.name} has no pod whose logs can be read`)
+  if (!pod.spec?.nodeName) throw new QuorateError('NoLog', 'The pod has no logs, because it is not scheduled to a node')
   const [namespace, name] = [pod.metadata.namespace, pod.metadata.name].map((part) => encodeURIComponent(part ?? ''))
   const query = new URLSearchParams({
-    container: container || (pod.spec?.containers[0]?.name ?? ''),
+    container: container || (pod.spec.containers[0]?.name ?? ''),
     tailLines: String(logLines),
     limitBytes: String(logBytesMax),
   })

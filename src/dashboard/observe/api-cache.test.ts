@@ -36,3 +36,28 @@ it('does not list a resource that the user may not watch', async () => {
   await expect.poll(missing).toContainEqual(expect.objectContaining({ noun: 'pods', isForbidden: true }))
   expect(request).not.toHaveBeenCalled()
 })
+
+it('lists the unscheduled pods, and remembers which of the pods that no longer exist were evicted', async () => {
+  const { api, cache, missing } = await remoteCache({ mayWatch: true })
+  await expect.poll(missing).toEqual([])
+  await api.client.resource(resources.serviceAccounts).create({ metadata: { namespace: 'default', name: 'app' } })
+  const pods = api.client.resource(resources.pods)
+  const spec = { serviceAccountName: 'app', containers: [{ name: 'app', image: 'app' }] }
+  const created = await Promise.all(['evicted', 'deleted'].map((name) => pods.create({ metadata: { namespace: 'default', name }, spec })))
+  await expect.poll(() => cache.unscheduledPods()).toHaveLength(2)
+  const conditions = [{ type: 'DisruptionTarget', status: 'True', reason: 'DeletionByTaintManager' }]
+  await pods.patch('default', 'evicted', { type: 'merge', body: { status: { conditions } } }, { subresource: 'status' })
+  for (const name of ['evicted', 'deleted']) await pods.delete('default', name)
+  await expect.poll(() => cache.pods.list()).toEqual([])
+  expect(created.map((pod) => cache.wasEvicted(pod))).toEqual([true, false])
+})
+
+it("counts the changes of a Service's endpoints", async () => {
+  const { api, cache, missing } = await remoteCache({ mayWatch: true })
+  await expect.poll(missing).toEqual([])
+  const before = cache.endpointChanges
+  await api.client
+    .resource(resources.endpointSlices)
+    .create({ metadata: { namespace: 'default', name: 'web' }, addressType: 'IPv4', endpoints: [] })
+  await expect.poll(() => cache.endpointChanges).toBeGreaterThan(before)
+})

@@ -1,4 +1,5 @@
 /** Watches the resources that the dashboard shows. The objects stay readable while the API is down. */
+import { findCondition } from '../../api/conditions.js'
 import { type GroupVersionResource, keyOf, type KubeObject } from '../../api/object.js'
 import { StatusError } from '../../api/status.js'
 import type { Lease } from '../../api/types/coordination-v1.js'
@@ -22,6 +23,9 @@ interface Watched {
   isForbidden: boolean
 }
 
+/** The timeline asks about a deleted pod in its next picture, so only the latest ones are remembered. */
+const evictedPodsMax = 10_000
+
 export class ApiCache {
   readonly client: Client
   readonly nodes: Lister<Node>
@@ -29,19 +33,24 @@ export class ApiCache {
   readonly leases: Lister<Lease>
   readonly slices: Lister<EndpointSlice>
   readonly budgets: Lister<PodDisruptionBudget>
+  /** It rises whenever the endpoints or ports of a Service change. */
+  endpointChanges = 0
   readonly #clock: Clock
   readonly #isRemote: boolean
   readonly #watched: Watched[] = []
   readonly #renewedAtMs = new Map<string, number>()
+  /** The UIDs of evicted pods that no longer exist, from the oldest to the newest. */
+  readonly #evictedPods = new Set<string | undefined>()
 
   constructor(client: Client, clock: Clock, { isRemote = false }: { readonly isRemote?: boolean } = {}) {
     this.client = client
     this.#clock = clock
     this.#isRemote = isRemote
     const pods = this.#watch<Pod>(resources.pods, 'pods', trimPod)
-    pods.addIndex('node', (pod) => (pod.spec?.nodeName && !isPodFinished(pod) ? [pod.spec.nodeName] : []))
+    pods.addIndex('node', (pod) => (isPodFinished(pod) ? [] : [pod.spec?.nodeName ?? '']))
     pods.addIndex('owner', (pod) => [controllerOf(pod)?.uid ?? ''])
     pods.addIndex('mirror', (pod) => (isMirrorPod(pod) ? [pod.metadata.namespace ?? ''] : []))
+    pods.addHandler({ onDelete: (pod) => this.#rememberEviction(pod) })
     const leases = this.#watch<Lease>(resources.leases, 'Leases')
     leases.addHandler({
       onUpdate: (lease, old) => {
@@ -52,7 +61,10 @@ export class ApiCache {
     this.pods = pods.lister
     this.leases = leases.lister
     this.nodes = this.#watch<Node>(resources.nodes, 'nodes', (node) => delete node.status?.images).lister
-    this.slices = this.#watch<EndpointSlice>(resources.endpointSlices, 'EndpointSlices').lister
+    const slices = this.#watch<EndpointSlice>(resources.endpointSlices, 'EndpointSlices')
+    const countChange = (): void => void this.endpointChanges++
+    slices.addHandler({ onAdd: countChange, onUpdate: countChange, onDelete: countChange })
+    this.slices = slices.lister
     this.budgets = this.#watch<PodDisruptionBudget>(resources.podDisruptionBudgets, 'PodDisruptionBudgets').lister
     for (const { factory } of this.#watched) factory.start()
   }
@@ -60,6 +72,16 @@ export class ApiCache {
   /** Returns the pods of a node that have not finished. */
   podsOn(node: string): readonly Pod[] {
     return this.pods.by('node', node)
+  }
+
+  unscheduledPods(): readonly Pod[] {
+    return this.podsOn('')
+  }
+
+  /** Returns whether Kubernetes has evicted a pod because of a taint of its node. `pod` can be an earlier version. */
+  wasEvicted(pod: Pod): boolean {
+    const current = this.pods.get(keyOf(pod))
+    return current && current.metadata.uid === pod.metadata.uid ? isEvicted(current) : this.#evictedPods.has(pod.metadata.uid)
   }
 
   podsOf(ownerUid: string): readonly Pod[] {
@@ -95,6 +117,13 @@ export class ApiCache {
     return this.client.close()
   }
 
+  #rememberEviction(pod: Pod): void {
+    if (!isEvicted(pod)) return
+    this.#evictedPods.add(pod.metadata.uid)
+    const [oldest] = this.#evictedPods
+    if (this.#evictedPods.size > evictedPodsMax) this.#evictedPods.delete(oldest)
+  }
+
   #watch<T extends KubeObject>(resource: GroupVersionResource, noun: string, trim?: (object: T) => void): Informer<T> {
     const factory = informerFactory({
       client: this.client,
@@ -114,6 +143,12 @@ export class ApiCache {
     this.#watched.push(watched)
     return informer
   }
+}
+
+/** The controller sets this condition before it deletes the pod (KEP-3329). */
+function isEvicted(pod: Pod): boolean {
+  const { status, reason } = findCondition(pod, 'DisruptionTarget') ?? {}
+  return status === 'True' && reason === 'DeletionByTaintManager'
 }
 
 /** A large cluster has tens of thousands of pods, and most of a pod is a spec that the dashboard does not show. */

@@ -1,4 +1,7 @@
-/** Sends requests at a fixed rate, as a client without retries would, and derives from them whether the API is down. */
+/**
+ * Sends requests as a client without retries would, and derives from them whether the API is down. It sends one at a time. Writes of one
+ * object wait for each other, so overlapping ones would time out in their own queue while the API serves all other clients.
+ */
 import { type Clock, microTimestamp } from '../../base/clock.js'
 import { messageOf } from '../../base/errors.js'
 import { within } from '../../base/within.js'
@@ -28,14 +31,14 @@ export class ApiProbe {
   readonly #closing = new AbortController()
   /** Reading an object needs the store, so it reveals a lost quorum. `/readyz` is the fallback if the user lacks permission to read it. */
   #readPath = '/api/v1/namespaces/kube-system'
-  readonly #inFlight = new Set<Promise<void>>()
-  #answeredAtMs = 0
-  #failures: number[] = []
+  readonly #running: Promise<void>
+  /** The start of the first request that has failed since the last response. */
+  #failingSinceMs: number | undefined
 
   constructor(options: ApiProbeOptions) {
     this.#options = options
     this.view = { state: 'connecting', sinceMs: options.clock.now() }
-    void this.#run()
+    this.#running = this.#run()
   }
 
   async close(): Promise<void> {
@@ -43,8 +46,8 @@ export class ApiProbe {
     this.#closing.abort()
     if (mayWrite && this.view.state === 'available') {
       // A write that is still in flight would create the Lease again.
-      await Promise.all(this.#inFlight)
-      await this.#responseOrError(client.raw({ method: 'DELETE', path: leasePath, timeoutMs }))
+      await this.#running
+      await this.#send({ method: 'DELETE', path: leasePath })
     }
     await client.close()
   }
@@ -53,17 +56,17 @@ export class ApiProbe {
     const { clock, mayWrite } = this.#options
     const { signal } = this.#closing
     while (!signal.aborted) {
-      const probing = this.#probe().finally(() => this.#inFlight.delete(probing))
-      this.#inFlight.add(probing)
-      await clock.sleep(mayWrite ? 400 : 1_000, signal).catch(() => undefined)
+      const nextAtMs = clock.monotonic() + (mayWrite ? 400 : 1_000)
+      await this.#probe()
+      await clock.sleep(Math.max(0, nextAtMs - clock.monotonic()), signal).catch(() => undefined)
     }
   }
 
   async #probe(): Promise<void> {
-    const { client, clock, onSample } = this.#options
+    const { clock, onSample } = this.#options
     const atMs = clock.now()
     const request = this.#request(atMs)
-    const result = await this.#responseOrError(client.raw(request))
+    const result = await this.#send(request)
     if (this.#closing.signal.aborted) return
     const status = typeof result === 'string' ? undefined : result.status
     if (status === 403 && request.method === 'GET' && request.path !== '/readyz') {
@@ -75,18 +78,26 @@ export class ApiProbe {
     const sample: ProbeSample = { atMs, tookMs, outcome: error ? 'failed' : tookMs >= slowMs ? 'slow' : 'ok', error }
     this.samples = [...this.samples.filter((each) => each.atMs > atMs - keptMs), sample]
     // A server that rejects the request is still available, unless it rejects the credentials.
-    if (status !== undefined && status < 500 && status !== 401) this.#answered(atMs)
+    if (status !== undefined && status < 500 && status !== 401) this.#answered()
     else this.#failed(atMs, error ?? '')
     onSample(sample)
   }
 
-  /** Returns the response or the error's text. The request's own timeout does not cover connecting to a server that hangs. */
-  #responseOrError(response: Promise<TransportResponse>): Promise<TransportResponse | string> {
-    return within(this.#options.clock, timeoutMs, response, `no response within ${timeoutMs / 1000} s`).catch(messageOf)
+  /** Returns the response or the error's text. A request that times out is canceled, even if it is still connecting. */
+  async #send(request: TransportRequest): Promise<TransportResponse | string> {
+    const { client, clock } = this.#options
+    const abandoned = new AbortController()
+    try {
+      const response = client.raw({ ...request, timeoutMs, signal: abandoned.signal })
+      return await within(clock, timeoutMs, response, `no response within ${timeoutMs / 1000} s`)
+    } catch (error) {
+      abandoned.abort(error)
+      return messageOf(error)
+    }
   }
 
   #request(nowMs: number): TransportRequest {
-    if (!this.#options.mayWrite) return { method: 'GET', path: this.#readPath, timeoutMs }
+    if (!this.#options.mayWrite) return { method: 'GET', path: this.#readPath }
     const lease = {
       apiVersion: 'coordination.k8s.io/v1',
       kind: 'Lease',
@@ -98,26 +109,19 @@ export class ApiProbe {
       path: `${leasePath}?fieldManager=quorate-dashboard&force=true`,
       headers: { 'content-type': 'application/apply-patch+yaml' },
       body: new TextEncoder().encode(JSON.stringify(lease)),
-      timeoutMs,
     }
   }
 
-  #answered(atMs: number): void {
-    this.#answeredAtMs = Math.max(this.#answeredAtMs, atMs)
-    this.#failures = this.#failures.filter((failedAtMs) => failedAtMs > atMs)
+  #answered(): void {
+    this.#failingSinceMs = undefined
     if (this.view.state === 'available') return
     this.view = { state: 'available', sinceMs: this.#options.clock.now() }
     this.#options.onRecovery()
   }
 
-  /** One failed request is normal in a failover. A request that timed out after a later one succeeded says nothing about the present. */
+  /** One failed request is normal in a failover. */
   #failed(atMs: number, error: string): void {
-    if (atMs < this.#answeredAtMs) return
-    if (this.view.state === 'down') {
-      this.view = { ...this.view, error }
-      return
-    }
-    this.#failures.push(atMs)
-    if (this.#failures.length >= 2) this.view = { state: 'down', sinceMs: Math.min(...this.#failures), error }
+    if (this.#failingSinceMs === undefined) this.#failingSinceMs = atMs
+    else this.view = { state: 'down', sinceMs: this.#failingSinceMs, error }
   }
 }

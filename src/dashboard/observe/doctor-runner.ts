@@ -13,7 +13,7 @@ export interface DoctorOccasion {
   readonly isHidden: boolean
   /** A value that changes when a host or process is started, stopped, paused or partitioned. */
   readonly power: string
-  /** A value that changes when the health of nodes, components or pods does. */
+  /** A value that changes when the health of nodes, components or pods does, or the endpoints of a Service. */
   readonly health: string
 }
 

@@ -3,12 +3,13 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { messageOf, QuorateError } from '../../base/errors.js'
+import { errorText } from '../error-text.js'
 import type { LiveCluster } from '../live-cluster.js'
 import type { ErrorBody } from '../model.js'
 import type { Asset } from './assets.js'
 import { isOwnOrigin, isToken, newToken, securityHeaders } from './guard.js'
 import { routesOf } from './routes.js'
-import { pageJson, UpdateEncoder } from './updates.js'
+import { pageJson } from './updates.js'
 
 export interface DashboardServer {
   readonly url: string
@@ -37,12 +38,9 @@ export async function serveDashboard(cluster: LiveCluster, assets: ReadonlyMap<s
     if (path === undefined) return redirect(response, `/${token}/`)
     const asset = method === 'GET' ? assets.get(path) : undefined
     if (asset) return send(response, 200, asset)
-    if (method === 'GET' && path === 'api/updates') return streamUpdates(cluster, response)
     const route = routes.get(`${method} ${path}`)
     if (!route) return sendText(response, 404, 'This page does not exist.')
-    const closed = new AbortController()
-    response.once('close', () => closed.abort())
-    sendJson(response, 200, (await route(new URLSearchParams(query), closed.signal)) ?? null)
+    sendJson(response, 200, (await route(new URLSearchParams(query))) ?? null)
   }
 
   const server = createServer((request, response) => void handle(request, response).catch((error: unknown) => sendError(response, error)))
@@ -55,17 +53,6 @@ export async function serveDashboard(cluster: LiveCluster, assets: ReadonlyMap<s
   })
   const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   return { url: `${origin}/${token}/`, launchUrl: `${origin}/${launchToken}`, close: () => server.close().closeAllConnections() }
-}
-
-function streamUpdates(cluster: LiveCluster, response: ServerResponse): void {
-  const encoder = new UpdateEncoder()
-  response.writeHead(200, { ...securityHeaders, 'content-type': 'text/event-stream' }).write('retry: 1000\n\n')
-  const unsubscribe = cluster.subscribe((frame) => {
-    // A page that reads slowly skips frames, and gets all their changes in a later update.
-    const update = response.writableNeedDrain ? undefined : encoder.next(frame)
-    if (update) response.write(`data: ${pageJson(update)}\n\n`)
-  })
-  response.once('close', unsubscribe)
 }
 
 function send(response: ServerResponse, status: number, { type, body }: Asset): void {
@@ -82,7 +69,7 @@ function sendJson(response: ServerResponse, status: number, value: unknown): voi
 
 function sendError(response: ServerResponse, error: unknown): void {
   if (response.headersSent) return void response.destroy()
-  const body: ErrorBody = { message: messageOf(error), remedy: error instanceof QuorateError ? error.remedy : undefined }
+  const body: ErrorBody = { message: errorText(error) }
   sendJson(response, error instanceof QuorateError ? 400 : 502, body)
 }
 

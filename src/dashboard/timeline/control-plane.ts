@@ -1,10 +1,11 @@
 /** Detects the failures of components and processes, and follows the reactions of the load balancer, etcd and the API. */
 import { quorumMargin } from '../../availability/tolerance.js'
 import type { ComponentView, ProcessView, Step } from '../model.js'
+import { hostFailure } from '../view/nodes.js'
 import type { Picture } from '../view/picture.js'
 import { leaderOf } from '../view/store.js'
 import { settingOf } from './settings.js'
-import { type Detector, hasStopped, hostFailure, isServing, type Tracker } from './tracker.js'
+import { type Detector, hasStopped, isServing, type Tracker } from './tracker.js'
 
 const processNouns: Readonly<Record<string, string>> = {
   lb: 'The load balancer',

@@ -2,9 +2,10 @@
 import { virtualIpLease } from '../../lb/virtual-ip/lease.js'
 import type { LeaseView, Step } from '../model.js'
 import { kubeVipLease } from '../view/leases.js'
+import { hostFailure } from '../view/nodes.js'
 import type { Picture } from '../view/picture.js'
 import { settingOf } from './settings.js'
-import { type Detector, hasStopped, hostFailure, type Tracker } from './tracker.js'
+import { type Detector, hasStopped, type Tracker } from './tracker.js'
 
 /** A renewal that was sent before the failure can still arrive within this time. */
 const inFlightMs = 1_000

@@ -1,4 +1,4 @@
-/** Follows the pods of failed nodes through their eviction and replacement. */
+/** Follows the pods of failed nodes through their eviction or deletion, and their replacement. */
 import { isReady } from '../../api/conditions.js'
 import { keyOf } from '../../api/object.js'
 import { isMirrorPod } from '../../api/pods/pod-state.js'
@@ -15,62 +15,93 @@ import { settingOf } from './settings.js'
 
 const unreachable: Taint = { key: unreachableTaint, effect: 'NoExecute' }
 
+/** "deleted" means that a user or the pod's controller removed it before Kubernetes evicted it. */
+type Fate = 'remaining' | 'evicted' | 'deleted'
+
+interface LostPod {
+  readonly pod: Pod
+  fate: Fate
+}
+
 interface Owner {
-  lost: number
+  readonly lost: LostPod[]
   /** The UIDs of the pods that it had at the time of the failure. */
   readonly known: ReadonlySet<string | undefined>
 }
 
+interface NodeState {
+  readonly isNotReady: boolean
+  readonly hasRecovered: boolean
+}
+
 export class LostPods {
-  readonly #pods: Pod[] = []
+  readonly #pods: LostPod[] = []
   readonly #owners = new Map<string, Owner>()
 
   add(node: string, { cache }: Picture): void {
     for (const pod of cache.podsOn(node)) {
       if (isMirrorPod(pod) || pod.metadata.deletionTimestamp || toleranceMs(pod, unreachable) === Number.POSITIVE_INFINITY) continue
-      this.#pods.push(pod)
+      const lost: LostPod = { pod, fate: 'remaining' }
+      this.#pods.push(lost)
       if (fateOf(pod) !== 'moves') continue
       const uid = controllerOf(pod)?.uid ?? ''
-      const owner = this.#owners.get(uid) ?? { lost: 0, known: new Set(cache.podsOf(uid).map(({ metadata }) => metadata.uid)) }
+      const owner = this.#owners.get(uid) ?? { lost: [], known: new Set(cache.podsOf(uid).map(({ metadata }) => metadata.uid)) }
       this.#owners.set(uid, owner)
-      owner.lost++
+      owner.lost.push(lost)
     }
   }
 
-  steps({ cache }: Picture, { isNotReady, hasRecovered }: { readonly isNotReady: boolean; readonly hasRecovered: boolean }): Step[] {
+  steps({ cache }: Picture, node: NodeState): Step[] {
     if (this.#pods.length === 0) return []
-    const remaining = this.#pods.filter((pod) => {
-      const { uid, deletionTimestamp } = cache.pods.get(keyOf(pod))?.metadata ?? {}
-      return uid === pod.metadata.uid && !deletionTimestamp
-    })
-    const evicted = this.#pods.length - remaining.length
-    const eviction: Step = {
-      id: 'eviction',
-      kind: 'reaction',
-      title: `Kubernetes evicts ${counted(this.#pods.length, 'pod')}`,
+    for (const lost of this.#pods) if (lost.fate === 'remaining') lost.fate = observedFate(lost.pod, cache)
+    return [this.#removal(cache, node), ...this.#replacement(cache, node)]
+  }
+
+  #removal(cache: ApiCache, { isNotReady, hasRecovered }: NodeState): Step {
+    const step = { id: 'eviction', kind: 'reaction' } as const
+    const remaining = podsWith('remaining', this.#pods)
+    const evicted = podsWith('evicted', this.#pods).length
+    const deleted = podsWith('deleted', this.#pods).length
+    const deletion = `${counted(deleted, 'pod')} ${deleted === 1 ? 'is' : 'are'} deleted before an eviction`
+    if (deleted === this.#pods.length) return { ...step, title: deletion, phase: 'done' }
+    const details = [evicted > 0 && remaining.length > 0 && `${evicted} evicted so far.`, deleted > 0 && `${deletion}.`]
+    return {
+      ...step,
+      title: `Kubernetes evicts ${counted(remaining.length + evicted, 'pod')}`,
       setting: settingOf(cache, 'kube-apiserver', 'default-unreachable-toleration-seconds', '300'),
       phase: remaining.length === 0 ? 'done' : hasRecovered ? 'skipped' : isNotReady ? 'running' : 'upcoming',
       dueAtMs: nextEvictionMs(remaining, cache),
-      detail: evicted > 0 && remaining.length > 0 ? `${evicted} evicted so far.` : undefined,
+      detail: details.filter(Boolean).join(' ') || undefined,
     }
-    const { lost, replaced } = this.#replacements(cache)
-    if (lost === 0) return [eviction]
-    const phase = replaced === lost ? 'done' : hasRecovered ? 'skipped' : evicted > 0 ? 'running' : 'upcoming'
-    const title = `${counted(lost, 'replacement pod')} ${lost === 1 ? 'becomes' : 'become'} ready`
-    return [
-      eviction,
-      { id: 'replacement', kind: 'reaction', title, phase, detail: phase === 'running' ? `${replaced} ready so far.` : undefined },
-    ]
   }
 
-  #replacements(cache: ApiCache): { lost: number; replaced: number } {
-    const total = { lost: 0, replaced: 0 }
+  #replacement(cache: ApiCache, { hasRecovered }: NodeState): Step[] {
+    let [waiting, due, ready] = [0, 0, 0]
     for (const [uid, { lost, known }] of this.#owners) {
-      total.lost += lost
-      total.replaced += Math.min(lost, cache.podsOf(uid).filter((pod) => !known.has(pod.metadata.uid) && isReady(pod)).length)
+      const created = cache.podsOf(uid).filter(({ metadata }) => !known.has(metadata.uid))
+      const remaining = podsWith('remaining', lost).length
+      // A scale-down deletes pods too, so a deleted pod's replacement counts only once it exists.
+      const replaced = Math.min(lost.length - remaining, Math.max(podsWith('evicted', lost).length, created.length))
+      waiting += remaining
+      due += replaced
+      ready += Math.min(replaced, created.filter(isReady).length)
     }
-    return total
+    const expected = waiting + due
+    if (expected === 0) return []
+    const phase = ready === expected ? 'done' : hasRecovered ? 'skipped' : due > 0 ? 'running' : 'upcoming'
+    const title = `${counted(expected, 'replacement pod')} ${expected === 1 ? 'becomes' : 'become'} ready`
+    return [{ id: 'replacement', kind: 'reaction', title, phase, detail: phase === 'running' ? `${ready} ready so far.` : undefined }]
   }
+}
+
+function observedFate(pod: Pod, cache: ApiCache): Fate {
+  const { uid, deletionTimestamp } = cache.pods.get(keyOf(pod))?.metadata ?? {}
+  if (uid === pod.metadata.uid && !deletionTimestamp) return 'remaining'
+  return cache.wasEvicted(pod) ? 'evicted' : 'deleted'
+}
+
+function podsWith(fate: Fate, pods: readonly LostPod[]): Pod[] {
+  return pods.filter((each) => each.fate === fate).map(({ pod }) => pod)
 }
 
 function nextEvictionMs(pods: readonly Pod[], cache: ApiCache): number | undefined {

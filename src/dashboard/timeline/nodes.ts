@@ -2,10 +2,11 @@
 import { counted } from '../../base/counted.js'
 import { parseDurationMs } from '../../base/duration.js'
 import type { NodeView, Step } from '../model.js'
+import { type HostFailure, hostFailure } from '../view/nodes.js'
 import type { Picture } from '../view/picture.js'
 import { LostPods } from './lost-pods.js'
 import { graceSetting } from './settings.js'
-import { type Detector, type HostFailure, hostFailure, type Tracker } from './tracker.js'
+import type { Detector, Tracker } from './tracker.js'
 
 type Failure = HostFailure | 'silent' | 'not-ready'
 
@@ -39,6 +40,23 @@ export function nodeFailures(): Detector {
     }
     return started
   }
+}
+
+/** Detects the paused or partitioned nodes that go down. Kubernetes notices no difference, so its reactions stay with the first failure. */
+export const powerLosses: Detector = (before, now) => {
+  const wasUnreachable = (name: string): boolean => ['paused', 'partitioned'].includes(hostFailure(before.nodes.get(name)) ?? '')
+  const names = [...now.nodes.values()].filter(({ name, power }) => power === 'off' && wasUnreachable(name)).map(({ name }) => name)
+  if (names.length === 0) return []
+  const step: Step = { id: 'failure', kind: 'failure', title: failureTitle(names, 'off'), phase: 'done' }
+  return [{ key: `power/${now.nowMs}`, steps: () => [step] }]
+}
+
+function failureTitle(names: readonly string[], failure: Failure): string {
+  return `${nounOf(names)} ${verbs[failure][names.length > 1 ? 1 : 0]}`
+}
+
+function nounOf(names: readonly string[]): string {
+  return names.length > 2 ? `${names[0]} and ${counted(names.length - 1, 'other node')}` : names.join(' and ')
 }
 
 function newFailure(before: NodeView | undefined, now: NodeView): Failure | undefined {
@@ -81,9 +99,10 @@ class NodeGroup implements Tracker {
   }
 
   steps(now: Picture): Step[] {
-    const nodes = [...this.#names].flatMap((name) => now.nodes.get(name) ?? [])
-    const isSeveral = this.#names.size > 1
-    const noun = this.#noun()
+    const names = [...this.#names]
+    const nodes = names.flatMap((name) => now.nodes.get(name) ?? [])
+    const isSeveral = names.length > 1
+    const noun = nounOf(names)
     const isBack = nodes.every((node) => !hostFailure(node) && this.#hasHeartbeat(node, now))
     const hasRecovered = isBack && nodes.every((node) => isWhole(node, now))
     const hasStarted = nodes.some((node) => !hostFailure(node) && (this.#failure !== 'silent' || isBack))
@@ -92,7 +111,7 @@ class NodeGroup implements Tracker {
     const failure: Step = {
       id: 'failure',
       kind: 'failure',
-      title: `${noun} ${verbs[this.#failure][isSeveral ? 1 : 0]}`,
+      title: failureTitle(names, this.#failure),
       phase: isOpen ? 'running' : 'done',
     }
     const recovery: Step = {
@@ -117,12 +136,6 @@ class NodeGroup implements Tracker {
       }),
       recovery,
     ]
-  }
-
-  #noun(): string {
-    const [first = '', second] = this.#names
-    if (this.#names.size > 2) return `${first} and ${counted(this.#names.size - 1, 'other node')}`
-    return second === undefined ? first : `${first} and ${second}`
   }
 
   /** A node that comes back within its grace period is Ready all along, so only a new heartbeat proves that its kubelet works. */

@@ -65,6 +65,7 @@ it('counts down to NotReady and to the eviction, and follows the replacement pod
   const evictionDueMs = steps()[2]?.dueAtMs ?? 0
   await observe(300)
   expect(Math.abs((steps()[2]?.endMs ?? 0) - evictionDueMs)).toBeLessThanOrEqual(1_000)
+  expect(phases()).toContain('Kubernetes evicts 2 pods: done')
   cluster.setNodes([{ name: 'a' }, { name: 'b' }])
   await observe(15)
   expect(steps().map(({ phase }) => phase)).toEqual(Array(5).fill('done'))
@@ -83,6 +84,31 @@ it('skips the later steps if the node returns in time', async () => {
     '2 replacement pods become ready: skipped',
     'a recovers: done',
   ])
+})
+
+it('reports the pods of a scale-down as deleted, and expects no replacements', async () => {
+  cluster.setNodes([{ name: 'a', stopped: true }, { name: 'b' }])
+  await observe(30)
+  await cluster.client.resource(resources.deployments).patch('default', 'web', { type: 'merge', body: { spec: { replicas: 0 } } })
+  await observe(3)
+  expect(phases()).toEqual([
+    'a stops sending heartbeats: done',
+    '2 pods are deleted before an eviction: done',
+    'a is marked NotReady: running',
+    'a recovers: upcoming',
+  ])
+})
+
+it('counts only the other pods as evicted if a user deletes one', async () => {
+  cluster.setNodes([{ name: 'a', stopped: true }, { name: 'b' }])
+  await observe(30)
+  await cluster.client.resource(resources.pods).delete('default', cache.podsOn('a')[0]?.metadata.name ?? '')
+  await observe(5)
+  const eviction = { title: 'Kubernetes evicts 1 pod', detail: '1 pod is deleted before an eviction.' }
+  expect(steps()).toContainEqual(expect.objectContaining({ ...eviction, phase: 'upcoming' }))
+  await observe(345)
+  expect(steps()).toContainEqual(expect.objectContaining({ ...eviction, phase: 'done' }))
+  expect(phases()).toContain('2 replacement pods become ready: done')
 })
 
 it('reports a leader that releases its Lease, and its successor', async () => {

@@ -3,7 +3,7 @@ import type { Failover, ProbeSample, RequestSummary, Step } from '../model.js'
 import type { Picture } from '../view/picture.js'
 import { balancerReactions, componentFailures, elections, outages, processFailures } from './control-plane.js'
 import { leaseFailovers } from './leases.js'
-import { nodeFailures } from './nodes.js'
+import { nodeFailures, powerLosses } from './nodes.js'
 import type { Detector, Tracker } from './tracker.js'
 import { virtualIpMoves } from './virtual-ip.js'
 
@@ -35,7 +35,17 @@ export class FailoverRecorder {
   /** `checkInterval` is the flag of the cluster's load balancer, if it has a visible one. */
   constructor(checkInterval: string | undefined) {
     const balancer = checkInterval === undefined ? [] : [balancerReactions(checkInterval)]
-    this.#detectors = [nodeFailures(), processFailures, componentFailures, ...balancer, elections, outages, leaseFailovers, virtualIpMoves]
+    this.#detectors = [
+      nodeFailures(),
+      powerLosses,
+      processFailures,
+      componentFailures,
+      ...balancer,
+      elections,
+      outages,
+      leaseFailovers,
+      virtualIpMoves,
+    ]
   }
 
   observe(now: Picture): void {
@@ -98,6 +108,8 @@ function advance(recording: Recording, now: Picture): void {
       recording.steps.set(id, step)
       return step
     })
+    for (const [id, step] of recording.steps)
+      if (id.startsWith(`${number}/`) && !isFinal(step) && !steps.includes(step)) recording.steps.delete(id)
     if (steps.every(isFinal)) recording.trackers.delete(number)
   }
 }

@@ -1,25 +1,21 @@
 /** The contract between the recorder of a failover and the code that knows each of its steps. */
-import type { NodeView, Step } from '../model.js'
+import type { Step } from '../model.js'
+import { hostFailure } from '../view/nodes.js'
 import type { Picture } from '../view/picture.js'
 
 /** Follows the steps that one failure sets off. */
 export interface Tracker {
   /** While a tracker has unfinished steps, the recorder ignores new trackers with the same key. */
   readonly key: string
-  /** Returns the present state of each step. The recorder adds the missing times, and freezes a step that is done or skipped. */
+  /**
+   * Returns the present state of each step. The recorder adds the missing times, and freezes a step that is done or skipped.
+   * It removes any other step that is no longer returned.
+   */
   steps(now: Picture): readonly Step[]
 }
 
 /** Compares two consecutive pictures, and returns a tracker for each new failure. */
 export type Detector = (before: Picture, now: Picture) => readonly Tracker[]
-
-export type HostFailure = 'off' | 'paused' | 'partitioned'
-
-/** Returns a failure that is visible without the API. */
-export function hostFailure(node: NodeView | undefined): HostFailure | undefined {
-  if (node?.power === 'off' || node?.power === 'paused') return node.power
-  return node?.partition === undefined ? undefined : 'partitioned'
-}
 
 /** Returns whether a component stopped between two pictures, even if the kubelet has already restarted it. */
 export function hasStopped(name: string, node: string, before: Picture, now: Picture): boolean {

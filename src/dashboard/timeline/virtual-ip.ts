@@ -1,8 +1,9 @@
 /** Follows Quorate's virtual IP from the loss of its holder until another node has it. */
 import type { Step } from '../model.js'
 import { kubeVipLease } from '../view/leases.js'
+import { hostFailure } from '../view/nodes.js'
 import type { Picture } from '../view/picture.js'
-import { type Detector, hostFailure } from './tracker.js'
+import type { Detector } from './tracker.js'
 
 const reachableHolders = ({ entry, nodes }: Picture): readonly string[] =>
   (entry.routed ?? []).filter((node) => hostFailure(nodes.get(node)) === undefined)

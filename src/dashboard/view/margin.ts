@@ -12,7 +12,11 @@ export function currentMargin(picture: Picture): MarginView {
   if (!hosts && cache.missing().some(({ noun, isForbidden }) => noun === 'pods' && !isForbidden)) return unknown('Reading the cluster…')
   const controlPlane = controlPlaneOf(picture)
   const margin = marginView(controlPlane && toleranceOf(controlPlane), picture)
-  if (margin.level === 'down' || !processes.some(({ name, power }) => name === entry.process && power !== 'on')) return margin
+  if (margin.level === 'down') return margin
+  if (!processes.some(({ name, power }) => name === entry.process && power !== 'on'))
+    return api.state === 'down'
+      ? { ...margin, level: 'down', sentence: 'The control plane is running, but requests to the API fail.' }
+      : margin
   const what = entry.kind === 'balancer' ? 'load balancer' : 'gateway'
   return { ...margin, level: 'down', sentence: `Clients cannot reach the API: the ${what} is not running.` }
 }

@@ -14,6 +14,19 @@ const sampledPodsMax = 4
 
 const roleLabels = [controlPlaneLabel, 'node-role.kubernetes.io/master']
 
+export type HostFailure = 'off' | 'paused' | 'partitioned'
+
+/** Returns a failure that is visible without the API. */
+export function hostFailure(node: NodeView | undefined): HostFailure | undefined {
+  if (node?.power === 'off' || node?.power === 'paused') return node.power
+  return node?.partition === undefined ? undefined : 'partitioned'
+}
+
+/** Returns true if the node's pods serve no traffic, even if Kubernetes still reports them as ready. */
+export function hasFailed(node: NodeView): boolean {
+  return hostFailure(node) !== undefined || node.isSilent === true
+}
+
 /** Returns the hosts of a local cluster and all Node objects, by name. */
 export function nodeViews(sources: Sources): Map<string, NodeView> {
   const { cache, hosts } = sources

@@ -1,11 +1,14 @@
 /** Combines what the API and the hosts report into one picture of the cluster at one moment. */
 import type { ToleranceInput } from '../../availability/tolerance.js'
-import type { ComponentView, EntryView, LeaseView, NodeView, ProcessView, StoreView } from '../model.js'
+import type { ComponentView, EntryView, LeaseView, NodeView, ProcessView, StoreView, UnscheduledView } from '../model.js'
 import { hostedComponents, mirroredComponents } from './components.js'
 import { controlPlaneLeases, virtualIpLeases } from './leases.js'
 import { nodeViews } from './nodes.js'
+import { podViews } from './pods.js'
 import type { Sources } from './sources.js'
 import { hostedStore, mirroredStore } from './store.js'
+
+const unscheduledPodsMax = 6
 
 export interface Picture extends Sources {
   readonly nodes: ReadonlyMap<string, NodeView>
@@ -17,6 +20,7 @@ export interface Picture extends Sources {
   readonly processes: readonly ProcessView[]
   readonly leases: readonly LeaseView[]
   readonly entry: EntryView
+  readonly unscheduled: UnscheduledView
 }
 
 export function pictureOf(sources: Sources, previous: Picture | undefined): Picture {
@@ -31,7 +35,9 @@ export function pictureOf(sources: Sources, previous: Picture | undefined): Pict
     ? hostedStore(hosts, nodes, nowMs - (previous?.electionStartMs ?? 0))
     : { store: mirroredStore(components), isElecting: false }
   const electionStartMs = isElecting ? (previous?.electionStartMs ?? 0) : nowMs
-  return { ...sources, nodes, components, store, electionStartMs, processes, leases, entry: entryOf(sources, leases) }
+  const pending = cache.unscheduledPods()
+  const unscheduled = { count: pending.length, sample: podViews(pending, unscheduledPodsMax) }
+  return { ...sources, nodes, components, store, electionStartMs, processes, leases, unscheduled, entry: entryOf(sources, leases) }
 }
 
 function entryOf({ hosts, nowMs }: Sources, leases: readonly LeaseView[]): EntryView {

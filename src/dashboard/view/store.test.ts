@@ -39,7 +39,10 @@ it('ignores a leader that is cut off from the majority', () => {
     'leaderless true undefined',
     'leaderless true undefined',
   ])
-  expect(membersOf([responding(1)])[0]).toBe('leaderless true undefined')
+})
+
+it('counts no member as healthy without a quorum, as `quorate status` does', () => {
+  expect(membersOf([responding(1)])).toEqual(['leaderless false undefined', 'down false undefined', 'down false undefined'])
 })
 
 it('shows the restored member as the leader, whether or not the old members run', () => {

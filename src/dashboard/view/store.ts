@@ -43,7 +43,7 @@ export function hostedStore(
     const lag = leader?.index === undefined ? undefined : Math.max(0, leader.index - index)
     if (isIsolated(member)) return { role: 'isolated', isHealthy: false, term, lag }
     if (membership === 'learner') return { role: 'learner', isHealthy: healthy, term, lag }
-    if (leader === undefined) return { role: 'leaderless', isHealthy: !isElecting || electionMs < electionMsMax, term }
+    if (leader === undefined) return { role: 'leaderless', isHealthy: isElecting && electionMs < electionMsMax, term }
     // Reports arrive one by one, so a member's last one can be from the election that the leader's has already ended.
     const isHealthy = healthy || voters.filter((each) => each.healthy).length < quorum
     return { role: member === leader ? 'leader' : healthy ? 'follower' : 'leaderless', isHealthy, term, lag }

@@ -11,13 +11,15 @@ import { QueryClient, QueryClientProvider } from '@tanstack/react-query'
 import { createRoot } from 'react-dom/client'
 import { App } from './app.js'
 import { followUpdates } from './data/live.js'
+import { restoreTheme } from './data/theme.js'
 
 // The server is on this machine, so it is reachable even if the browser considers itself offline.
 const queries = new QueryClient({
   defaultOptions: { queries: { retry: false, gcTime: 0, networkMode: 'always' }, mutations: { networkMode: 'always' } },
 })
 
-followUpdates()
+restoreTheme()
+void followUpdates()
 createRoot(document.getElementById('root') as HTMLElement).render(
   <QueryClientProvider client={queries}>
     <App />

@@ -79,8 +79,11 @@ describeLaptop('docker', 'three control planes and two workers in Docker', (lapt
   it("shows the hosts' components in the dashboard", async () => {
     const script = `coproc quorate dashboard --no-open -o json; trap 'kill $COPROC_PID' EXIT
       url=$(grep -om1 'http://[^"]*' <&"$COPROC")
-      curl --silent --no-buffer --max-time 120 "\${url}api/updates" | grep -m1 '"name":"etcd","node":"cp-3","state":"Running"'`
-    expect(await laptop.user.must('bash', ['-c', script])).toMatch(/^data: /)
+      until curl --silent --max-time 10 "\${url}api/updates" | grep '"name":"etcd","node":"cp-3","state":"Running"'; do
+        ((SECONDS < 120)) || exit 1
+        sleep 1
+      done`
+    expect(await laptop.user.must('bash', ['-c', script])).toContain('"isFirst":true')
   })
 
   it('keeps serving while the node with the virtual IP is partitioned', async () => {

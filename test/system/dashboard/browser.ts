@@ -39,14 +39,14 @@ export async function openDashboard(home: string, args: readonly string[] = [], 
   const [line] = await Promise.race([once(createInterface(child.stdout), 'line'), exited.then((code) => [`exited with ${code}`])])
   const { url } = JSON.parse(line)
   const browser = await chromium.launch({ executablePath: chromiumPath, args: ['--disable-gpu', '--disable-quic'] })
-  const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, permissions: ['clipboard-read', 'clipboard-write'] })
-  page.setDefaultTimeout(patience.timeout)
+  const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, permissions: ['clipboard-read', 'clipboard-write'] })
+  context.setDefaultTimeout(patience.timeout)
+  const page = await context.newPage()
   const problems: string[] = []
   page.on('pageerror', (error) => problems.push(error.message))
   page.on('console', (message) => /Content Security Policy|TrustedHTML/.test(message.text()) && problems.push(message.text()))
   page.on('request', (request) => request.url().startsWith(url) || problems.push(`request to ${request.url()}`))
   await page.goto(url)
-  await page.evaluate(axe.source)
   const interrupt = () => {
     child.kill('SIGINT')
     return exited
@@ -56,6 +56,7 @@ export async function openDashboard(home: string, args: readonly string[] = [], 
     page,
     interrupt,
     async review(state) {
+      if (!(await page.evaluate("'axe' in window"))) await page.evaluate(axe.source)
       for (const colorScheme of ['dark', 'light'] as const) {
         await page.emulateMedia({ colorScheme })
         if (process.env.SCREENSHOTS)
@@ -87,10 +88,20 @@ export const onMap = (page: Page, name: string): Locator =>
     .getByRole('button')
     .filter({ has: page.getByText(name, { exact: true }) })
 
+export const zoneOnMap = (page: Page, name: string): Locator =>
+  region(page, 'Cluster map').getByRole('button', { name: new RegExp(`^${name}`) })
+
+export const openTab = (page: Page, name: string): Promise<void> =>
+  page
+    .getByRole('complementary')
+    .getByRole('button', { name: new RegExp(`^${name}`) })
+    .first()
+    .click()
+
 export async function control(page: Page, name: string, verb: string): Promise<void> {
   await onMap(page, name).click()
   await region(page, 'Inspect').getByRole('heading', { level: 2, name }).waitFor()
-  await region(page, 'Inspect').getByRole('button', { name: verb, exact: true }).click()
+  await region(page, 'Inspect').getByRole('button', { name: verb, exact: true, disabled: false }).click()
 }
 
 /** Waits until the element's text matches. */

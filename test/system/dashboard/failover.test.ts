@@ -157,7 +157,7 @@ describe.skipIf(!canRun)('the dashboard with stacked etcd (needs chromium, etcd 
       new RegExp(`(?!${leader})cp-\\d leads in term \\d+\\. --election-timeout=1000 .*\\d s$`),
     )
     await cluster.quorate('kill', follower)
-    await shows(region(page, 'Margin'), 'etcd has lost quorum, with 1 of 3 members healthy and 2 needed')
+    await shows(region(page, 'Margin'), 'etcd has lost quorum, with 0 of 3 members healthy and 2 needed')
     await shows(page.getByRole('alert'), 'The API has been down since')
     await shows(region(page, 'Cluster map'), /Stale API data.*No quorum.*Was Ready/)
     await page.getByRole('button', { name: /^Doctor/ }).click()

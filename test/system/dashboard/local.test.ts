@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type TestCluster, upCluster } from '../../support/cluster.js'
 import { isOnPath } from '../../support/programs.js'
-import { chromiumPath, control, type Dashboard, onMap, openDashboard, patience, region, shows } from './browser.js'
+import { chromiumPath, control, type Dashboard, onMap, openDashboard, openTab, patience, region, shows } from './browser.js'
 
 function statusOf(url: string, method = 'GET', headers = {}): Promise<number | undefined> {
   return new Promise((resolve, reject) => {
@@ -21,11 +21,7 @@ describe.skipIf(!chromiumPath || !isOnPath('kubectl'))(
     let cluster: TestCluster
     let dashboard: Dashboard
     let page: Page
-    const tab = (name: string) =>
-      page
-        .getByRole('complementary')
-        .getByRole('button', { name: new RegExp(`^${name}`) })
-        .click()
+    const tab = (name: string) => openTab(page, name)
 
     beforeAll(async () => {
       cluster = await upCluster('practice')

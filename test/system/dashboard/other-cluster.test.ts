@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { RehearsalView } from '../../../src/dashboard/model.js'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import type { RehearsalView, Update } from '../../../src/dashboard/model.js'
 import { installPacked } from '../../support/packed.js'
 import { chromiumPath, type Dashboard, onMap, openDashboard, region, shows } from './browser.js'
 import { html, serveManagedApi, token } from './managed-api.js'
@@ -66,9 +66,7 @@ describe.skipIf(!chromiumPath)('the dashboard on another cluster (needs chromium
     for (const path of ['control?verb=kill&kind=Node&name=node-1', 'drill?verb=start'])
       expect(await (await fetch(`${dashboard.url}api/${path}`, { method: 'POST' })).text()).toContain('read-only')
     expect([...api.methods]).toEqual(['GET'])
-    const firstUpdate = await page.evaluate<string>(
-      "new Promise((resolve) => (new EventSource('api/updates').onmessage = ({ data }) => resolve(data)))",
-    )
+    const firstUpdate = await (await fetch(`${dashboard.url}api/updates`)).text()
     const details = await (
       await fetch(`${dashboard.url}api/details?${new URLSearchParams({ kind: 'Pod', namespace: 'default', name: html })}`)
     ).text()
@@ -76,25 +74,31 @@ describe.skipIf(!chromiumPath)('the dashboard on another cluster (needs chromium
     expect(firstUpdate + details).not.toMatch(new RegExp(`${token}|secret-in-a-pod`))
   })
 
-  it('cancels a rehearsal, and shows its error or its result as text', async () => {
+  it('shows the rejection of a rehearsal, and its progress and result as text', async () => {
     const rehearsal = region(page, 'Rehearsal')
-    const click = (name: string) => rehearsal.getByRole('button', { name }).click()
-    const path = /api\/rehearse/
-    await page.route(path, () => undefined)
-    await click('Rehearse')
-    await rehearsal.getByRole('progressbar').waitFor()
-    await Promise.all([page.waitForEvent('requestfailed', (request) => path.test(request.url())), click('Cancel')])
-
-    await page.route(path, (route) => route.continue({ url: `${dashboard.url}api/rehearse?kind=Node&name=a,b` }))
-    await click('Rehearse')
+    await page.route(/api\/rehearse/, (route) => route.continue({ url: `${dashboard.url}api/rehearse?kind=Node&name=a,b` }))
+    await rehearsal.getByRole('button', { name: 'Rehearse' }).click()
     await shows(rehearsal.getByRole('alert'), '"a,b" is not a valid name')
+
+    let result: RehearsalView | undefined
+    await page.route(/api\/updates/, async (route) => {
+      const update: Update = await (await route.fetch()).json()
+      const run = { subject: { kind: 'Node', namespace: '', name: 'node-4999' }, startedAtMs: update.nowMs, result }
+      await route.fulfill({ json: { ...update, overview: { ...update.overview, rehearsal: run } } })
+    })
+    onTestFinished(() => page.unrouteAll({ behavior: 'wait' }))
+    await rehearsal.getByRole('progressbar').waitFor()
+    await Promise.all([
+      page.waitForResponse((response) => response.url().includes('api/cancel-rehearsal') && response.ok()),
+      rehearsal.getByRole('button', { name: 'Cancel' }).click(),
+    ])
 
     const timeline = [
       { seconds: 0, ready: 3 },
       { seconds: 0, ready: 0 },
       { seconds: 350, ready: 2 },
     ]
-    const json: RehearsalView = {
+    result = {
       controlPlane: { outcome: 'unknown', reason: html },
       effects: ['The cluster DNS is down.'],
       simulatedSeconds: 400,
@@ -117,8 +121,6 @@ describe.skipIf(!chromiumPath)('the dashboard on another cluster (needs chromium
       omissions: [html],
       gaps: [html, `Another gap: ${html}`],
     }
-    await page.route(path, (route) => route.fulfill({ json }))
-    await click('Rehearse')
     await shows(
       rehearsal,
       /1 workload affected, 4,999 unaffected.*Not rehearsed: <img.*DNS is down.*The copy is incomplete.*Condition: <img.*Possible outcomes: interrupted, down/,

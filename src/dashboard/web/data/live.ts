@@ -1,9 +1,12 @@
-/** Holds the state that the server streams. A section keeps its identity until it changes, so only its readers render again. */
+/** Holds the state that the server owns. A section keeps its identity until it changes, so only its readers render again. */
 import { useEffect, useState, useSyncExternalStore } from 'react'
 import type { NodeView, Overview, Update } from '../../model.js'
+import { request } from './requests.js'
 
 /** "lost" means that the `quorate dashboard` command has stopped or cannot be reached. */
 export type Link = 'connecting' | 'open' | 'lost'
+
+const pollMs = { open: 200, lost: 1_000 }
 
 let overview: Overview | undefined
 let nodes: ReadonlyMap<string, NodeView> = new Map()
@@ -12,13 +15,13 @@ let link: Link = 'connecting'
 let clockOffsetMs = 0
 const listeners = new Set<() => void>()
 
-export function followUpdates(): void {
-  const stream = new EventSource('api/updates')
-  stream.addEventListener('message', ({ data }: MessageEvent<string>) => {
-    apply(JSON.parse(data) as Update)
-    setLink('open')
-  })
-  stream.addEventListener('error', () => setLink('lost'))
+/** It polls, because a stream would keep one of the six connections that all tabs of a browser share. */
+export async function followUpdates(version = 0): Promise<void> {
+  const update = await request<Update>('GET', 'updates', { since: String(version) }).catch(() => undefined)
+  if (update) apply(update)
+  const state = update ? 'open' : 'lost'
+  setLink(state)
+  setTimeout(() => void followUpdates(update?.version ?? version), pollMs[state])
 }
 
 function apply(update: Update): void {

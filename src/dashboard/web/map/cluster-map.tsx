@@ -3,6 +3,7 @@ import type { ReactNode } from 'react'
 import { useIsStale, useSection } from '../data/live.js'
 import { Prose } from '../parts/text.js'
 import { ControlPlane } from './control-plane.js'
+import { Unscheduled } from './unscheduled.js'
 import { Workers } from './workers.js'
 
 export function ClusterMap(): ReactNode {
@@ -21,6 +22,7 @@ export function ClusterMap(): ReactNode {
       </div>
       <ControlPlane />
       <Workers />
+      <Unscheduled />
       {blindSpots.length > 0 && (
         <ul className="blind-spots" aria-label="Not visible">
           {blindSpots.map((text) => (

@@ -47,7 +47,7 @@ function Member({ member: { name, role, term, lag } }: { readonly member: Member
     <Selectable of={of} className={`card member edge-${state.tone}`}>
       <Database className="icon muted" />
       <span className="name">{kind === 'embedded' ? 'Embedded store' : kind === 'stacked' ? 'etcd' : name}</span>
-      {kind === 'stacked' && <span className="visually-hidden">on {name}</span>}
+      {kind === 'stacked' && <span className="muted small">on {name}</span>}
       <span className="muted small number">
         {[term && `term ${term}`, lag !== undefined && role !== 'leader' && `lag ${lag}`].filter(Boolean).join(' · ')}
       </span>

@@ -7,8 +7,9 @@ import type { NodeView } from '../../model.js'
 import { useIsStale, useNodes, useSection } from '../data/live.js'
 import { subject } from '../data/selection.js'
 import { FindingsMark, Selectable, SinglePointMark } from '../parts/selectable.js'
-import { Status, ToneIcon } from '../parts/status.js'
-import { isReporting, nodeState, podTone, powerStates } from './states.js'
+import { Status } from '../parts/status.js'
+import { PodRow } from './pod-row.js'
+import { isReporting, nodeState, powerStates } from './states.js'
 
 const cardsMax = 12
 const rowHeight = 28
@@ -109,18 +110,9 @@ function WorkerCard({ node }: { readonly node: NodeView }): ReactNode {
         <FindingsMark of={of} />
         <Status {...state} />
       </Selectable>
-      {podSample.map((pod) => {
-        const about = subject('Pod', pod.name, pod.namespace)
-        return (
-          <Selectable key={`${pod.namespace}/${pod.name}`} of={about} className="row small">
-            <ToneIcon tone={podTone(pod, !isStale && isReporting(node))} label={pod.state} />
-            <span className="name">{pod.name}</span>
-            <span className="spacer" />
-            <FindingsMark of={about} />
-            {!pod.isReady && <span className="muted">{pod.state}</span>}
-          </Selectable>
-        )
-      })}
+      {podSample.map((pod) => (
+        <PodRow key={`${pod.namespace}/${pod.name}`} pod={pod} isCurrent={!isStale && isReporting(node)} />
+      ))}
     </div>
   )
 }

@@ -7,17 +7,18 @@ export function Prose({ text }: { readonly text: string }): ReactNode {
   return text.split(/`([^`]+)`/).map((part, at) => (at % 2 === 1 ? <code key={at}>{part}</code> : part))
 }
 
-export function ErrorText({ error }: { readonly error: Error }): ReactNode {
+export function ErrorText({ text }: { readonly text: string | undefined }): ReactNode {
+  if (!text) return null
   return (
     <div role="alert">
       <StatusMessage tone="bad">
-        <Prose text={error.message} />
+        <Prose text={text} />
       </StatusMessage>
     </div>
   )
 }
 
-export function Command({ text }: { readonly text: string }): ReactNode {
+export function Command({ text, canCopy = true }: { readonly text: string; readonly canCopy?: boolean }): ReactNode {
   const [isCopied, setIsCopied] = useState(false)
   const copy = async (): Promise<void> => {
     await navigator.clipboard.writeText(text)
@@ -26,15 +27,17 @@ export function Command({ text }: { readonly text: string }): ReactNode {
   return (
     <div className="command">
       <pre>{text}</pre>
-      <button
-        type="button"
-        className="icon-button"
-        aria-label={isCopied ? 'Copied' : 'Copy the command'}
-        onClick={copy}
-        onBlur={() => setIsCopied(false)}
-      >
-        {isCopied ? <Check className="icon" /> : <Copy className="icon" />}
-      </button>
+      {canCopy && (
+        <button
+          type="button"
+          className="icon-button"
+          aria-label={isCopied ? 'Copied' : 'Copy the command'}
+          onClick={copy}
+          onBlur={() => setIsCopied(false)}
+        >
+          {isCopied ? <Check className="icon" /> : <Copy className="icon" />}
+        </button>
+      )}
     </div>
   )
 }

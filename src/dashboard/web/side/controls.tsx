@@ -3,6 +3,8 @@ import type { ReactNode } from 'react'
 import type { ControlVerb, NodeView, Subject, ClusterView } from '../../model.js'
 import { useNodes, useSection } from '../data/live.js'
 import { useAction } from '../data/requests.js'
+import { isSameSubject } from '../data/selection.js'
+import { timeOfDay } from '../parts/format.js'
 import { ErrorText, Prose } from '../parts/text.js'
 
 const buttons: Readonly<Record<ControlVerb, { readonly label: string; readonly Icon: LucideIcon; readonly title: string }>> = {
@@ -18,19 +20,22 @@ const buttons: Readonly<Record<ControlVerb, { readonly label: string; readonly I
 type Target = Pick<NodeView, 'power' | 'partition'>
 
 export function Controls({ of }: { readonly of: Subject }): ReactNode {
-  const action = useAction<string>('control')
+  const action = useAction('control')
+  const control = useSection('controls').find(({ subject }) => isSameSubject(subject, of))
+  const isRunning = control !== undefined && !control.problem
   const cluster = useSection('cluster')
   const verbs = verbsFor(of, useTargets(of), cluster)
   if (verbs.length === 0) return null
+  const hint = of.kind === 'Node' && !cluster.canPartition ? 'To partition nodes, create a lab with `--driver docker`.' : ''
   return (
-    <div className="stack tight">
+    <div className="stack tight" role="group" aria-label="Controls" tabIndex={-1}>
       <div className="buttons">
         {verbs.map((verb) => {
           const { label, Icon, title } = buttons[verb]
           // A disabled button would lose the keyboard focus.
-          const act = (): void => void (action.isPending || action.mutate({ ...of, verb }))
+          const act = (): void => void (isRunning || action.start({ ...of, verb }))
           return (
-            <button key={verb} type="button" className={`button ${verb}`} title={title} aria-disabled={action.isPending} onClick={act}>
+            <button key={verb} type="button" className={`button ${verb}`} title={title} aria-disabled={isRunning} onClick={act}>
               <Icon className="icon" />
               {label}
             </button>
@@ -38,17 +43,9 @@ export function Controls({ of }: { readonly of: Subject }): ReactNode {
         })}
       </div>
       <p className="muted small" role="status">
-        {action.isPending ? (
-          'Working…'
-        ) : (
-          <Prose
-            text={
-              action.data ?? (of.kind === 'Node' && !cluster.canPartition ? 'To partition nodes, create a lab with `--driver docker`.' : '')
-            }
-          />
-        )}
+        <Prose text={isRunning ? 'Working…' : hint} />
       </p>
-      {action.error && <ErrorText error={action.error} />}
+      <ErrorText text={action.rejection ?? (control?.problem && `At ${timeOfDay(control.problem.atMs)}: ${control.problem.text}`)} />
     </div>
   )
 }

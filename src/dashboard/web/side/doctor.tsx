@@ -22,7 +22,7 @@ export function Doctor(): ReactNode {
     <div className="stack">
       <div className="inspector-title">
         <h2>{report ? <Status {...verdicts[report.verdict]} /> : 'Doctor'}</h2>
-        <button type="button" className="button" aria-disabled={state === 'running'} onClick={() => rerun.mutate({})}>
+        <button type="button" className="button" aria-disabled={state === 'running'} onClick={() => rerun.start({})}>
           <RefreshCw className="icon" />
           {state === 'running' ? 'Checking…' : 'Check again'}
         </button>

@@ -1,6 +1,6 @@
 import { CircleCheck, Flag, Lightbulb, Shuffle, Timer } from 'lucide-react'
 import type { ReactNode } from 'react'
-import type { DrillChoice, DrillOutcome, DrillVerb, RunningDrill } from '../../model.js'
+import type { DrillChoice, DrillOutcome, DrillVerb, RunningDrill, SolutionStep } from '../../model.js'
 import { useNow, useSection } from '../data/live.js'
 import { useAction, usePolled } from '../data/requests.js'
 import { wholeSeconds } from '../parts/format.js'
@@ -9,29 +9,32 @@ import { Command, ErrorText, Prose } from '../parts/text.js'
 
 type Act = (verb: DrillVerb, id?: string) => void
 
-const progressTexts: Readonly<Record<string, string>> = { start: 'Setting up the drill…', check: 'Checking…', end: 'Undoing the drill…' }
+const progressTexts: Readonly<Partial<Record<DrillVerb, string>>> = {
+  start: 'Setting up the drill…',
+  check: 'Checking…',
+  end: 'Undoing the drill…',
+}
 
 export function Drills(): ReactNode {
-  const { running, isExam } = useSection('drill')
-  const { data: outcome, error, isPending, variables, mutate } = useAction<DrillOutcome>('drill')
-  const act: Act = (verb, id = '') => void (isPending || mutate({ verb, id }))
-  const isStarting = isPending && variables.verb === 'start'
+  const { running, isExam, pending, outcome, error } = useSection('drill')
+  const { start, rejection } = useAction('drill')
+  const act: Act = (verb, id = '') => void (pending || start({ verb, id }))
   return (
-    <div className="stack">
-      {running && !isStarting && <Task drill={running} />}
-      {running && !isStarting && !isExam && <Actions drill={running} act={act} isBusy={isPending} />}
+    <div className="stack" role="group" aria-label="Drill" tabIndex={-1}>
+      {running && <Task drill={running} />}
+      {running && !isExam && <Actions drill={running} act={act} isBusy={pending !== undefined} />}
       {isExam && (
         <p className="muted">
           An exam is running. Continue it in the terminal with <code>quorate drill exam</code>.
         </p>
       )}
       <div className="stack tight" role="status">
-        {isPending && <p className="muted">{progressTexts[variables.verb ?? '']}</p>}
-        {running && outcome?.problems && <Problems problems={outcome.problems} />}
-        {!running && outcome?.solution && <Solution solution={outcome.solution} fixedInMs={outcome.fixedInMs} />}
+        {pending && <p className="muted">{progressTexts[pending]}</p>}
+        {outcome?.problems && <Problems problems={outcome.problems} />}
+        {outcome?.solution && <Solution solution={outcome.solution} fixedInMs={outcome.fixedInMs} />}
       </div>
-      {error && <ErrorText error={error} />}
-      {!running && !isExam && !isStarting && <Choices act={act} />}
+      <ErrorText text={rejection ?? error} />
+      {!running && !isExam && !pending && <Choices act={act} />}
     </div>
   )
 }
@@ -119,21 +122,21 @@ function Solution({
   readonly solution: NonNullable<DrillOutcome['solution']>
   readonly fixedInMs?: number
 }): ReactNode {
-  const commands = (title: string, lines: readonly string[]): ReactNode =>
-    lines.length > 0 && (
+  const section = (title: string, steps: readonly SolutionStep[]): ReactNode =>
+    steps.length > 0 && (
       <>
         <h3>{title}</h3>
-        {lines.map((line, at) => (
-          <Command key={at} text={line} />
-        ))}
+        {steps.map(({ kind, text }, at) =>
+          kind === 'prose' ? <p key={at}>{text}</p> : <Command key={at} text={text} canCopy={kind === 'command'} />,
+        )}
       </>
     )
   return (
     <>
       <h2>{fixedInMs === undefined ? 'The drill has ended' : <Status tone="good" label={`Done in ${wholeSeconds(fixedInMs)}`} />}</h2>
       <p>{solution.fault}</p>
-      {commands('How to diagnose it', solution.diagnosis)}
-      {commands('One way to do it', solution.fix)}
+      {section('How to diagnose it', solution.diagnosis)}
+      {section('One way to do it', solution.fix)}
     </>
   )
 }
@@ -150,7 +153,7 @@ function Choices({ act }: { readonly act: Act }): ReactNode {
         </button>
       </div>
       <p className="muted">A drill breaks this cluster or sets a task. You solve it with kubectl.</p>
-      {error && <ErrorText error={error} />}
+      <ErrorText text={error} />
       <ul>
         {drills?.map(({ id, title, area, level, isDone }) => (
           <li key={id}>

@@ -11,8 +11,8 @@ function useRefreshMs(): number {
   return useSection('cluster').kind === 'other' ? 5_000 : 1_000
 }
 
-function Unavailable({ error }: { readonly error: Error | null }): ReactNode {
-  return <p className="muted">{error ? <Prose text={error.message} /> : 'Loading…'}</p>
+function Unavailable({ error }: { readonly error: string | undefined }): ReactNode {
+  return <p className="muted">{error ? <Prose text={error} /> : 'Loading…'}</p>
 }
 
 export function Events({ of }: { readonly of: Subject }): ReactNode {

@@ -22,7 +22,7 @@ export function Inspector({ of, onClose }: { readonly of: Subject; onClose(): vo
   useEffect(() => heading.current?.focus(), [of])
   const hasLogs = ['Pod', 'Component', 'Process'].includes(of.kind) || (of.kind === 'Node' && isLocal)
   return (
-    <div className="stack" onKeyDown={({ key }) => key === 'Escape' && onClose()}>
+    <div className="stack" tabIndex={-1} onKeyDown={({ key }) => key === 'Escape' && onClose()}>
       <div className="inspector-title">
         <h2 ref={heading} tabIndex={-1}>
           <span className="muted small">{of.kind}</span> {fullName(of)}
@@ -31,7 +31,7 @@ export function Inspector({ of, onClose }: { readonly of: Subject; onClose(): vo
           <X className="icon" />
         </button>
       </div>
-      {error && <ErrorText error={error} />}
+      <ErrorText text={error} />
       {details && !details.exists && <p className="muted">This {of.kind.toLowerCase()} does not exist.</p>}
       {details?.exists && (
         <>
@@ -39,7 +39,7 @@ export function Inspector({ of, onClose }: { readonly of: Subject; onClose(): vo
           {findings.map((finding) => (
             <Finding key={finding.cause} finding={finding} />
           ))}
-          {details.loss && <WhatIf of={of} loss={details.loss} />}
+          {details.prediction && <WhatIf of={of} prediction={details.prediction} />}
           {details.facts.length > 0 && (
             <section>
               <h3>Status{isStale && of.kind !== 'Process' && ' (API data is stale)'}</h3>

@@ -2,8 +2,10 @@ import { Play, X } from 'lucide-react'
 import type { ReactNode } from 'react'
 import type { Outcome, WorkloadResult } from '../../../availability/rehearsal.js'
 import { counted } from '../../../base/counted.js'
-import type { RehearsalView, Subject } from '../../model.js'
-import { useLongAction } from '../data/requests.js'
+import type { RehearsalRun, RehearsalView, Subject } from '../../model.js'
+import { useSection } from '../data/live.js'
+import { useAction } from '../data/requests.js'
+import { isSameSubject } from '../data/selection.js'
 import { timeOfDay, wholeSeconds } from '../parts/format.js'
 import { type State, Status, StatusMessage } from '../parts/status.js'
 import { ErrorText, Prose } from '../parts/text.js'
@@ -18,29 +20,40 @@ const states: Readonly<Record<Outcome, State>> = {
 }
 
 export function Rehearsal({ of }: { readonly of: Subject }): ReactNode {
-  const { state, start, cancel } = useLongAction<RehearsalView>('rehearse', { kind: of.kind, name: of.name })
-  const { isFetching, error, dataUpdatedAt } = state
-  const result = isFetching || error ? undefined : state.data
-  const Icon = isFetching ? X : Play
-  const summary = result
-    ? `Rehearsed at ${timeOfDay(dataUpdatedAt)}: ${counted(result.affected, 'workload')} affected, ${result.unaffected.toLocaleString('en-US')} unaffected.`
-    : 'Simulate the recovery on a copy. The cluster is only read.'
+  const latest = useSection('rehearsal')
+  const run = latest && isSameSubject(latest.subject, of) ? latest : undefined
+  const isRunning = run !== undefined && !run.result && !run.error
+  const [rehearse, cancel] = [useAction('rehearse'), useAction('cancel-rehearsal')]
+  const Icon = isRunning ? X : Play
   return (
     <section className="rehearsal" aria-label="Rehearsal">
       <div className="inspector-title">
         <p className="muted" role="status">
-          {isFetching ? 'Copying the cluster and simulating the loss…' : summary}
+          {isRunning ? 'Copying the cluster and simulating the loss…' : summaryOf(run)}
         </p>
-        <button type="button" className="button" onClick={isFetching ? cancel : start}>
+        <button type="button" className="button" onClick={() => (isRunning ? cancel.start({}) : rehearse.start({ ...of }))}>
           <Icon className="icon" />
-          {isFetching ? 'Cancel' : 'Rehearse'}
+          {isRunning ? 'Cancel' : 'Rehearse'}
         </button>
       </div>
-      {isFetching && <progress aria-label="Rehearsing" />}
-      {error && !isFetching && <ErrorText error={error} />}
-      {result && <Result {...result} />}
+      {isRunning && <progress aria-label="Rehearsing" />}
+      <ErrorText text={rehearse.rejection ?? (run?.error && `At ${timeOfDay(run.startedAtMs)}: ${run.error}`)} />
+      {run?.result && !run.isOutdated && <Result {...run.result} />}
+      {run?.result && run.isOutdated && (
+        <details>
+          <summary>Outdated result</summary>
+          <Result {...run.result} />
+        </details>
+      )}
     </section>
   )
+}
+
+function summaryOf(run: RehearsalRun | undefined): string {
+  if (!run?.result) return 'Simulate the recovery on a copy. The cluster is only read.'
+  const at = timeOfDay(run.startedAtMs)
+  if (run.isOutdated) return `A node has failed or recovered since the rehearsal at ${at}.`
+  return `Rehearsed at ${at}: ${counted(run.result.affected, 'workload')} affected, ${run.result.unaffected.toLocaleString('en-US')} unaffected.`
 }
 
 function Result({ controlPlane, effects, workloads, affected, simulatedSeconds, omissions, gaps, assumptions }: RehearsalView): ReactNode {

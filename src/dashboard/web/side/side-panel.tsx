@@ -1,6 +1,7 @@
 import { type ReactNode, use } from 'react'
 import { useSection } from '../data/live.js'
 import { fullName, SelectionContext } from '../data/selection.js'
+import { keepFocus } from '../parts/kept-focus.js'
 import { Doctor } from './doctor.js'
 import { Drills } from './drills.js'
 import { Inspector } from './inspector.js'
@@ -20,7 +21,7 @@ export function SidePanel({ tab, onTab, onDeselect }: SidePanelProps): ReactNode
   const findings = useSection('doctor').report?.findings.length
   const badges = { Inspect: undefined, Doctor: findings || undefined, Drills: useSection('drill').running && 'running' }
   return (
-    <aside className="panel side" aria-label="Details">
+    <aside ref={keepFocus} className={`panel side ${selected ? 'sheet' : ''}`} aria-label="Details">
       <div className="tabs">
         {tabs
           .filter((name) => isLocal || name !== 'Drills')
@@ -36,8 +37,7 @@ export function SidePanel({ tab, onTab, onDeselect }: SidePanelProps): ReactNode
           <p className="muted empty">Select a node, zone, component or pod on the map. A node or zone also shows what its loss would do.</p>
         )}
         {tab === 'Doctor' && <Doctor />}
-        {/* The result of a drill must survive a look at another tab. */}
-        <div hidden={tab !== 'Drills'}>{isLocal && <Drills />}</div>
+        {tab === 'Drills' && <Drills />}
       </div>
     </aside>
   )

@@ -1,10 +1,11 @@
-import { type ScalePower, scaleSqrt } from 'd3-scale'
+import { scaleSqrt } from 'd3-scale'
 import { Activity } from 'lucide-react'
 import { type ReactNode, useState } from 'react'
 import { counted } from '../../../base/counted.js'
 import type { Failover, RequestSummary } from '../../model.js'
 import { useNow, useSection } from '../data/live.js'
-import { duration, timeOfDay, wholeSeconds } from '../parts/format.js'
+import { duration, timeOfDay } from '../parts/format.js'
+import { Axis, tickSeconds } from './axis.js'
 import { Bar, type Position, StepRow } from './step-row.js'
 
 export function Timeline(): ReactNode {
@@ -47,9 +48,6 @@ export function Timeline(): ReactNode {
   )
 }
 
-/** The axis ends at one of these, so that it does not move with every second. */
-const tickSeconds = [0, 1, 5, 15, 30, 60, 120, 240, 420, 600, 1_800, 3_600, 14_400, 86_400]
-
 function Steps({ failover: { startMs, steps, requests } }: { readonly failover: Failover }): ReactNode {
   const nowMs = useNow(200)
   const lastMs = Math.max(
@@ -62,15 +60,7 @@ function Steps({ failover: { startMs, steps, requests } }: { readonly failover: 
   const position: Position = (atMs) => scale(Math.max(0, atMs - startMs))
   return (
     <>
-      <div className="step axis" aria-hidden>
-        <span className="track">
-          {ticksOf(scale).map((ms) => (
-            <span key={ms} className="tick" style={{ left: `${scale(ms)}%` }}>
-              {wholeSeconds(ms)}
-            </span>
-          ))}
-        </span>
-      </div>
+      <Axis scale={scale} />
       <ol className="steps">
         {steps.map((step) => (
           <StepRow key={step.id} step={step} nowMs={nowMs} position={position} />
@@ -79,14 +69,6 @@ function Steps({ failover: { startMs, steps, requests } }: { readonly failover: 
       <Requests requests={requests} position={position} untilMs={Math.min(nowMs, lastMs)} />
     </>
   )
-}
-
-/** Returns the ticks whose labels do not overlap. */
-function ticksOf(scale: ScalePower<number, number>): number[] {
-  const ticks: number[] = []
-  for (const ms of tickSeconds.map((seconds) => seconds * 1000).filter((each) => each <= (scale.domain()[1] ?? 0)))
-    if (ticks.length === 0 || scale(ms) - scale(ticks.at(-1) ?? 0) >= 11) ticks.push(ms)
-  return ticks
 }
 
 interface RequestsProps {

@@ -1,6 +1,7 @@
 import { Eye, Moon, Sun } from 'lucide-react'
 import { type ReactNode, useState } from 'react'
 import { useLink, useSection } from '../data/live.js'
+import { chooseTheme, currentTheme } from '../data/theme.js'
 import logo from '../logo.svg'
 import { type State, Status } from '../parts/status.js'
 
@@ -34,16 +35,16 @@ export function Header(): ReactNode {
   )
 }
 
-/** The page follows the system's theme until the user chooses one. */
 function ThemeToggle(): ReactNode {
-  const [isDark, setIsDark] = useState(() => matchMedia('(prefers-color-scheme: dark)').matches)
+  const [theme, setTheme] = useState(currentTheme)
+  const other = theme === 'dark' ? 'light' : 'dark'
   const toggle = (): void => {
-    document.documentElement.dataset.theme = isDark ? 'light' : 'dark'
-    setIsDark(!isDark)
+    chooseTheme(other)
+    setTheme(other)
   }
   return (
-    <button type="button" className="icon-button" aria-label={`Switch to the ${isDark ? 'light' : 'dark'} theme`} onClick={toggle}>
-      {isDark ? <Sun className="icon" /> : <Moon className="icon" />}
+    <button type="button" className="icon-button" aria-label={`Switch to the ${other} theme`} onClick={toggle}>
+      {theme === 'dark' ? <Sun className="icon" /> : <Moon className="icon" />}
     </button>
   )
 }

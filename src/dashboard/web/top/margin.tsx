@@ -6,7 +6,7 @@ import { useSection } from '../data/live.js'
 import type { Tone } from '../parts/status.js'
 import { ProbeStrip } from './probe-strip.js'
 
-export const marginTones: Readonly<Record<MarginView['level'], Tone>> = {
+const marginTones: Readonly<Record<MarginView['level'], Tone>> = {
   tolerant: 'good',
   exhausted: 'warning',
   down: 'bad',

@@ -1,11 +1,8 @@
 import { expect, it } from 'vitest'
 import type { Rehearsal, WorkloadResult } from '../../availability/rehearsal.js'
-import { Rehearsals } from './rehearsals.js'
+import { rehearsalView } from './rehearsal-view.js'
 
-const zone = { kind: 'Zone', namespace: '', name: 'a' }
-const { signal } = new AbortController()
-
-it('keeps the worst of 5,000 workloads, and the shortest outage of a long timeline', async () => {
+it('keeps the worst of 5,000 workloads, and the shortest outage of a long timeline', () => {
   const timeline = Array.from({ length: 3_000 }, (_, seconds) => ({ seconds, ready: seconds === 1_234 ? 0 : 5 + (seconds % 2) }))
   const workloads = Array.from({ length: 5_000 }, (_, at): WorkloadResult => {
     const outcome = at === 4_999 ? 'interrupted' : at < 1_000 ? 'unaffected' : 'degraded'
@@ -33,7 +30,7 @@ it('keeps the worst of 5,000 workloads, and the shortest outage of a long timeli
     omissions: ['a.yaml', 'b.yaml'].map((subject) => ({ subject, message: 'Both are invalid.' })),
     fixes: [],
   }
-  const view = await new Rehearsals({ rehearse: async () => result }).run(zone, signal)
+  const view = rehearsalView(result)
   expect(view).toMatchObject({ affected: 4_000, unaffected: 1_000, omissions: ['Both are invalid.'] })
   expect(view.workloads[0]).toMatchObject({
     name: 'app-4999',
@@ -42,15 +39,4 @@ it('keeps the worst of 5,000 workloads, and the shortest outage of a long timeli
   expect(view.gaps[0]).toBe('Both are invalid.')
   expect(view.gaps.at(-1)).toContain('4951 more')
   expect(JSON.stringify(view).length).toBeLessThan(500_000)
-})
-
-it('ends a rehearsal when another one starts, or when its page cancels it', async () => {
-  const rehearsals = new Rehearsals({
-    rehearse: (_unit, _name, ended) => new Promise((_, reject) => ended.addEventListener('abort', () => reject(new Error('killed')))),
-  })
-  const page = new AbortController()
-  const [first, second] = [rehearsals.run(zone, signal), rehearsals.run(zone, page.signal)]
-  await expect(first).rejects.toThrow('only one runs at a time')
-  page.abort(new Error('canceled'))
-  await expect(second).rejects.toThrow('canceled')
 })

@@ -1,38 +1,13 @@
-/** Runs the page's rehearsals, and reduces each result to a size that the page can show. */
+/** Reduces the result of a rehearsal to a size that the page can show. */
 import { type ReadyCount, type Rehearsal, worseFirst } from '../../availability/rehearsal.js'
-import { QuorateError } from '../../base/errors.js'
-import type { RehearsalView, Subject } from '../model.js'
-import type { DashboardSource } from '../source.js'
+import type { RehearsalView } from '../model.js'
 
 const workloadsMax = 100
 const omissionsMax = 10
 const gapsMax = 50
 const periodsMax = 50
 
-export class Rehearsals {
-  readonly #source: Pick<DashboardSource, 'rehearse'>
-  #latest: AbortController | undefined
-
-  constructor(source: Pick<DashboardSource, 'rehearse'>) {
-    this.#source = source
-  }
-
-  /** Returns the result of losing a node or zone. It cancels the previous rehearsal, because each holds a whole cluster in memory. */
-  async run({ kind, name }: Subject, signal: AbortSignal): Promise<RehearsalView> {
-    if (kind !== 'Node' && kind !== 'Zone') throw new QuorateError('BadUsage', 'only the loss of a node or a zone can be rehearsed')
-    this.#latest?.abort(new Error('Another page started a rehearsal, and only one runs at a time.'))
-    this.#latest = new AbortController()
-    const ended = AbortSignal.any([signal, this.#latest.signal])
-    try {
-      return viewOf(await this.#source.rehearse(kind === 'Zone' ? 'zone' : 'node', name, ended))
-    } catch (error) {
-      ended.throwIfAborted()
-      throw error
-    }
-  }
-}
-
-function viewOf({ scenarios: [scenario], assumptions, gaps, omissions }: Rehearsal): RehearsalView {
+export function rehearsalView({ scenarios: [scenario], assumptions, gaps, omissions }: Rehearsal): RehearsalView {
   if (!scenario) throw new Error('The rehearsal returned no scenario.')
   const { controlPlane, effects, simulatedSeconds, workloads } = scenario
   const affected = workloads.filter(({ outcome }) => outcome !== 'unaffected').sort((a, b) => worseFirst(a.outcome, b.outcome))
