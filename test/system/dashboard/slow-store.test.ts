@@ -17,7 +17,6 @@ describe.skipIf(!chromiumPath)('the dashboard with a slow store (needs chromium)
     store = await slowStore(cluster)
     await cluster.quorate('start', 'cp-1')
     dashboard = await openDashboard(cluster.home)
-    await shows(dashboard.page.getByRole('banner'), 'API available')
   }, 180_000)
 
   afterAll(async () => {
@@ -27,6 +26,7 @@ describe.skipIf(!chromiumPath)('the dashboard with a slow store (needs chromium)
   })
 
   it('shows slow writes, but no outage, while each write succeeds in time', async () => {
+    await shows(dashboard.page.getByRole('banner'), 'API available')
     store.delayMs = 800
     const sinceMs = Date.now()
     const probes = async () => (await overview()).probes.filter(({ atMs }) => atMs > sinceMs)
