@@ -131,6 +131,11 @@ describe.skipIf(!canRun)('the state that pages and terminals share (needs chromi
     await dashboard.review(`width-${width}`)
   })
 
+  it('draws the characters of a name without ligatures', async () => {
+    await onMap(page, 'cp-1').waitFor()
+    expect(await page.evaluate("getComputedStyle(document.querySelector('.row .name')).fontVariantLigatures")).toBe('none')
+  })
+
   it('works in seven tabs of one browser, which all get the chosen theme', async () => {
     await page.getByRole('button', { name: 'Switch to the dark theme' }).click()
     const context = page.context()
