@@ -13,6 +13,8 @@ export interface Running {
   /** The number of hints that have been shown. */
   readonly hints: number
   readonly notes: Readonly<Record<string, string>>
+  /** It is set until the fault is in place. */
+  readonly isSettingUp?: true | undefined
   /** It is absent if an earlier release started the drill. */
   readonly nodeNames?: NodeNames
   /** The instructions for reaching the nodes, if the drill needs them. */

@@ -103,3 +103,10 @@ test('the chosen drill matches the filter, fits the cluster and is not done, and
   expect(() => choose({ area: 'cluster', level: 1 })).toThrow('no drill with that area, domain and level')
   expect(() => choose({ id: 'cat' })).toThrow('"cat"')
 })
+
+test('a drill cannot pass during its setup', async () => {
+  const inject = () => expect(checkDrill(session)).rejects.toThrow('drill cart is still being set up')
+  await rehearsal.during(startDrill(session, { ...cart, inject }))
+  expect(session.record.running().isSettingUp).toBeUndefined()
+  await rehearsal.during(endDrill(session))
+})

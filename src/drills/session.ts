@@ -34,7 +34,8 @@ export async function startDrill(session: DrillSession, drill: Drill): Promise<v
   await requireFit(session, drill)
   const nodes = { nodeNames: nodeNamesOf(cluster), nodeAccess: nodeAccessOf(drill, cluster) }
   // This fails if another command has just started a drill.
-  if (!record.begin({ id: drill.id, startedAtMs: clock.now(), hints: 0, notes: {}, ...nodes })) throw alreadyRunning(record)
+  if (!record.begin({ id: drill.id, startedAtMs: clock.now(), hints: 0, notes: {}, isSettingUp: true, ...nodes }))
+    throw alreadyRunning(record)
   const context = contextOf(session, drill)
   try {
     if (!drill.isClusterWide) await createNamespace(context)
@@ -51,7 +52,7 @@ export async function startDrill(session: DrillSession, drill: Drill): Promise<v
     throw error
   }
   // The setup does not count toward the user's time.
-  record.change({ startedAtMs: clock.now() })
+  record.change({ startedAtMs: clock.now(), isSettingUp: undefined })
 }
 
 /** Starts the drill's web server if it has one that is not running, as after a reboot. */
@@ -124,6 +125,11 @@ export interface DrillCheckResult {
 
 export async function checkDrill(session: DrillSession): Promise<DrillCheckResult> {
   const { drill, running } = runningDrill(session)
+  // The cluster can still be healthy, which would count as a repair.
+  if (running.isSettingUp)
+    throw new QuorateError('DrillRunning', `drill ${drill.id} is still being set up`, {
+      remedy: 'Wait until `quorate drill start` has printed the task. If that command was interrupted, run `quorate drill end`.',
+    })
   const tookMs = session.clock.now() - running.startedAtMs
   await serveFiles(session, drill)
   const faults = await settledSymptoms(session, drill)
