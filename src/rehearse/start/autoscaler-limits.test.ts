@@ -3,7 +3,7 @@ import { withoutScaledObject } from '../../copy/read/scaled-objects.js'
 import { baselineOf } from '../baseline.js'
 import { app, copyOf, node } from '../testdata/clusters.js'
 
-function autoscaler(name, limits, target = {}, namespace = undefined) {
+function autoscaler(name, limits, target = {}, namespace = 'default') {
   const spec = { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name, ...target }, maxReplicas: 3, ...limits }
   return { apiVersion: 'autoscaling/v2', kind: 'HorizontalPodAutoscaler', metadata: { name, namespace }, spec }
 }
