@@ -62,7 +62,7 @@ const headlines = {
   'no-quorum': /no quorum|cannot reach its peer/,
   'old-config-version': /v1beta1, which this release does not support/,
   'other-ca': /does not trust the CA .*6443/,
-  'port-in-use': /port \d+, which another process already uses/,
+  'port-in-use': /already uses port \d|port \d+, which another process already uses/,
   'quota-exceeded': /space quota/,
   'read-only-data': /read-only file system/,
   'runtime-down': /container runtime is down/,
