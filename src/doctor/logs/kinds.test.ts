@@ -37,3 +37,10 @@ test.each(rows)('the rule "%s" gives the kind %s', (name, kind, line, role = app
 test('every rule has a row', () => {
   expect(rows.flatMap(([name]) => name ?? [])).toEqual(kindRules.map(({ name }) => name))
 })
+
+test.each([
+  ['[alert] 23#23: 3 worker_connections are not enough while connecting to upstream, request: "GET /healthz HTTP/1.1"', 'failedWork'],
+  ['the rule has sent an ALERT', 'success'],
+])('"alert" is a level only in brackets: %s', (line, kind) => {
+  expect(kindOf(line, factOf(line), application)).toBe(kind)
+})

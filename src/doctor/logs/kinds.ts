@@ -17,7 +17,7 @@ const levelNames = 'fatal|ftl|panic|emerg|critical|crit|severe|error|erro?|warni
 const levelField = new RegExp(String.raw`(?:level|levelname|lvl|severity|"s)"?[=:] ?"?(${levelNames}|[1-6]0\b|[fewi]\b)`, 'i')
 /** The single letters are those of klog and of older releases of etcd. A level after "failed: " belongs to the server whose error the line quotes. */
 const levelWord = new RegExp(
-  String.raw`^[FEWI](?=\d{4} )|(?<=\.\d{6} )[CEWNID](?= \| )|\b(?<!(?:failed|Error|Exception): )(?:${levelNames.toUpperCase()})\b(?!=)|(?<=^|[[\t:])(?:${levelNames}|Fatal|Error|Warning|Note)(?=[\]\t:]| error)`,
+  String.raw`^[FEWI](?=\d{4} )|(?<=\.\d{6} )[CEWNID](?= \| )|(?<=\[)(?:alert|ALERT)(?=\])|\b(?<!(?:failed|Error|Exception): )(?:${levelNames.toUpperCase()})\b(?!=)|(?<=^|[[\t:])(?:${levelNames}|Fatal|Error|Warning|Note)(?=[\]\t:]| error)`,
 )
 
 const levelName = (line: string): string | undefined => levelField.exec(line)?.[1] ?? levelWord.exec(line)?.[0]
@@ -27,7 +27,7 @@ export function levelOf(line: string): Level | undefined {
   const name = levelName(line)?.toLowerCase()
   if (!name) return undefined
   if (/^(?:[fp6]|em|critical)/.test(name)) return 'fatal'
-  if (/^[esc5]/.test(name)) return 'error'
+  if (/^[aesc5]/.test(name)) return 'error'
   return /^[w4]/.test(name) ? 'warning' : 'info'
 }
 
