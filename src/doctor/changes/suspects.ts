@@ -57,7 +57,9 @@ export async function suspectsOf(cluster: Snapshot, symptom: Symptom): Promise<S
   }
   const names = [...subjects, ...needs].filter((each) => each.namespace === namespace).map(({ name }) => name)
   const reach = { namespace, names: reachedNames(history.dependencies, [...names, ...wordsOf([text, pods[0]?.spec])]) }
-  const failure = { ...symptom, onsetMs, terms: termsOf(text), words: new Set(wordsOf(text)) }
+  // The namespace is in many errors and settings, as the name of a database is, without connecting them.
+  const terms = new Set([...termsOf(text)].filter((term) => term !== namespace))
+  const failure = { ...symptom, onsetMs, terms, words: new Set(wordsOf(text)) }
   const changes = history.changes
     .filter((change) => reach.names.has(change.subject.name) && isInTime(change))
     .flatMap((change) => suspectOf(change, history, failure) ?? [])
@@ -84,7 +86,7 @@ function suspectOf(change: ReportedChange, history: History, failure: Failure): 
     isMentioned: mentioned.length > 0,
     leadMs: change.atMs === undefined ? undefined : failure.onsetMs - change.atMs,
   }
-  return exclusionOf(traits) ? undefined : { ...change, differences, isOwn: traits.isOwn, weight: weightOf(traits) }
+  return exclusionOf(traits) ? undefined : { ...change, differences, ...relation, weight: weightOf(traits) }
 }
 
 function relationOf(subject: Subject, { subjects, needs = [], words }: Failure): Relation {

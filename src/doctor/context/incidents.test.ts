@@ -38,7 +38,8 @@ test('logged errors follow from the server that they blame or whose change broke
   const culprit = change('settings')
   expect(causes(logging('client', { culprit }), incident('server', { culprit }))).toEqual([['server'], ['client']])
   const own = incident('server', { culprit: change('server', { isOwn: true }) })
-  expect(causes(logging('client', { culprit: change('server') }), own)).toEqual([['server', 'client']])
+  expect(causes(logging('client', { culprit: change('server', { isNeeded: true }) }), own)).toEqual([['server', 'client']])
+  expect(causes(logging('client', { culprit: change('server') }), own)).toEqual([['server'], ['client']])
 })
 
 test.each([

@@ -73,9 +73,9 @@ function hasSameError(incident: Incident, other: Incident): boolean {
   return isSame && workloadText(incident) !== workloadText(other) && !hasOtherCulprit(incident, other)
 }
 
-/** Returns whether the other failure is that of the very object whose change is to blame. A change to a third object links nothing. */
+/** Returns whether the other failure is that of the very object whose change is to blame, and the error points to that object. */
 function isBrokenBy({ finding: { culprit } }: Incident, { suspects: [other] }: Incident): boolean {
-  return culprit !== undefined && other?.isOwn === true && isSameChange(culprit, other)
+  return (culprit?.isOwn === true || culprit?.isNeeded === true) && other?.isOwn === true && isSameChange(culprit, other)
 }
 
 /** Returns the ID of the specific kind of failure in the last line that a finding quotes. */

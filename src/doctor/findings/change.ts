@@ -32,6 +32,8 @@ export interface ReportedChange extends Change {
 export interface Suspect extends ReportedChange {
   /** Whether the changed object is the one that fails. */
   readonly isOwn: boolean
+  /** Whether a check or the error points to the changed object. */
+  readonly isNeeded: boolean
   /** The weight of the evidence against the change (suspect-rules.ts). */
   readonly weight: number
 }
