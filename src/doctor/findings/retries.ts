@@ -31,7 +31,13 @@ function podRetry(pods: readonly Pod[]): readonly string[] {
 
 function isReplacedInBackOff(pod: Pod): boolean {
   const isWaiting = statusesOf(pod).some(({ state }) => state?.terminated?.exitCode || backOffReasons.has(state?.waiting?.reason ?? ''))
-  return isWaiting && !pod.metadata.deletionTimestamp && replacingKinds.has(controllerOf(pod)?.kind ?? '')
+  return isWaiting && !pod.metadata.deletionTimestamp && !mayHaveOwnData(pod) && replacingKinds.has(controllerOf(pod)?.kind ?? '')
+}
+
+/** An emptyDir survives the restarts of a container, but not the deletion of its pod. */
+function mayHaveOwnData(pod: Pod): boolean {
+  const hasRun = statusesOf(pod).some(({ state, lastState }) => state?.running ?? state?.terminated ?? lastState?.terminated)
+  return hasRun && (pod.spec?.volumes ?? []).some(({ emptyDir }) => emptyDir)
 }
 
 /** Returns the command that makes a controller reconcile its object now. Any change to the object has that effect. */
